@@ -16,6 +16,7 @@ const domainModules: Readonly<Record<ModuleName, () => Promise<Type>>> = {
   subscriptions: async () =>
     (await import('./modules/subscriptions/subscriptions.module.js')).SubscriptionsModule,
   streams: async () => (await import('./modules/streams/streams.module.js')).StreamsModule,
+  queues: async () => (await import('./modules/queues/queues.module.js')).QueuesModule,
   webhooks: async () => (await import('./modules/webhooks/webhooks.module.js')).WebhooksModule,
 };
 

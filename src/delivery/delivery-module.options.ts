@@ -2,12 +2,40 @@ import type { Provider, Type } from '@nestjs/common';
 import type { DeliveryRequests } from '../kafka/contracts/delivery-requests.js';
 import type { ModuleName } from '../kafka/contracts/module-names.js';
 import type { SubscriptionKind } from '../kafka/contracts/subscriptions.contracts.js';
-import type { DeliveryEngine } from './engine/delivery-engine.js';
-import type { DeliveryListener, DeliveryTargets } from './engine/ports.js';
+import type { CreateSubscriber, DeliveryEngine } from './engine/delivery-engine.js';
+import type {
+  DeliveryListener,
+  DeliveryPolicies,
+  DeliveryTargets,
+  PullPolicy,
+} from './engine/ports.js';
 
 /** A listener that also reports the state of the engine. */
 export interface DeliveryReporter extends DeliveryListener {
   watch(engine: DeliveryEngine): void;
+}
+
+/** Events are sent to a receiver. */
+export interface PushMode {
+  /** Defines how to send an event; one of `providers`. */
+  readonly targets: Type<DeliveryTargets>;
+  /** Receives the result of each attempt; one of `providers`. */
+  readonly reporter: Type<DeliveryReporter>;
+}
+
+/** Workers ask for events, with PullDelivery. */
+export interface PullMode {
+  /** Defines when workers get events; one of `providers`. */
+  readonly policies: Type<DeliveryPolicies<PullPolicy>>;
+}
+
+/** Runs the subscribers of a kind. */
+export interface DeliveryMode {
+  readonly createSubscriber: CreateSubscriber;
+  /** Called once, before the engine starts. */
+  watch(engine: DeliveryEngine): void;
+  /** Called after the engine has stopped. */
+  close(): Promise<void>;
 }
 
 /** What distinguishes one delivery kind from another. */
@@ -17,10 +45,8 @@ export interface DeliveryModuleOptions {
   readonly kind: SubscriptionKind;
   /** The requests that the module answers. */
   readonly requests: DeliveryRequests;
-  /** Defines how to send an event; one of `providers`. */
-  readonly targets: Type<DeliveryTargets>;
-  /** Receives the result of each attempt; one of `providers`. */
-  readonly reporter: Type<DeliveryReporter>;
+  /** How subscribers get their events. */
+  readonly mode: PushMode | PullMode;
   /** The kind's own providers. They can inject everything that the delivery module provides. */
   readonly providers: readonly Provider[];
   readonly controllers: readonly Type[];
@@ -28,7 +54,8 @@ export interface DeliveryModuleOptions {
 
 /** Nest injection tokens within one delivery module. */
 export const DELIVERY_OPTIONS = Symbol('DeliveryModuleOptions');
-export const DELIVERY_TARGETS = Symbol('DeliveryTargets');
+export const DELIVERY_MODE = Symbol('DeliveryMode');
+export const DELIVERY_POLICIES = Symbol('DeliveryPolicies');
 export const DELIVERY_REPORTER = Symbol('DeliveryReporter');
 
 /** Nest injection token of the engine's limits. Tests use smaller ones. */

@@ -14,14 +14,12 @@ import type { OperationState } from '../kafka/contracts/delivery-shapes.js';
 import { SubscriptionUnknown } from './delivery.errors.js';
 import {
   DELIVERY_LIMITS,
+  DELIVERY_MODE,
   DELIVERY_OPTIONS,
-  DELIVERY_REPORTER,
-  DELIVERY_TARGETS,
+  type DeliveryMode,
   type DeliveryModuleOptions,
-  type DeliveryReporter,
 } from './delivery-module.options.js';
 import { DeliveryEngine, type DeliveryLimits } from './engine/delivery-engine.js';
-import type { DeliveryTargets } from './engine/ports.js';
 import { PostgresCheckpointStore } from './persistence/checkpoint.store.js';
 import { PlaceNames } from './place-names.js';
 import { SubscriptionDirectory } from './subscription-directory.js';
@@ -35,8 +33,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
 
   constructor(
     @Inject(DELIVERY_OPTIONS) private readonly options: DeliveryModuleOptions,
-    @Inject(DELIVERY_TARGETS) private readonly targets: DeliveryTargets,
-    @Inject(DELIVERY_REPORTER) reporter: DeliveryReporter,
+    @Inject(DELIVERY_MODE) private readonly mode: DeliveryMode,
     @Inject(DELIVERY_LIMITS) limits: DeliveryLimits,
     @Inject(SETTINGS) settings: Settings,
     @Inject(EVENT_LOG) eventLog: EventLog,
@@ -54,14 +51,13 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
       eventLog,
       store,
       subscriptions,
-      targets,
-      listener: reporter,
+      createSubscriber: mode.createSubscriber,
       clock,
       log: this.logger,
       nameOf: names.nameOf,
       limits,
     });
-    reporter.watch(this.engine);
+    mode.watch(this.engine);
   }
 
   /** Starts when all subscriptions are known, because the floor passes events of unknown ones. */
@@ -100,6 +96,6 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   async onModuleDestroy(): Promise<void> {
     this.ending = true;
     await this.engine.stop();
-    await this.targets.close();
+    await this.mode.close();
   }
 }

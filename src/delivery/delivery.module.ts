@@ -1,20 +1,25 @@
-import { Module, type DynamicModule } from '@nestjs/common';
+import { Module, type DynamicModule, type Provider } from '@nestjs/common';
 import { defaultDeliveryLimits } from './engine/delivery-engine.js';
 import { DatabaseModule } from '../database/database.module.js';
 import { transportMigrations } from '../kafka/transport/persistence/transport-migrations.js';
 import { TransportModule } from '../kafka/transport/transport.module.js';
 import {
   DELIVERY_LIMITS,
+  DELIVERY_MODE,
   DELIVERY_OPTIONS,
+  DELIVERY_POLICIES,
   DELIVERY_REPORTER,
-  DELIVERY_TARGETS,
   type DeliveryModuleOptions,
+  type PullMode,
+  type PushMode,
 } from './delivery-module.options.js';
 import { DeliveryProcess } from './delivery-process.js';
 import { deliveryHandlers } from './kafka/delivery.handlers.js';
 import { deliveryMigrations } from './persistence/delivery-migrations.js';
 import { deliveryStores } from './persistence/delivery-stores.js';
 import { PlaceNames } from './place-names.js';
+import { PullDelivery, pullLimits } from './pull-delivery.js';
+import { PushDelivery } from './push-delivery.js';
 import { SubscriptionDirectory } from './subscription-directory.js';
 import { SubscriptionProgress } from './subscription-progress.js';
 import { DeleteDeadLetter } from './use-cases/delete-dead-letter.js';
@@ -30,6 +35,20 @@ import { SeekSubscription } from './use-cases/seek-subscription.js';
 import { SweepRows } from './use-cases/sweep-rows.js';
 import { WaitingEvents } from './waiting-events.js';
 
+const pushProviders = ({ targets, reporter }: PushMode): readonly Provider[] => [
+  { provide: DELIVERY_POLICIES, useExisting: targets },
+  { provide: DELIVERY_REPORTER, useExisting: reporter },
+  { provide: DELIVERY_LIMITS, useValue: defaultDeliveryLimits },
+  { provide: DELIVERY_MODE, useClass: PushDelivery },
+];
+
+const pullProviders = ({ policies }: PullMode): readonly Provider[] => [
+  { provide: DELIVERY_POLICIES, useExisting: policies },
+  { provide: DELIVERY_LIMITS, useValue: pullLimits },
+  { provide: DELIVERY_MODE, useExisting: PullDelivery },
+  PullDelivery,
+];
+
 /**
  * A domain module that delivers one kind of subscription: its schema and transport, the delivery
  * engine, and the requests about dead letters, waiting events, gaps, progress and operations.
@@ -37,7 +56,7 @@ import { WaitingEvents } from './waiting-events.js';
 @Module({})
 export class DeliveryModule {
   static forKind(options: DeliveryModuleOptions): DynamicModule {
-    const { module, requests, targets, reporter, providers, controllers } = options;
+    const { module, requests, mode, providers, controllers } = options;
     return {
       module: DeliveryModule,
       imports: [
@@ -51,9 +70,7 @@ export class DeliveryModule {
       controllers: [deliveryHandlers(module, requests), ...controllers],
       providers: [
         { provide: DELIVERY_OPTIONS, useValue: options },
-        { provide: DELIVERY_TARGETS, useExisting: targets },
-        { provide: DELIVERY_REPORTER, useExisting: reporter },
-        { provide: DELIVERY_LIMITS, useValue: defaultDeliveryLimits },
+        ...('targets' in mode ? pushProviders(mode) : pullProviders(mode)),
         ...providers,
         ...deliveryStores(module),
         DeleteDeadLetter,

@@ -48,7 +48,7 @@ export interface ExceptionName {
 
 /** The new state of an exception. */
 export interface ExceptionWrite extends ExceptionName {
-  readonly state: Exclude<ExceptionState, 'done'>;
+  readonly state: ExceptionState;
   /** The record's key; null: the delivery waits for no other event. */
   readonly orderKey: Buffer | null;
   readonly attempts: number;
@@ -56,7 +56,7 @@ export interface ExceptionWrite extends ExceptionName {
   readonly due: number | null;
   /** The pause since its last failure; null: it has not failed. */
   readonly pause: RetryPause | null;
-  /** Null keeps the stored record. A `parked` exception has none, because the log has it. */
+  /** Null keeps the stored record. If there is none, the log has it. */
   readonly record: KeptRecord | null;
   /** Null keeps the stored summary. The same applies to `error`. */
   readonly summary: EventSummary | null;
@@ -82,6 +82,13 @@ export interface LaneRow {
   readonly filterRevision: number;
   /** The events that it has settled beyond its place; null: none, or too few to store. */
   readonly settled: SettledOffsets | null;
+  /** Number of the newest seek; 0: none. */
+  readonly seek: number;
+  /**
+   * Where the newest seek, or else the subscription's start, has put it. While this is its place, it
+   * has read nothing. Null: an earlier version of Millrace wrote the row.
+   */
+  readonly putAt: number | null;
 }
 
 /**

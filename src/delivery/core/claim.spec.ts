@@ -27,6 +27,8 @@ const lanes = places.map((all) =>
       haltedAt: null,
       filterRevision: 1,
       settled,
+      seek: 0,
+      putAt: null,
     };
   }),
 );
@@ -193,6 +195,8 @@ const claimOf = (change: Partial<ClaimedPartition>): ClaimedPartition => ({
       haltedAt: null,
       filterRevision: 1,
       settled: null,
+      seek: 0,
+      putAt: null,
     },
     {
       subscriptionUid: 'behind',
@@ -201,6 +205,8 @@ const claimOf = (change: Partial<ClaimedPartition>): ClaimedPartition => ({
       haltedAt: null,
       filterRevision: 1,
       settled: null,
+      seek: 0,
+      putAt: null,
     },
   ],
   exceptions: [],

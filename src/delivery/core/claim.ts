@@ -50,8 +50,10 @@ function recreated({ stored, lanes, exceptions }: Known): ReconciledClaim {
 /** First offset that former owners had not read, as far as the stored state shows. */
 function readEnd({ stored, lanes, exceptions }: Known): number {
   let end = stored.floor;
-  for (const { fromOffset, settled } of lanes) {
-    end = Math.max(end, fromOffset ?? 0, settled?.until ?? 0);
+  for (const { fromOffset, putAt, settled } of lanes) {
+    // A seek or a start may lie beyond everything that was read.
+    const read = fromOffset === putAt ? 0 : (fromOffset ?? 0);
+    end = Math.max(end, read, settled?.until ?? 0);
   }
   for (const { topicId, offset, state } of exceptions) {
     // A resent event may lie beyond everything that was read.
@@ -121,6 +123,11 @@ export function reconcileClaim(claimed: ClaimedPartition, log: LogTruth): Reconc
     return expired(truncated(known, end, formerEnd), log);
   }
   const { floor, leaderEpoch } = stored;
-  const unchanged = { floor, leaderEpoch, readUntil: formerEnd, lanes, exceptions };
+  // The log may have lost the place of a seek.
+  const within = lanes.map(({ fromOffset, ...lane }) => ({
+    ...lane,
+    fromOffset: fromOffset === null ? null : Math.min(fromOffset, log.endOffset),
+  }));
+  const unchanged = { floor, leaderEpoch, readUntil: formerEnd, lanes: within, exceptions };
   return expired({ ...unchanged, gaps: [], retire: null }, log);
 }

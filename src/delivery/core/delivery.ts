@@ -5,10 +5,12 @@ import type { RetryPause } from './retry-schedule.js';
 
 /**
  * `ready`: may be sent. `queued`: waits for its key. `in-flight`: an attempt is running.
- * `retrying`: waits for its next attempt. `dying`: waits to be stored as a dead letter. `over`: has
+ * `retrying`: waits for its next attempt. `dying`: waits to be stored as a dead letter. `settling`:
+ * a worker has finished the event before the lane read it, which waits to be stored. `over`: has
  * ended.
  */
-export type DeliveryState = 'ready' | 'queued' | 'in-flight' | 'retrying' | 'dying' | 'over';
+export type DeliveryState =
+  'ready' | 'queued' | 'in-flight' | 'retrying' | 'dying' | 'settling' | 'over';
 
 /**
  * A retry that a user requested outside the schedule. `asked`: the next attempt starts as soon as
@@ -17,6 +19,13 @@ export type DeliveryState = 'ready' | 'queued' | 'in-flight' | 'retrying' | 'dyi
 export interface AskedRetry {
   readonly operationId: string;
   readonly state: 'asked' | 'under-way' | 'over';
+}
+
+/** Identifies a lease. */
+export interface LeaseId {
+  readonly ownerEpoch: number;
+  /** Distinguishes the leases of one owner epoch. */
+  readonly number: number;
 }
 
 /** The initial properties of a delivery. */
@@ -63,6 +72,8 @@ export class Delivery implements Keyed {
   row: 'none' | 'asked' | 'stored' = 'none';
   /** Whether the lane's floor waits for it. */
   held = false;
+  /** The lease under which a worker has it; null: none has. */
+  lease: LeaseId | null = null;
   /** Maintained by DeliveryList: the list that it is in, and its neighbours there. */
   list: object | undefined;
   earlier: Delivery | undefined;

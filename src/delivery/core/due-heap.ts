@@ -18,6 +18,13 @@ export class DueHeap<Item> {
     return this.heap[0]?.due;
   }
 
+  /** How many items are due. */
+  countDue(now: number): number {
+    let count = 0;
+    for (const due of this.dues.values()) if (due <= now) count += 1;
+    return count;
+  }
+
   /** Adds an item, or changes its due time. */
   set(item: Item, due: number): void {
     if (this.dues.get(item) === due) return;

@@ -2,7 +2,7 @@
 export class ExceptionBudget {
   private readonly shares = new Set<ExceptionShare>();
 
-  constructor(readonly maximum: number) {}
+  constructor(public maximum: number) {}
 
   /** Rows of all lanes. */
   get held(): number {

@@ -60,6 +60,13 @@ export class KeyTable<Item extends Keyed> {
     return next;
   }
 
+  /** Removes an item that waits. */
+  withdraw(item: Item): void {
+    const waiting = item.orderKey === null ? undefined : this.keys.get(item.orderKey)?.waiting;
+    const at = waiting?.lastIndexOf(item) ?? -1;
+    if (at >= 0) waiting?.splice(at, 1);
+  }
+
   /** Removes the items for which `goes` returns true. @returns the items whose turn has come */
   drop(goes: (item: Item) => boolean): readonly Item[] {
     const promoted: Item[] = [];

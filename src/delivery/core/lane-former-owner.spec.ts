@@ -3,7 +3,15 @@ import { defaultLaneLimits, Lane } from './lane.js';
 
 describe('a lane whose former owner had settled events beyond its place', () => {
   const settled = { until: 9, except: [4] };
-  const row = { fromOffset: null, reason: null, haltedAt: null, filterRevision: 1, settled };
+  const row = {
+    fromOffset: null,
+    reason: null,
+    haltedAt: null,
+    filterRevision: 1,
+    settled,
+    seek: 0,
+    putAt: null,
+  };
 
   /** Offsets that the lane delivers when it reads all again. */
   const delivered = (prepare: (lane: Lane) => void): number[] => {

@@ -2,7 +2,15 @@ import { Delivery } from './delivery.js';
 import { LaneJournal, type LaneChanges } from './lane-journal.js';
 
 const SUMMARY = { messageId: 'm', eventId: 'e', source: 's', type: 't', key: null };
-const ROW = { fromOffset: null, reason: null, haltedAt: null, filterRevision: 1, settled: null };
+const ROW = {
+  fromOffset: null,
+  reason: null,
+  haltedAt: null,
+  filterRevision: 1,
+  settled: null,
+  seek: 0,
+  putAt: null,
+};
 
 const deliveryOf = (offset: number, change: Partial<Delivery> = {}): Delivery => {
   const record = { key: null, value: Buffer.from('x'), headers: [], timestamp: 0 };
@@ -10,7 +18,8 @@ const deliveryOf = (offset: number, change: Partial<Delivery> = {}): Delivery =>
   return Object.assign(new Delivery(origin), change);
 };
 
-const journal = (): LaneJournal => new LaneJournal('u', () => SUMMARY);
+const journal = (): LaneJournal =>
+  new LaneJournal({ subscriptionUid: 'u', summarise: () => SUMMARY, keepsRecords: true });
 
 const collect = (from: LaneJournal, coveredBelow = 0, sequence = 1): LaneChanges =>
   from.collect(() => ({ subscriptionUid: 'u', ...ROW }), {

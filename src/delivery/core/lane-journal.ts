@@ -23,6 +23,8 @@ export interface LaneChanges {
   readonly failedRetries: readonly FailedRetry[];
   /** The deliveries of `writes`, in the same order. */
   readonly written: readonly Delivery[];
+  /** Deliveries that have ended. Their keys go on once this is stored. */
+  readonly ended: readonly Delivery[];
   /** Once this is stored, a new owner reads no lower offset again. */
   readonly coveredBelow: number;
 }
@@ -47,8 +49,17 @@ type Place = Pick<Delivery, 'offset' | 'topicId'>;
 /** Creates the summary of a delivery's event for lists. The delivery's record is in memory. */
 export type Summarise = (delivery: Delivery) => EventSummary;
 
+/** Dependencies of a journal. */
+export interface JournalOptions {
+  readonly subscriptionUid: string;
+  readonly summarise: Summarise;
+  /** Whether rows of waiting events contain their records. Otherwise only dead letters do. */
+  readonly keepsRecords: boolean;
+}
+
 const stateOf = (delivery: Delivery): ExceptionWrite['state'] => {
   if (delivery.state === 'dying') return 'dead';
+  if (delivery.state === 'settling') return 'done';
   if (delivery.state === 'queued' && delivery.due === null && !delivery.recordStored) {
     return 'parked';
   }
@@ -66,16 +77,15 @@ export class LaneJournal {
   private operations: (OperationStep & Partial<CountedOnce>)[] = [];
   private failedRetries: FailedRetry[] = [];
   private rowChanged = false;
+  private waitingKeys: Delivery[] = [];
 
-  constructor(
-    private readonly subscriptionUid: string,
-    private readonly summarise: Summarise,
-  ) {}
+  constructor(private readonly options: JournalOptions) {}
 
   /** Whether there are changes that cannot wait until the floor moves. */
   get hasNews(): boolean {
     return (
       this.rowChanged ||
+      this.waitingKeys.length > 0 ||
       this.dirty.size > 0 ||
       this.ended.length > 0 ||
       this.shifts.length > 0 ||
@@ -120,6 +130,11 @@ export class LaneJournal {
     if (delivery.row !== 'none') this.ended.push(delivery);
   }
 
+  /** The key of a delivery that has ended waits until that is stored. */
+  keyWaits(delivery: Delivery): void {
+    this.waitingKeys.push(delivery);
+  }
+
   /** Records a stored row in the state `done`. */
   found(offset: number, topicId: string): void {
     this.done.set(`${topicId}/${offset}`, { offset, topicId });
@@ -149,7 +164,7 @@ export class LaneJournal {
 
   /** Records a requested retry that ended without delivering the event. */
   retryFailed({ topicId, offset }: Place, operationId: string): void {
-    const { subscriptionUid } = this;
+    const { subscriptionUid } = this.options;
     this.failedRetries.push({ subscriptionUid, topicId, offset, operationId });
   }
 
@@ -162,13 +177,15 @@ export class LaneJournal {
       writes: written.map((delivery) => this.writeOf(delivery, inFlightDue)),
       ends: this.takeEnds(coveredBelow, topicId),
       shifts: this.shifts.map((shift) => ({ since, ...shift })),
-      gaps: this.gaps.map((gap) => ({ subscriptionUid: this.subscriptionUid, gap })),
+      gaps: this.gaps.map((gap) => ({ subscriptionUid: this.options.subscriptionUid, gap })),
       operations: this.operations.map((step) => ({ since, ...step })),
       failedRetries: this.failedRetries,
       written,
+      ended: this.waitingKeys,
       coveredBelow,
     };
     this.dirty.clear();
+    this.waitingKeys = [];
     this.shifts = [];
     this.gaps = [];
     this.operations = [];
@@ -181,6 +198,7 @@ export class LaneJournal {
   restore(changes: LaneChanges): void {
     if (changes.row !== undefined) this.rowChanged = true;
     for (const delivery of changes.written) if (delivery.state !== 'over') this.write(delivery);
+    this.waitingKeys = [...changes.ended, ...this.waitingKeys];
     this.ended = [...changes.ends, ...this.ended];
     this.shifts = [...changes.shifts, ...this.shifts];
     this.gaps = [...changes.gaps.map(({ gap }) => gap), ...this.gaps];
@@ -190,7 +208,7 @@ export class LaneJournal {
 
   private takeEnds(coveredBelow: number, topicId: string): readonly ExceptionEnd[] {
     const isCovered = (end: Place): boolean => end.topicId !== topicId || end.offset < coveredBelow;
-    const { subscriptionUid } = this;
+    const { subscriptionUid } = this.options;
     const ends: ExceptionEnd[] = [];
     for (const { offset, topicId: of } of this.ended.splice(0)) {
       const covered = isCovered({ offset, topicId: of });
@@ -207,16 +225,18 @@ export class LaneJournal {
 
   private writeOf(delivery: Delivery, inFlightDue: number): ExceptionWrite {
     const state = stateOf(delivery);
+    const { subscriptionUid, summarise, keepsRecords } = this.options;
     const record = delivery.recordStored ? null : (delivery.record ?? null);
+    const isStored = state === 'dead' || (state === 'retry' && keepsRecords);
     return {
-      ...delivery.nameFor(this.subscriptionUid),
+      ...delivery.nameFor(subscriptionUid),
       state,
       orderKey: delivery.recordKey === null ? null : Buffer.from(delivery.recordKey, 'latin1'),
       attempts: delivery.attempts,
       due: state === 'retry' ? (delivery.due ?? inFlightDue) : null,
       pause: delivery.pause,
-      record: state === 'parked' ? null : record,
-      summary: record !== null || state === 'dead' ? this.summarise(delivery) : null,
+      record: isStored ? record : null,
+      summary: state === 'dead' || (record !== null && keepsRecords) ? summarise(delivery) : null,
       error: delivery.error,
       operationId: delivery.operationId,
     };

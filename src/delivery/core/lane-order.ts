@@ -27,6 +27,17 @@ export class LaneOrder {
     return this.ready.size;
   }
 
+  /** How many deliveries could be sent now, and how many wait for a time. */
+  counts(now: number): { readonly ready: number; readonly delayed: number } {
+    const due = this.dues.countDue(now);
+    return { ready: this.ready.size + due, delayed: this.dues.size - due };
+  }
+
+  /** The ready deliveries that have waited longest. */
+  head(count: number): readonly Delivery[] {
+    return this.ready.head(count);
+  }
+
   /** The ready delivery that has waited longest. */
   get first(): Delivery | undefined {
     return this.ready.first;
@@ -88,6 +99,17 @@ export class LaneOrder {
     this.dues.set(delivery, delivery.isUrgent ? AT_ONCE : due);
   }
 
+  /** Takes a delivery that waits, whenever its turn would be. It keeps its key if it has it. */
+  withdraw(delivery: Delivery): void {
+    if (delivery.state === 'ready') this.ready.prune((each) => each !== delivery);
+    if (delivery.state === 'queued') {
+      this.keys.withdraw(delivery);
+      this.queuedBytes -= delivery.bytes;
+    }
+    this.dues.delete(delivery);
+    delivery.state = 'in-flight';
+  }
+
   /** Delays all retries. The caller changes the `due` of each delivery. */
   shift(byMs: number): void {
     this.dues.shift(byMs);
@@ -110,11 +132,14 @@ export class LaneOrder {
     return next;
   }
 
-  /** Drops deliveries that are ready or queued. The caller sets their state to `over`. */
+  /** Drops deliveries that wait. The caller sets their state to `over`. */
   drop(dropped: ReadonlySet<Delivery>): void {
     const promoted = this.keys.drop((delivery) => dropped.has(delivery));
     this.ready.prune((delivery) => !dropped.has(delivery));
-    for (const { state, bytes } of dropped) if (state === 'queued') this.queuedBytes -= bytes;
+    for (const delivery of dropped) {
+      if (delivery.state === 'queued') this.queuedBytes -= delivery.bytes;
+      this.dues.delete(delivery);
+    }
     for (const delivery of promoted) this.turnOf(delivery);
   }
 

@@ -49,6 +49,11 @@ export class LaneRows {
     delivery.recordStored = true;
   }
 
+  /** A row is stored as `done`, so it no longer counts. */
+  settled(): void {
+    this.budget.rows -= 1;
+  }
+
   /** Ends the row of a delivery that is over. */
   end(delivery: Delivery): void {
     if (this.has(delivery)) this.budget.rows -= 1;

@@ -9,7 +9,7 @@ import type {
 } from '../../kafka/contracts/delivery-shapes.js';
 import { OF_LANE, type KeptRecord, type LaneRow, type StoredException } from './checkpoint.js';
 import { DeliveryList } from './delivery-list.js';
-import { Delivery } from './delivery.js';
+import { Delivery, type LeaseId } from './delivery.js';
 import type { ExceptionShare } from './exception-budget.js';
 import {
   LaneJournal,
@@ -37,6 +37,10 @@ export interface LaneLimits {
   readonly settleWithinMs: number;
   /** Deliveries beyond the floor that a crash may repeat, besides those since the last checkpoint. */
   readonly maxRepeated: number;
+  /** Whether the next event of a key waits until the end of the earlier one is stored. */
+  readonly keysWaitForStore: boolean;
+  /** Whether rows of waiting events contain their records. Otherwise the log must have them. */
+  readonly keepsRecords: boolean;
 }
 
 export const defaultLaneLimits: LaneLimits = {
@@ -46,6 +50,8 @@ export const defaultLaneLimits: LaneLimits = {
   catchUpBytes: 1024 * 1024,
   settleWithinMs: 1_000,
   maxRepeated: 16,
+  keysWaitForStore: false,
+  keepsRecords: true,
 };
 
 /** Dependencies and initial state of a lane. */
@@ -73,7 +79,14 @@ export interface Offer {
   /** The record's key, its bytes as latin1. */
   readonly recordKey: string | null;
   readonly record: KeptRecord;
+  /** When it may be delivered, Unix milliseconds; null or missing: at once. */
+  readonly due?: number | null;
 }
+
+/** Records up to this size stay in memory while only the log has them otherwise. */
+const SMALL_BYTES = 2_048;
+/** How many settled events a lane remembers, in case a newer filter judges them again. */
+const REMEMBERED = 10_000;
 
 /**
  * One subscription in one partition. Live reading, catching up, retries and redrives share its key
@@ -97,6 +110,8 @@ export class Lane {
   private unsaved: number[] = [];
   private haltedAt: number | null;
   private storedFrom: number | null | undefined;
+  /** Events that workers have finished, the last ones. */
+  private finished: number[] = [];
 
   constructor(private readonly options: LaneOptions) {
     const { row, startOffset, liveOffset } = options;
@@ -106,7 +121,9 @@ export class Lane {
     if (row?.settled != null) this.former = new FormerlySettled(row.settled);
     const from = row === undefined ? startOffset : row.fromOffset;
     this.place = new LanePlace(from, row?.reason ?? 'start', liveOffset);
-    this.journal = new LaneJournal(options.subscriptionUid, options.summarise);
+    const { subscriptionUid, summarise } = options;
+    const { keepsRecords } = options.limits;
+    this.journal = new LaneJournal({ subscriptionUid, summarise, keepsRecords });
     this.deliveries = new LaneDeliveries(options.topicId);
     this.rows = new LaneRows(this.journal, this.queue, options.budget);
     if (row === undefined) this.journal.rowMoved();
@@ -114,6 +131,16 @@ export class Lane {
 
   get subscriptionUid(): string {
     return this.options.subscriptionUid;
+  }
+
+  /** Number of the newest seek; 0: none. */
+  get seek(): number {
+    return this.options.row?.seek ?? 0;
+  }
+
+  private get putAt(): number | null {
+    const { row, startOffset } = this.options;
+    return row === undefined ? startOffset : row.putAt;
   }
 
   get halted(): boolean {
@@ -154,7 +181,7 @@ export class Lane {
   }
 
   /** Takes an event from the live or the catch-up reader, unless the lane already knows it. */
-  offer({ offset, recordKey, record }: Offer, readAt: number): void {
+  offer({ offset, recordKey, record, due = null }: Offer, readAt: number): void {
     const present = this.deliveries.at(offset);
     if (present !== undefined) return this.holdAgain(present);
     if (this.former?.has(offset)) this.place.readSettled(offset);
@@ -164,6 +191,7 @@ export class Lane {
     const ordered = this.options.ordered();
     const delivery = new Delivery({ topicId, offset, recordKey, ordered, readAt, record });
     delivery.held = true;
+    delivery.due = due;
     this.deliveries.add(delivery);
     this.fresh.add(delivery);
     this.enter(delivery);
@@ -182,7 +210,8 @@ export class Lane {
       return;
     }
     const present = current ? this.deliveries.at(offset) : undefined;
-    if (present !== undefined) return this.joinRow(present, stored);
+    if (present?.state === 'settling') this.stopSettling(present);
+    else if (present !== undefined) return this.joinRow(present, stored);
     const delivery = this.revive(stored, readAt);
     // The row is live again, whatever its state was.
     this.journal.revived(delivery);
@@ -214,6 +243,80 @@ export class Lane {
     const { operationId } = delivery;
     if (operationId !== null) this.journal.step({ operationId, delivered: 1, failed: 0 });
     this.close(delivery);
+  }
+
+  /** An unfinished delivery. */
+  find(place: Pick<Delivery, 'topicId' | 'offset'>): Delivery | undefined {
+    return this.deliveries.find(place);
+  }
+
+  /** Leased deliveries that do not count as rows yet. */
+  get leasedWithoutRow(): number {
+    let count = 0;
+    for (const delivery of this.fresh) {
+      if (delivery.state === 'in-flight' && !this.rows.has(delivery)) count += 1;
+    }
+    return count;
+  }
+
+  /** How many deliveries a worker could get now, and how many wait for a time. */
+  counts(now: number): { readonly ready: number; readonly delayed: number } {
+    return this.queue.counts(now);
+  }
+
+  /** The next deliveries, which stay where they are. */
+  peek(count: number): readonly Delivery[] {
+    return this.queue.head(count);
+  }
+
+  /** The next delivery that has a row: a worker had it before, or it was delayed. */
+  nextReturned(now: number): Delivery | undefined {
+    return this.queue.next(now, ({ row }) => row !== 'none');
+  }
+
+  /** Gives a delivery in flight to a worker until `until`, Unix milliseconds, or longer than before. */
+  lease(delivery: Delivery, id: LeaseId, until: number): void {
+    delivery.lease = id;
+    // The end of a lease is no pause, so a changed schedule does not move it.
+    delivery.pause = null;
+    delivery.due = until;
+    if (this.rows.has(delivery)) this.rows.keep(delivery);
+  }
+
+  /** Ends a lease without counting it. The event waits until `due`. */
+  endLease(delivery: Delivery, due: number): void {
+    if (delivery.state !== 'in-flight') return;
+    delivery.lease = null;
+    delivery.due = null;
+    this.putBack(delivery, due);
+    if (this.rows.has(delivery)) this.rows.keep(delivery);
+  }
+
+  /** Takes a delivery that waits, because its worker has reported late. */
+  withdraw(delivery: Delivery): void {
+    this.queue.withdraw(delivery);
+  }
+
+  /** Whether an event is settled that is no unfinished delivery. */
+  isSettled(offset: number): boolean {
+    return (
+      this.place.isSettled(offset) || this.skip.has(offset) || this.former?.has(offset) === true
+    );
+  }
+
+  /** Settles an event that the lane has not read yet, or would read again. */
+  settleUnread(offset: number): void {
+    const { topicId } = this.options;
+    const delivery = new Delivery({
+      topicId,
+      offset,
+      recordKey: null,
+      ordered: false,
+      readAt: -Infinity,
+    });
+    delivery.state = 'settling';
+    this.deliveries.add(delivery);
+    this.rows.keep(delivery);
   }
 
   /** Records a failed attempt and schedules the next one. */
@@ -329,6 +432,8 @@ export class Lane {
     this.former = settled.before(settledBefore);
     this.journal.rowMoved();
     this.dropWaiting();
+    const again = this.finished.filter((each) => each >= settledBefore && !this.isSettled(each));
+    for (const each of again) if (!this.deliveries.at(each)) this.settleUnread(each);
   }
 
   /**
@@ -399,6 +504,7 @@ export class Lane {
       }
       if (delivery.state === 'in-flight') this.rows.keep(delivery);
       else if (delivery.state === 'queued') this.rows.park(delivery);
+      else if (delivery.state === 'retrying' && !this.rows.full) this.rows.keep(delivery);
       if (!this.rows.has(delivery)) late = true;
     }
     const { followsLive, reason } = this.place;
@@ -425,6 +531,8 @@ export class Lane {
       haltedAt: this.haltedAt,
       filterRevision: this.filterRevision,
       settled: this.settledBeyond(coveredBelow),
+      seek: this.seek,
+      putAt: this.putAt,
     });
     const { topicId } = this.options;
     const changes = this.journal.collect(row, { ...moment, coveredBelow, topicId });
@@ -433,7 +541,7 @@ export class Lane {
   }
 
   /** The checkpoint is stored, so its rows no longer hold the floor. */
-  stored({ written, writes, coveredBelow }: LaneChanges): void {
+  stored({ written, writes, ended, coveredBelow }: LaneChanges): void {
     written.forEach((delivery, index) => {
       const write = writes[index];
       delivery.row = 'stored';
@@ -441,16 +549,24 @@ export class Lane {
       this.fresh.delete(delivery);
       this.release(delivery);
       if (write?.state === 'dead' && delivery.state === 'dying') this.bury(delivery);
-      else if (delivery.state === 'queued') this.queue.unload(delivery);
-      // Parked at collection, it may have failed since. Then its record is not stored yet.
-      else if (delivery.state === 'retrying' && delivery.recordStored) this.queue.unload(delivery);
+      else if (write?.state === 'done') this.endSettling(delivery, coveredBelow);
+      else if (this.mayUnload(delivery)) this.queue.unload(delivery);
     });
+    for (const delivery of ended) this.leave(delivery);
     this.stopSkipping(coveredBelow);
   }
 
   /** The checkpoint was not confirmed. */
   notStored(changes: LaneChanges): void {
     this.journal.restore(changes);
+  }
+
+  /** A record that the row or the log has need not stay in memory until its turn. */
+  private mayUnload({ state, recordStored, bytes }: Delivery): boolean {
+    if (!this.options.limits.keepsRecords && bytes <= SMALL_BYTES) return false;
+    // Parked at collection, it may have failed since. Then its record is not stored yet.
+    const isSafe = recordStored || !this.options.limits.keepsRecords;
+    return state === 'queued' || (state === 'retrying' && isSafe);
   }
 
   private settledBeyond(place: number): SettledOffsets | null {
@@ -509,7 +625,7 @@ export class Lane {
     const former = topicId !== this.options.topicId;
     const delivery = new Delivery({ topicId, offset, recordKey, ordered, readAt, former });
     delivery.row = 'stored';
-    delivery.recordStored = stored.state !== 'parked';
+    delivery.recordStored = this.options.limits.keepsRecords ? stored.state !== 'parked' : redriven;
     delivery.attempts = stored.attempts;
     delivery.due = stored.state === 'retry' ? stored.due : null;
     delivery.pause = stored.pause;
@@ -556,6 +672,35 @@ export class Lane {
     // The reader will still reach an event that was restored from its row, or read before a jump.
     if (topicId === this.options.topicId && !this.place.isSettled(offset)) this.skip.add(offset);
     this.forget(delivery);
+    if (!this.options.limits.keysWaitForStore) return this.leave(delivery);
+    this.journal.keyWaits(delivery);
+    if (topicId === this.options.topicId) this.remember(offset);
+  }
+
+  /** Ends a delivery whose event was settled before it was read. Its row stays until then. */
+  private endSettling(delivery: Delivery, coveredBelow: number): void {
+    if (delivery.state === 'over') return;
+    const { topicId, offset } = delivery;
+    if (offset < coveredBelow) this.journal.end(delivery);
+    else this.journal.found(offset, topicId);
+    this.skip.add(offset);
+    this.rows.settled();
+    delivery.state = 'over';
+    this.forget(delivery);
+  }
+
+  /** A user wants the event again. */
+  private stopSettling(delivery: Delivery): void {
+    this.journal.dropWrite(delivery);
+    this.rows.settled();
+    delivery.state = 'over';
+    this.forget(delivery);
+  }
+
+  /** Remembers an event that a worker has finished: a newer filter must not bring it back. */
+  private remember(offset: number): void {
+    this.finished.push(offset);
+    if (this.finished.length >= 2 * REMEMBERED) this.finished = this.finished.slice(-REMEMBERED);
   }
 
   /** Ends a delivery that is stored as a dead letter. */
@@ -563,6 +708,7 @@ export class Lane {
     delivery.state = 'over';
     if (delivery.topicId === this.options.topicId) this.skip.add(delivery.offset);
     this.forget(delivery);
+    this.leave(delivery);
   }
 
   private countFailure({ operationId }: Delivery): void {
@@ -572,13 +718,17 @@ export class Lane {
   private forget(delivery: Delivery): void {
     this.fresh.delete(delivery);
     this.deliveries.delete(delivery);
+  }
+
+  /** The next delivery of its key may proceed. */
+  private leave(delivery: Delivery): void {
     const next = this.queue.leave(delivery);
     if (next !== undefined) this.rows.unpark(next);
   }
 
   private dropWaiting(): void {
     const goes = (delivery: Delivery): boolean =>
-      (delivery.state === 'ready' || delivery.state === 'queued') && !this.rows.has(delivery);
+      ['ready', 'queued', 'retrying'].includes(delivery.state) && !this.rows.has(delivery);
     const dropped = new Set([...this.fresh].filter(goes));
     this.queue.drop(dropped);
     for (const delivery of dropped) {

@@ -3,11 +3,11 @@ import type { Delivery } from './delivery.js';
 /** Deliveries that may be sent, first in, first out. Pure. */
 export class ReadyList {
   private items: Delivery[] = [];
-  private head = 0;
+  private start = 0;
   private heldBytes = 0;
 
   get size(): number {
-    return this.items.length - this.head;
+    return this.items.length - this.start;
   }
 
   get bytes(): number {
@@ -15,7 +15,12 @@ export class ReadyList {
   }
 
   get first(): Delivery | undefined {
-    return this.items[this.head];
+    return this.items[this.start];
+  }
+
+  /** The deliveries that have waited longest. */
+  head(count: number): readonly Delivery[] {
+    return this.items.slice(this.start, this.start + count);
   }
 
   put(delivery: Delivery): void {
@@ -24,23 +29,23 @@ export class ReadyList {
   }
 
   putFirst(delivery: Delivery): void {
-    if (this.head > 0) this.items[--this.head] = delivery;
+    if (this.start > 0) this.items[--this.start] = delivery;
     else this.items.unshift(delivery);
     this.heldBytes += delivery.bytes;
   }
 
   take(): Delivery | undefined {
-    const delivery = this.items[this.head];
+    const delivery = this.items[this.start];
     if (delivery === undefined) return undefined;
-    this.head += 1;
-    if (this.head > 256 && this.head * 2 > this.items.length) this.compact();
+    this.start += 1;
+    if (this.start > 256 && this.start * 2 > this.items.length) this.compact();
     this.heldBytes -= delivery.bytes;
     return delivery;
   }
 
   /** Removes and returns the first delivery for which `fits` returns true. */
   takeFirst(fits: (delivery: Delivery) => boolean): Delivery | undefined {
-    for (let at = this.head; at < this.items.length; at += 1) {
+    for (let at = this.start; at < this.items.length; at += 1) {
       const delivery = this.items[at];
       if (delivery === undefined || !fits(delivery)) continue;
       this.items.splice(at, 1);
@@ -52,13 +57,13 @@ export class ReadyList {
 
   /** Keeps only the deliveries for which `stays` returns true. */
   prune(stays: (delivery: Delivery) => boolean): void {
-    this.items = this.items.slice(this.head).filter(stays);
-    this.head = 0;
+    this.items = this.items.slice(this.start).filter(stays);
+    this.start = 0;
     this.heldBytes = this.items.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
   private compact(): void {
-    this.items = this.items.slice(this.head);
-    this.head = 0;
+    this.items = this.items.slice(this.start);
+    this.start = 0;
   }
 }

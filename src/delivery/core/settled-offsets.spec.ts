@@ -7,14 +7,6 @@ const offsets = fc
   .map((all) => all.toSorted((one, other) => one - other));
 
 describe('settled offsets', () => {
-  it('end before the first exception that does not fit', () => {
-    const unsettled = Array.from({ length: 1_000 }, (_, at) => 2 * at);
-    expect(settledOffsets(5_000, unsettled)).toEqual({
-      until: 512,
-      except: unsettled.slice(0, 256),
-    });
-  });
-
   it('of two owners are those that either has settled', () => {
     fc.assert(
       fc.property(

@@ -8,17 +8,11 @@ export interface SettledOffsets {
   readonly except: readonly number[];
 }
 
-/** Bounds the size of a row. */
-const MOST_EXCEPTIONS = 256;
-
-/** Describes the settled offsets before `until`. A long list of exceptions ends it earlier. */
-export function settledOffsets(until: number, unsettled: readonly number[]): SettledOffsets {
-  const except = unsettled.filter((offset) => offset < until);
-  const next = except[MOST_EXCEPTIONS];
-  return next === undefined
-    ? { until, except }
-    : { until: next, except: except.slice(0, MOST_EXCEPTIONS) };
-}
+/** Describes the settled offsets before `until`. */
+export const settledOffsets = (until: number, unsettled: readonly number[]): SettledOffsets => ({
+  until,
+  except: unsettled.filter((offset) => offset < until),
+});
 
 /** The same, without the offsets from `end` on. */
 export const settledBefore = ({ until, except }: SettledOffsets, end: number): SettledOffsets =>

@@ -22,6 +22,8 @@ export class Checkpointer {
   private running: Promise<boolean> | undefined;
   private pauseMs = EVERY_MS;
   private stopped = false;
+  /** The next write, which callers of `save` wait for. */
+  private next: Promise<boolean> | undefined;
 
   constructor(
     private readonly store: CheckpointStore,
@@ -67,6 +69,18 @@ export class Checkpointer {
   async flush(): Promise<boolean> {
     // A running checkpoint may have started before the last change. The next one includes it.
     while (this.running !== undefined) await this.running;
+    return this.run();
+  }
+
+  /** The same for many callers: one write serves all that come while another one is under way. */
+  save(): Promise<boolean> {
+    this.next ??= this.writeNext();
+    return this.next;
+  }
+
+  private async writeNext(): Promise<boolean> {
+    while (this.running !== undefined) await this.running;
+    this.next = undefined;
     return this.run();
   }
 

@@ -16,6 +16,8 @@ const row = (subscriptionUid: string, fromOffset: number | null): LaneRow => ({
   haltedAt: null,
   filterRevision: 1,
   settled: null,
+  seek: 0,
+  putAt: null,
 });
 
 /** A topic of 40 partitions. Partition 3 returns no offsets, and 5 has no leader. */

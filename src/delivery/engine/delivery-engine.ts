@@ -18,19 +18,13 @@ import {
   type StoredException,
   type StoredSeek,
 } from '../core/checkpoint.js';
-import { ExtraAttempts } from '../core/extra-attempts.js';
 import { defaultLaneLimits, type LaneLimits } from '../core/lane.js';
 import { Checkpointer } from './checkpointer.js';
 import { claimPartitions, type ClaimServices } from './claim-partitions.js';
 import { PartitionOwner, type PartitionClaim } from './partition-owner.js';
-import type {
-  DeliveryListener,
-  DeliveryLog,
-  DeliveryTargets,
-  SubscriptionSource,
-} from './ports.js';
+import type { DeliveryLog, SubscriptionSource } from './ports.js';
 import { RecordLoader } from './record-loader.js';
-import { Subscriber, type SubscriberServices } from './subscriber.js';
+import type { Subscriber, SubscriberServices } from './subscriber.js';
 import { TopicSubscribers } from './topic-subscribers.js';
 
 /** Limits of one engine. */
@@ -50,14 +44,19 @@ export const defaultDeliveryLimits: DeliveryLimits = {
   handOverMs: 5_000,
 };
 
+/** Creates what delivers the events of a subscription in this process. */
+export type CreateSubscriber = (
+  state: SubscriptionState,
+  services: SubscriberServices,
+) => Subscriber;
+
 /** Dependencies of an engine. */
 export interface DeliveryEngineOptions {
   readonly groupId: string;
   readonly eventLog: EventLog;
   readonly store: CheckpointStore;
   readonly subscriptions: SubscriptionSource;
-  readonly targets: DeliveryTargets;
-  readonly listener: DeliveryListener;
+  readonly createSubscriber: CreateSubscriber;
   readonly clock: Clock;
   readonly log: DeliveryLog;
   /** Generates the ids of events that came without one. */
@@ -74,13 +73,11 @@ const SEEK_AGAIN_MS = 100;
 const WARN_AFTER = 4;
 const RECOUNTED_AT_ONCE = 20;
 const HAND_OVER_POLL_MS = 20;
-/** Enough for two subscriptions at the highest limit. */
-const EXTRA_ATTEMPTS = 512;
 
 /**
  * Delivers events to subscriptions: at least once, in the order of their keys if requested, and to
  * each subscription at its own pace. A consumer group distributes the partitions among processes.
- * The store has everything that is not settled. The delivery kind defines how to send an event.
+ * The store has everything that is not settled. The delivery kind defines how subscribers get their events.
  */
 export class DeliveryEngine implements PartitionGroupListener {
   private readonly limits: DeliveryLimits;
@@ -109,13 +106,11 @@ export class DeliveryEngine implements PartitionGroupListener {
     this.checkpointer = new Checkpointer(store, (owner) => this.onFenced(owner), log);
     this.services = {
       clock: options.clock,
-      targets: options.targets,
-      listener: options.listener,
       records: new RecordLoader(store, eventLog, options.nameOf),
       log,
       partitionCount: (topic) => eventLog.partitionCount(topic),
       maxExceptions: this.limits.maxExceptions,
-      extraAttempts: new ExtraAttempts(EXTRA_ATTEMPTS),
+      saves: () => this.checkpointer.healthy,
     };
   }
 
@@ -137,6 +132,21 @@ export class DeliveryEngine implements PartitionGroupListener {
   get trouble(): string | undefined {
     if (!this.checkpointer.healthy) return 'Delivery progress cannot be saved.';
     return this.group?.trouble?.message;
+  }
+
+  /** A subscription that this process knows, by uid. */
+  subscriber(uid: string): Subscriber | undefined {
+    return this.subscribers.get(uid);
+  }
+
+  /** Saves the present state with the next write. @returns whether that succeeded */
+  save(): Promise<boolean> {
+    return this.checkpointer.save();
+  }
+
+  /** Whether the last write of progress succeeded. */
+  get saves(): boolean {
+    return this.checkpointer.healthy;
   }
 
   /** Starts the engine, which joins the group in the background. */
@@ -213,7 +223,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   }
 
   private addSubscriber(state: SubscriptionState): void {
-    const subscriber = new Subscriber(state, this.services);
+    const subscriber = this.options.createSubscriber(state, this.services);
     this.subscribers.set(state.uid, subscriber);
     this.topicOf(state.topic).put(subscriber);
     for (const owner of this.ownersOf(state.topic)) owner.add(subscriber);

@@ -20,6 +20,8 @@ export interface LaneOwner {
   readonly name: PartitionName;
   /** Kafka's id of the topic. */
   readonly topicId: string;
+  /** Rises with each owner of the partition. */
+  readonly ownerEpoch: number;
   /** The next offset that is read for all subscriptions that follow live. */
   readonly liveOffset: number;
   /** Whether this process is certain to own the partition. */

@@ -81,13 +81,19 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     read.detach();
     const { offset } = read;
     const recordKey = read.key?.toString('latin1') ?? null;
-    this.lane.offer({ offset, recordKey, record: read }, readAt);
+    const due = this.subscriber.firstDue(read);
+    this.lane.offer({ offset, recordKey, record: read, due }, readAt);
     return true;
   }
 
   /** An attempt ended, with any result. */
   attemptEnded(): void {
     this.inFlight -= 1;
+    this.deliveryEnded();
+  }
+
+  /** A delivery has changes to store, and there may be room for others. */
+  deliveryEnded(): void {
     this.owner.attemptEnded();
     this.catchUp.wake();
   }

@@ -111,6 +111,10 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.unclaimed = storedLanesOf(claim);
   }
 
+  get ownerEpoch(): number {
+    return this.claim.ownerEpoch;
+  }
+
   get liveOffset(): number {
     return this.reads;
   }
@@ -220,9 +224,10 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       haltedAt: null,
       filterRevision: newestRevision(owned.subscriber.state),
       settled: null,
+      seek: seek.number,
+      putAt: offset,
     };
-    const { ownerEpoch } = this.claim;
-    const kept = await store.seek({ seek, ownerEpoch, row });
+    const kept = await store.seek({ seek, ownerEpoch: this.ownerEpoch, row });
     if (kept === undefined || this.lanes.get(subscriptionUid) !== owned) return true;
     this.lanes.delete(subscriptionUid);
     this.addLane(owned.subscriber, row, kept);
@@ -309,7 +314,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.roomMade.wake();
     for (const [lane, changes] of parts) {
       lane.lane.stored(changes);
-      if (changes.written.length > 0) lane.subscriber.pump();
+      if (changes.written.length + changes.ended.length > 0) lane.subscriber.pump();
     }
   }
 
@@ -329,6 +334,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
    */
   separateLanes(): void {
     for (const { lane } of this.lanes.values()) {
+      lane.review(Infinity, this.reads);
       const { followsLive, lowestUnsettled } = lane.place;
       if (followsLive && lowestUnsettled !== undefined) lane.goBehind('full', this.reads);
     }
@@ -391,7 +397,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const checkpoint: PartitionCheckpoint = {
       ...this.name,
       topicId: this.topicId,
-      ownerEpoch: this.claim.ownerEpoch,
+      ownerEpoch: this.ownerEpoch,
       sequence,
       floor,
       leaderEpoch: this.live.leaderEpochAt(this.next),

@@ -6,17 +6,36 @@ import type { CloudEvent } from '../../events/cloud-event.js';
 import type { LimitRange } from '../core/concurrency-limit.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 
-/** How a subscription's events are delivered. */
+/** When a subscription's events are delivered. */
 export interface DeliveryPolicy {
   /** Whether events of one key are delivered one after the other. */
   readonly ordered: boolean;
-  /** Concurrent attempts. */
-  readonly inFlight: LimitRange;
   /** Attempts that start per second, over all processes; null: no limit. */
   readonly maxPerSecond: number | null;
   readonly schedule: RetrySchedule;
+}
+
+/** How this process sends a subscription's events. */
+export interface PushPolicy extends DeliveryPolicy {
+  /** Concurrent attempts. */
+  readonly inFlight: LimitRange;
   /** The longest time that one attempt can take. */
   readonly attemptTimeoutMs: number;
+}
+
+/** How workers receive a subscription's events. */
+export interface PullPolicy extends DeliveryPolicy {
+  /** How long a lease lasts if its worker asks for no other time. */
+  readonly leaseMs: number;
+  /** How long an event is held back after its timestamp, unless it has a delay of its own. */
+  readonly delayMs: number;
+  /** Leased and delayed events. Beyond it, workers get only returned ones. */
+  readonly maxOutstanding: number;
+}
+
+/** Tells how to deliver the events of subscriptions. */
+export interface DeliveryPolicies<Policy extends DeliveryPolicy = DeliveryPolicy> {
+  policyOf(subscription: SubscriptionState): Policy;
 }
 
 /** An event on its way to a receiver. */
@@ -47,14 +66,13 @@ export type AttemptOutcome =
 
 /** The receiver of one version of a subscription, prepared once and used for each event. */
 export interface DeliveryTarget {
-  readonly policy: DeliveryPolicy;
+  readonly policy: PushPolicy;
   /** Rejects only with the signal's reason. */
   deliver(event: DeliverableEvent, signal: AbortSignal): Promise<AttemptOutcome>;
 }
 
 /** Creates the targets of subscriptions. */
-export interface DeliveryTargets {
-  policyOf(subscription: SubscriptionState): DeliveryPolicy;
+export interface DeliveryTargets extends DeliveryPolicies<PushPolicy> {
   prepare(subscription: SubscriptionState): DeliveryTarget;
   /** Called after the engine has stopped. */
   close(): Promise<void>;

@@ -1,106 +1,87 @@
-/**
- * Long because it decides everything about sending: what may be sent now, and what an attempt's
- * result means for the breaker, the limit, the lane and the subscription itself.
- */
 import type { Clock } from '../../common/clock.js';
 import type { BehindReason } from '../../kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '../../kafka/contracts/subscriptions.contracts.js';
-import { Breaker } from '../core/breaker.js';
-import { ConcurrencyLimit } from '../core/concurrency-limit.js';
 import type { Delivery } from '../core/delivery.js';
 import { ExceptionBudget } from '../core/exception-budget.js';
-import type { EndedAttempt } from '../core/limit-search.js';
-import type { ExtraAttempts } from '../core/extra-attempts.js';
 import type { Lane } from '../core/lane.js';
 import { RateLimit } from '../core/rate-limit.js';
-import { notBeforeOf, pauseAfter, type RetrySchedule } from '../core/retry-schedule.js';
+import type { RetrySchedule } from '../core/retry-schedule.js';
 import { SubscriptionMatcher } from '../subscription-matcher.js';
-import type {
-  AttemptOutcome,
-  DeliverableEvent,
-  DeliveryListener,
-  DeliveryLog,
-  DeliveryTarget,
-  DeliveryTargets,
-} from './ports.js';
-import { RecordMissing, type LoadingLane, type RecordLoader } from './record-loader.js';
+import type { LaneOwner } from './lane-owner.js';
+import type { DeliverableEvent, DeliveryLog, DeliveryPolicy } from './ports.js';
+import type { LoadingLane, RecordLoader } from './record-loader.js';
 
 /** Services that all subscribers of a process share. */
 export interface SubscriberServices {
   readonly clock: Clock;
-  readonly targets: DeliveryTargets;
-  readonly listener: DeliveryListener;
   readonly records: RecordLoader;
   readonly log: DeliveryLog;
   /** How many partitions a topic has; undefined: not known at present. */
   readonly partitionCount: (topic: string) => number | undefined;
   readonly maxExceptions: number;
-  readonly extraAttempts: ExtraAttempts;
+  /** Whether progress can be saved at present. */
+  readonly saves: () => boolean;
 }
 
 /** A lane, as its subscription uses it. */
 export interface SubscriberLane extends LoadingLane {
   readonly lane: Lane;
+  readonly owner: Pick<LaneOwner, 'name' | 'topicId' | 'ownerEpoch' | 'liveOffset'>;
   /** Whether this process is certain to own the partition. */
   readonly mayDeliver: boolean;
   /** @param probe if set, any delivery will do; this number from 0 to 1 chooses it */
   next(now: number, probe?: number): Delivery | undefined;
   eventOf(delivery: Delivery): DeliverableEvent;
   attemptEnded(): void;
+  deliveryEnded(): void;
   progressed(): void;
   goBehind(reason: BehindReason): void;
   subscriptionChanged(): void;
 }
 
-type Failed = Extract<AttemptOutcome, { outcome: 'failed' }>;
-
-/** The longest time for which one response of a receiver can stop the whole subscription. */
-const LONGEST_HOLD_MS = 300_000;
 /** How soon to look again while this process does not know what it owns, or how much of a topic. */
-const DOUBT_MS = 100;
-/** After a longer time of loading its record, an attempt needs a new start under the rate limit. */
-const LONGEST_LOAD_MS = 100;
-const LOAD_AGAIN_MS = 1_000;
-const WARN_EVERY_MS = 10_000;
-const REPORT_AGAIN_MS = 1_000;
+export const DOUBT_MS = 100;
 const LONGEST_SLEEP_MS = 60_000;
 
-/** One subscription in this process: its lanes, and the state that they share for sending. */
-export class Subscriber {
+/** One subscription in this process: its lanes, and the state that they share for delivering. */
+export abstract class Subscriber {
   readonly budget: ExceptionBudget;
-  private readonly breaker = new Breaker();
-  private readonly limit: ConcurrencyLimit;
-  private readonly rate: RateLimit;
+  protected readonly lanes = new Set<SubscriberLane>();
+  protected readonly rate: RateLimit;
   /** The partitions of the topic, including those of other processes. */
   private partitions = Infinity;
-  private readonly lanes = new Set<SubscriberLane>();
-  private readonly ended = new AbortController();
   private matcher: SubscriptionMatcher;
-  private target: DeliveryTarget;
-  private inFlight = 0;
-  /** Running attempts beyond where the limit begins. */
-  private extra = 0;
-  /** The delivery that tests the receiver while the breaker is open. */
-  private probe: Delivery | undefined;
-  /** Monotonic: no attempt starts before this time. */
-  private holdUntil = 0;
-  /** Monotonic: failures to load a record are not logged before this time. */
-  private quietUntil = 0;
-  /** Whether the receiver said that it is gone. A change of status resets this. */
-  private gone = false;
   private wakeTimer: NodeJS.Timeout | undefined;
   private wakeAt = Infinity;
 
   constructor(
     private current: SubscriptionState,
-    private readonly services: SubscriberServices,
+    protected readonly services: SubscriberServices,
   ) {
     this.budget = new ExceptionBudget(services.maxExceptions);
     this.matcher = new SubscriptionMatcher(current);
-    this.target = services.targets.prepare(current);
-    this.limit = new ConcurrencyLimit(this.target.policy.inFlight);
     this.rate = new RateLimit(services.clock.monotonicMs());
   }
+
+  protected abstract get policy(): DeliveryPolicy;
+
+  /** The longest time that one attempt can take. */
+  abstract get attemptTimeoutMs(): number;
+
+  /** Running attempts. */
+  abstract get busy(): number;
+
+  /** Whether its lanes should continue reading, because an event may be delivered soon. */
+  abstract get readsOn(): boolean;
+
+  /** Monotonic: until when the next attempt must wait, or had to. */
+  abstract get waitsUntil(): number;
+
+  /** Delivers everything that may be delivered now. @returns whether that was anything */
+  abstract pump(): boolean;
+
+  /** A user requested retries. */
+  abstract retryNow(): void;
 
   get state(): SubscriptionState {
     return this.current;
@@ -111,20 +92,11 @@ export class Subscriber {
   }
 
   get ordered(): boolean {
-    return this.target.policy.ordered;
+    return this.policy.ordered;
   }
 
   get schedule(): RetrySchedule {
-    return this.target.policy.schedule;
-  }
-
-  get attemptTimeoutMs(): number {
-    return this.target.policy.attemptTimeoutMs;
-  }
-
-  /** Running attempts. */
-  get busy(): number {
-    return this.inFlight;
+    return this.policy.schedule;
   }
 
   /** Whether the subscription is paused or disabled. */
@@ -132,18 +104,13 @@ export class Subscriber {
     return this.current.status !== 'active';
   }
 
-  /** Whether its lanes should continue reading, because an event may be sent soon. */
-  get readsOn(): boolean {
-    return !this.halted && !this.gone && this.breaker.allows(this.services.clock.monotonicMs());
-  }
-
-  /** Monotonic: until when the receiver or the rate limit delays the next attempt. */
-  get waitsUntil(): number {
-    return this.blockedUntil(this.services.clock.monotonicMs());
-  }
-
   matches(...judged: Parameters<SubscriptionMatcher['matches']>): boolean {
     return this.matcher.matches(...judged);
+  }
+
+  /** When an event may be delivered for the first time, Unix milliseconds; null: at once. */
+  firstDue(_event: DeliverableEvent): number | null {
+    return null;
   }
 
   attach(lane: SubscriberLane): void {
@@ -156,64 +123,23 @@ export class Subscriber {
 
   /** Applies a change of the subscription. */
   update(state: SubscriptionState): void {
-    const changed = state.status !== this.current.status || state.since !== this.current.since;
-    if (changed) this.gone = false;
-    const settings = state.settings !== this.current.settings;
     this.current = state;
     this.matcher = new SubscriptionMatcher(state);
-    if (settings || changed) this.target = this.services.targets.prepare(state);
-    this.limit.setRange(this.target.policy.inFlight);
     for (const lane of this.lanes) lane.subscriptionChanged();
     this.pump();
   }
 
-  /** A user requested retries: the breaker allows a probe now, and the receiver's pause ends. */
-  retryNow(): void {
-    this.holdUntil = 0;
-    this.breaker.probeNow();
-    this.goOn();
-  }
-
-  /** Aborts running attempts, because the subscription was deleted or the process stops. */
+  /** Stops everything, because the subscription was deleted or the process stops. */
   end(): void {
     clearTimeout(this.wakeTimer);
-    this.ended.abort();
-  }
-
-  /** Sends everything that may be sent now. @returns whether that was anything */
-  pump(): boolean {
-    if (this.ended.signal.aborted) return false;
-    const now = this.services.clock.now().getTime();
-    // One moment for all: what becomes possible after it gets a timer.
-    const mono = this.services.clock.monotonicMs();
-    let sends = false;
-    while (this.mayStart(mono)) {
-      const found = this.nextOf(now);
-      if (found === undefined) break;
-      sends = true;
-      found.delivery.startedAt = mono;
-      this.rate.started(mono);
-      void this.attempt(found.owned, found.delivery);
-    }
-    this.planWake(now, mono);
-    return sends;
-  }
-
-  private mayStart(mono: number): boolean {
-    if (this.halted || this.gone || !this.hasRoom) return false;
-    return mono >= this.blockedUntil(mono) && this.breaker.allows(mono);
-  }
-
-  private blockedUntil(now: number): number {
-    return Math.max(this.holdUntil, this.nextOfRate(now));
   }
 
   /**
    * When the rate limit allows the next attempt. Each process has a part of the rate: the share of
    * the topic's partitions that it owns. So all processes together never exceed the rate.
    */
-  private nextOfRate(now: number): number {
-    const { maxPerSecond } = this.target.policy;
+  protected nextOfRate(now: number): number {
+    const { maxPerSecond } = this.policy;
     if (maxPerSecond === null) this.rate.setRate(null, now);
     else {
       this.partitions = this.services.partitionCount(this.current.topic) ?? this.partitions;
@@ -223,201 +149,19 @@ export class Subscriber {
     return this.rate.nextAt;
   }
 
-  /** Whether the limits allow one more attempt. The end of each attempt makes room. */
-  private get hasRoom(): boolean {
-    if (this.inFlight >= this.limit.value) return false;
-    const isExtra = this.inFlight >= this.target.policy.inFlight.from;
-    if (!isExtra || !this.services.extraAttempts.exhausted) return true;
-    // The search must know what limits the attempts, or it could not lower that.
-    this.limit.restrict(this.inFlight);
-    return false;
-  }
-
-  /** Lanes take turns: a lane that returned a delivery moves to the end. */
-  private nextOf(
-    now: number,
-  ): { readonly owned: SubscriberLane; readonly delivery: Delivery } | undefined {
-    const probe = this.breaker.state === 'closed' ? undefined : Math.random();
-    for (const owned of this.lanes) {
-      if (!owned.mayDeliver) continue;
-      const delivery = owned.next(now, probe);
-      if (delivery === undefined) continue;
-      this.lanes.delete(owned);
-      this.lanes.add(owned);
-      return { owned, delivery };
-    }
-    return undefined;
-  }
-
-  private async attempt(owned: SubscriberLane, delivery: Delivery): Promise<void> {
-    this.count(1);
-    const among = this.inFlight;
-    let ended: Pick<EndedAttempt, 'delivered' | 'tookMs'> | undefined;
-    if (this.breaker.state === 'open') this.probe = delivery;
-    this.breaker.started();
-    try {
-      if (delivery.record === undefined) {
-        await this.services.records.load(owned, delivery);
-        if (!this.maySendNow(owned, delivery)) return this.takeBack(owned, delivery);
-      }
-      const startedAt = this.services.clock.monotonicMs();
-      const outcome = await this.target.deliver(owned.eventOf(delivery), this.ended.signal);
-      const tookMs = this.services.clock.monotonicMs() - startedAt;
-      ended = { delivered: outcome.outcome === 'delivered', tookMs };
-      this.services.listener.attempted(this.current, outcome);
-      this.judge(owned, delivery, outcome);
-    } catch (error) {
-      this.abandon(delivery);
-      this.giveBack(owned, delivery, error);
-    } finally {
-      if (delivery === this.probe) this.probe = undefined;
-      const wasFull = this.inFlight >= this.limit.value;
-      this.count(-1);
-      owned.attemptEnded();
-      const heldBack = this.pump() && wasFull;
-      const timeoutMs = this.attemptTimeoutMs;
-      if (ended !== undefined) this.limit.ended({ ...ended, timeoutMs, among, heldBack });
-    }
-  }
-
-  private count(change: 1 | -1): void {
-    this.inFlight += change;
-    const extra = Math.max(0, this.inFlight - this.target.policy.inFlight.from);
-    this.services.extraAttempts.change(this.extra, extra);
-    this.extra = extra;
-  }
-
-  /** While a record was loaded, another process may have taken over, or a user paused delivery. */
-  private maySendNow(owned: SubscriberLane, { startedAt }: Delivery): boolean {
-    if (!owned.mayDeliver || this.halted || this.gone) return false;
-    // Attempts that all waited for a slow database would otherwise exceed the rate together.
-    const loadMs = this.services.clock.monotonicMs() - startedAt;
-    return this.target.policy.maxPerSecond === null || loadMs <= LONGEST_LOAD_MS;
-  }
-
-  /** The attempt ended without a result that says anything about the receiver. */
-  private abandon(delivery: Delivery): void {
-    if (delivery === this.probe) this.breaker.probeAbandoned();
-  }
-
-  private takeBack(owned: SubscriberLane, delivery: Delivery): void {
-    this.abandon(delivery);
-    owned.lane.putBack(delivery, delivery.due ?? this.services.clock.now().getTime());
-  }
-
-  private judge(owned: SubscriberLane, delivery: Delivery, outcome: AttemptOutcome): void {
-    switch (outcome.outcome) {
-      case 'delivered':
-        this.breaker.succeeded();
-        owned.lane.delivered(delivery);
-        return;
-      case 'failed':
-        this.onFailure(owned, delivery, outcome);
-        return;
-      case 'gone':
-        this.takeBack(owned, delivery);
-        this.onGone();
-        return;
-      case 'refused':
-        this.abandon(delivery);
-        owned.lane.die(delivery, outcome.error);
-        this.services.listener.deadLettered(this.current);
-    }
-  }
-
-  private onFailure(owned: SubscriberLane, delivery: Delivery, failed: Failed): void {
-    const mono = this.services.clock.monotonicMs();
-    if (failed.slowDown) this.slowDown(failed.retryAfterMs ?? 0);
-    const wasClosed = this.breaker.state === 'closed';
-    // An attempt from before the breaker opened says nothing about the receiver's present state.
-    const isLate = !wasClosed && delivery !== this.probe;
-    const isOpen = isLate || this.breaker.failed(mono);
-    const decides = delivery.isExtra || delivery === this.probe;
-    this.waitAgain(owned, delivery, failed, wasClosed);
-    if (!isOpen) return;
-    // A receiver that has just recovered may not bear as much as before.
-    this.limit.restrict(0);
-    for (const each of this.lanes) each.goBehind('breaker');
-    if (decides) for (const each of this.lanes) each.lane.giveUpRetries();
-  }
-
-  /** @param counts whether the failure uses up an attempt; that of a requested retry never does */
-  private waitAgain(
-    owned: SubscriberLane,
-    delivery: Delivery,
-    { error, retryAfterMs = 0 }: Failed,
-    counts: boolean,
-  ): void {
-    const now = this.services.clock.now().getTime();
-    if (delivery.isExtra) {
-      return owned.lane.retryFailed(delivery, notBeforeOf(now, retryAfterMs), error);
-    }
-    if (!counts) return owned.lane.putBack(delivery, now);
-    const extra = { random: Math.random(), retryAfterMs };
-    const pause = pauseAfter(this.schedule, delivery.attempts + 1, now, extra);
-    if (pause !== undefined) return owned.lane.retry(delivery, pause, error);
-    owned.lane.die(delivery, error);
-    this.services.listener.deadLettered(this.current);
-  }
-
-  private slowDown(retryAfterMs: number): void {
-    this.limit.slowDown();
-    const hold = Math.min(retryAfterMs, LONGEST_HOLD_MS);
-    this.holdUntil = Math.max(this.holdUntil, this.services.clock.monotonicMs() + hold);
-  }
-
-  /** Stops sending, and reports the gone receiver until the listener accepts that. */
-  private onGone(): void {
-    if (this.gone) return;
-    this.gone = true;
-    for (const owned of this.lanes) owned.goBehind('halted');
-    const report = (): void => {
-      if (!this.gone || this.ended.signal.aborted) return;
-      this.services.listener.gone(this.current).catch((error: unknown) => {
-        this.services.log.warn(`Disabling ${this.current.id} failed, will retry: ${error}`);
-        setTimeout(report, REPORT_AGAIN_MS).unref();
-      });
-    };
-    report();
-  }
-
-  private giveBack(owned: SubscriberLane, delivery: Delivery, error: unknown): void {
-    if (this.ended.signal.aborted) return;
-    if (error instanceof RecordMissing) return owned.lane.vanish(delivery, error.reason);
-    const mono = this.services.clock.monotonicMs();
-    if (mono >= this.quietUntil) {
-      this.quietUntil = mono + WARN_EVERY_MS;
-      const { id } = this.current;
-      this.services.log.warn(`${id}: cannot send offset ${delivery.offset} yet: ${String(error)}`);
-    }
-    owned.lane.putBack(delivery, this.services.clock.now().getTime() + LOAD_AGAIN_MS);
-    this.holdUntil = Math.max(this.holdUntil, mono + LOAD_AGAIN_MS / 10);
-  }
-
-  /** Sets a timer if only time delays the next delivery. All other changes call `pump`. */
-  private planWake(now: number, mono: number): void {
-    if (this.halted || this.gone) return;
-    const blockedUntil = Math.max(this.blockedUntil(mono), this.breaker.nextProbeAt ?? 0);
-    let at = blockedUntil > mono ? blockedUntil : Infinity;
-    for (const owned of this.lanes) {
-      if (!owned.mayDeliver || blockedUntil === Infinity) at = Math.min(at, mono + DOUBT_MS);
-      else if (owned.lane.nextDue !== undefined && this.hasRoom) {
-        at = Math.min(at, Math.max(blockedUntil, mono + owned.lane.nextDue - now));
-      }
-    }
+  /** Goes on at a monotonic time. The last call counts. @param at Infinity: only a change goes on */
+  protected wake(at: number, mono: number): void {
     if (at === Infinity || (this.wakeTimer !== undefined && this.wakeAt === at)) return;
     clearTimeout(this.wakeTimer);
     this.wakeAt = at;
     const inMs = Math.min(Math.max(1, Math.ceil(at - mono)), LONGEST_SLEEP_MS);
-    this.wakeTimer = setTimeout(() => this.onWake(), inMs).unref();
+    this.wakeTimer = setTimeout(() => {
+      this.wakeTimer = undefined;
+      this.goOn();
+    }, inMs).unref();
   }
 
-  private onWake(): void {
-    this.wakeTimer = undefined;
-    this.goOn();
-  }
-
-  private goOn(): void {
+  protected goOn(): void {
     this.pump();
     for (const owned of this.lanes) owned.progressed();
   }

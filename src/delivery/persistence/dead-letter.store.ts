@@ -1,5 +1,6 @@
 import type { DataSource } from 'typeorm';
 
+import { columnsOf } from '../../database/columns-of.js';
 import type {
   AttemptFault,
   DeadLetterSummary,
@@ -49,6 +50,22 @@ export class DeadLetterStore {
       [subscriptionUid, after.deadAt, after.id, limit],
     );
     return rows.map(summaryOf);
+  }
+
+  /** Those of these events that are dead letters. */
+  async deadAmong<Name extends Pick<RecordPlace, 'topicId' | 'partition' | 'offset'>>(
+    subscriptionUid: string,
+    names: readonly Name[],
+  ): Promise<ReadonlySet<Name>> {
+    const rows = await this.dataSource.query<{ place: string }[]>(
+      `SELECT n.place FROM exceptions e
+         JOIN unnest($2::text[], $3::int[], $4::bigint[])
+             WITH ORDINALITY AS n (topic_id, partition, "offset", place)
+           ON e.topic_id = n.topic_id AND e.partition = n.partition AND e."offset" = n."offset"
+       WHERE e.subscription_uid = $1 AND e.state = 'dead'`,
+      [subscriptionUid, ...columnsOf(names, 'topicId', 'partition', 'offset')],
+    );
+    return new Set(rows.flatMap(({ place }) => names[Number(place) - 1] ?? []));
   }
 
   /** One of a subscription's dead letters. */

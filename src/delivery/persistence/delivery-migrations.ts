@@ -2,6 +2,7 @@ import { AskedRetries1797730000000 } from './asked-retries.migration.js';
 import { DeliveryTables1795500000000 } from './delivery-tables.migration.js';
 import { Endpoints1797740000000 } from './endpoints.migration.js';
 import { KeepPauses1797720000000 } from './keep-pauses.migration.js';
+import { LaneStarts1798500000000 } from './lane-starts.migration.js';
 import { Seeks1798200000000 } from './seeks.migration.js';
 import { SettledOffsets1798100000000 } from './settled-offsets.migration.js';
 
@@ -13,4 +14,5 @@ export const deliveryMigrations = [
   Endpoints1797740000000,
   SettledOffsets1798100000000,
   Seeks1798200000000,
+  LaneStarts1798500000000,
 ] as const;

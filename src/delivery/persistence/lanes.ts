@@ -21,19 +21,19 @@ export async function storeLanes(
   await manager.query(
     `INSERT INTO lanes
        (subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-         settled_until, unsettled, settled_by)
+         settled_until, unsettled, settled_by, seek, put_at)
      SELECT subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-       settled_until, unsettled::bigint[], settled_by
+       settled_until, unsettled::bigint[], settled_by, seek, put_at
      FROM unnest($3::uuid[], $1::text[], $2::int[], $4::bigint[], $5::text[], $6::timestamptz[],
-         $7::int[], $8::bigint[], $9::text[], $10::bigint[])
+         $7::int[], $8::bigint[], $9::text[], $10::bigint[], $11::bigint[], $12::bigint[])
        AS w (subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-         settled_until, unsettled, settled_by)
+         settled_until, unsettled, settled_by, seek, put_at)
      WHERE ${OF_KNOWN_SUBSCRIPTION}
      ON CONFLICT (subscription_uid, partition) DO UPDATE
      SET topic = excluded.topic, from_offset = excluded.from_offset, reason = excluded.reason,
        halted_at = excluded.halted_at, filter_revision = excluded.filter_revision,
        settled_until = excluded.settled_until, unsettled = excluded.unsettled,
-       settled_by = excluded.settled_by,
+       settled_by = excluded.settled_by, seek = excluded.seek, put_at = excluded.put_at,
        updated_at = clock_timestamp()`,
     [
       ...columnsOf(lanes, 'topic', 'partition', 'subscriptionUid', 'fromOffset', 'reason'),
@@ -43,6 +43,8 @@ export async function storeLanes(
       // An array of arrays would have to be rectangular.
       lanes.map(({ settled }) => settled && `{${settled.except.join()}}`),
       lanes.map(({ ownerEpoch }) => ownerEpoch),
+      lanes.map(({ seek }) => seek),
+      lanes.map(({ putAt }) => putAt),
     ],
   );
 }
@@ -71,7 +73,7 @@ export async function lanesOf(
   return manager.query<StoredLane[]>(
     `SELECT topic, partition, json_build_object('subscriptionUid', subscription_uid,
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
-       'haltedAt', round(extract(epoch FROM halted_at) * 1000),
+       'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
        'settled', CASE WHEN settled_by = owner_epoch AND settled_until IS NOT NULL
          THEN json_build_object('until', settled_until, 'except', unsettled) END) AS lane
      FROM lanes JOIN partition_floors USING (topic, partition)

@@ -9,8 +9,8 @@ import {
 import type { PageRequest, WaitingPage } from '../../kafka/contracts/delivery-requests.js';
 import type { EventSummary, WaitingEvent } from '../../kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '../../kafka/contracts/subscriptions.contracts.js';
-import { DELIVERY_TARGETS } from '../delivery-module.options.js';
-import type { DeliveryTargets } from '../engine/ports.js';
+import { DELIVERY_POLICIES } from '../delivery-module.options.js';
+import type { DeliveryPolicies } from '../engine/ports.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { WaitingEvents } from '../waiting-events.js';
 import { SubscriptionProgress } from '../subscription-progress.js';
@@ -19,7 +19,7 @@ import { SubscriptionProgress } from '../subscription-progress.js';
 @Injectable()
 export class ListWaitingEvents {
   constructor(
-    @Inject(DELIVERY_TARGETS) private readonly targets: DeliveryTargets,
+    @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies,
     private readonly directory: SubscriptionDirectory,
     private readonly progress: SubscriptionProgress,
     private readonly store: WaitingStore,
@@ -54,7 +54,7 @@ export class ListWaitingEvents {
   ): string | null {
     if (subscription.status !== 'active') return null;
     if (state !== 'retry' || attempts === 0 || due === null) return null;
-    const { schedule } = this.targets.policyOf(subscription);
+    const { schedule } = this.policies.policyOf(subscription);
     const at = pause === null ? due : dueUnder(schedule, attempts, { ...pause, due });
     return new Date(at).toISOString();
   }

@@ -2,6 +2,7 @@ import * as access from './access.contracts.js';
 import * as catalog from './catalog.contracts.js';
 import { contractsIn, type Contract } from './contract.js';
 import * as ingest from './ingest.contracts.js';
+import * as queues from './queues.contracts.js';
 import * as streams from './streams.contracts.js';
 import * as subscriptions from './subscriptions.contracts.js';
 import * as webhookEndpoints from './webhook-endpoints.contracts.js';
@@ -12,6 +13,7 @@ export const allContracts: readonly Contract[] = [
   access,
   catalog,
   ingest,
+  queues,
   streams,
   subscriptions,
   webhookEndpoints,

@@ -5,6 +5,7 @@ export const moduleNames = [
   'ingest',
   'subscriptions',
   'streams',
+  'queues',
   'webhooks',
 ] as const;
 

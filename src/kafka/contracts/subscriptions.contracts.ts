@@ -5,21 +5,24 @@ import {
   type JsonSchema,
   type StoredForm,
 } from './contract.js';
+import { queueSettingsSchema, type QueueSettings } from './queue-settings.js';
 import { webhookSettingsSchema, type WebhookSettings } from './webhook-settings.js';
 
 /** How Millrace delivers a subscription's events. */
-export const subscriptionKinds = ['stream', 'webhook'] as const;
+export const subscriptionKinds = ['stream', 'queue', 'webhook'] as const;
 export type SubscriptionKind = (typeof subscriptionKinds)[number];
 
 /** The delivery settings of each kind; null: it has none. */
 export interface SettingsByKind {
   readonly stream: null;
+  readonly queue: QueueSettings;
   readonly webhook: WebhookSettings;
 }
 
 /** The schema of each kind's settings. */
 const settingsSchemas: Readonly<Record<SubscriptionKind, JsonSchema>> = {
   stream: { type: 'null' },
+  queue: queueSettingsSchema,
   webhook: webhookSettingsSchema,
 };
 

@@ -20,8 +20,7 @@ import { WebhookReports } from './use-cases/webhook-reports.js';
       module: 'webhooks',
       kind: 'webhook',
       requests: webhookRequests,
-      targets: WebhookTargets,
-      reporter: WebhookReports,
+      mode: { targets: WebhookTargets, reporter: WebhookReports },
       controllers: [WebhooksHandlers],
       providers: [
         { provide: ENDPOINT_LIMITS, useValue: endpointLimits },

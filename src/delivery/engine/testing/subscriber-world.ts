@@ -6,9 +6,10 @@ import { ExceptionBudget } from '../../core/exception-budget.js';
 import { ExtraAttempts } from '../../core/extra-attempts.js';
 import { defaultLaneLimits, Lane } from '../../core/lane.js';
 import type { Delivery } from '../../core/delivery.js';
-import type { AttemptOutcome, DeliverableEvent, DeliveryPolicy } from '../ports.js';
+import type { AttemptOutcome, DeliverableEvent, PushPolicy } from '../ports.js';
 import type { RecordLoader } from '../record-loader.js';
-import { Subscriber, type SubscriberLane, type SubscriberServices } from '../subscriber.js';
+import { PushSubscriber, type PushServices } from '../push-subscriber.js';
+import type { SubscriberLane } from '../subscriber.js';
 
 const record = { key: null, value: null, headers: [], timestamp: 0 };
 const state = {
@@ -32,11 +33,11 @@ export class SubscriberWorld {
   readonly starts: number[] = [];
   /** How many partitions the topic has. The subscription has one of them here. */
   partitions: number | undefined = 1;
-  private policy: DeliveryPolicy;
+  private policy: PushPolicy;
   private offset = 0;
   private sent = 0;
   private readonly lane: Lane;
-  readonly subscriber: Subscriber;
+  readonly subscriber: PushSubscriber;
 
   constructor(inFlight: LimitRange, extraAttempts = new ExtraAttempts(1_000)) {
     const schedule = { pausesMs: [1_000], jitter: 0 };
@@ -49,7 +50,7 @@ export class SubscriberWorld {
         this.most = Math.max(this.most, this.open.length);
       });
     const ignore = (): void => undefined;
-    const services: SubscriberServices = {
+    const services: PushServices = {
       clock: { now: () => new Date(this.nowMs), monotonicMs: () => (this.nowMs += this.lookMs) },
       targets: {
         prepare: () => ({ policy: this.policy, deliver }),
@@ -61,9 +62,10 @@ export class SubscriberWorld {
       log: { log: ignore, warn: ignore },
       partitionCount: () => this.partitions,
       maxExceptions: 100,
+      saves: () => true,
       extraAttempts,
     };
-    this.subscriber = new Subscriber(state, services);
+    this.subscriber = new PushSubscriber(state, services);
     this.lane = new Lane({
       subscriptionUid: 'u',
       topicId: 't',
@@ -146,7 +148,7 @@ export class SubscriberWorld {
     const ignore = (): void => undefined;
     return {
       lane: this.lane,
-      owner: { name: { topic: 't', partition: 0 }, topicId: 't' },
+      owner: { name: { topic: 't', partition: 0 }, topicId: 't', ownerEpoch: 1, liveOffset: 0 },
       mayDeliver: true,
       next: (now, probe) => {
         const delivery = this.lane.next(now, probe);
@@ -155,6 +157,7 @@ export class SubscriberWorld {
       },
       eventOf: () => ({}) as DeliverableEvent,
       attemptEnded: ignore,
+      deliveryEnded: ignore,
       progressed: ignore,
       goBehind: ignore,
       subscriptionChanged: ignore,

@@ -10,7 +10,7 @@ import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
 import { PageQuery } from '../../../common/http/page-query.js';
 import { parseExactly } from '../../../common/json/exact-numbers.js';
-import { envelopeOf } from '../domain/event-envelope.js';
+import { envelopeOf } from '../../../events/event-envelope.js';
 import { ParameterInvalid } from '../domain/streams.errors.js';
 import { GetEvent } from '../use-cases/get-event.js';
 import { LookAtEvents } from '../use-cases/look-at-events.js';

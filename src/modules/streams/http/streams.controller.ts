@@ -17,7 +17,7 @@ import type { FastifyReply } from 'fastify';
 import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../auth/principal.js';
 import { RequireScope, TakesReadToken } from '../../../auth/require-scope.decorator.js';
-import { envelopeOf } from '../domain/event-envelope.js';
+import { envelopeOf } from '../../../events/event-envelope.js';
 import { FormatUnknown } from '../domain/streams.errors.js';
 import type { PolledItems } from '../reading/poll-session.js';
 import { Readers } from '../reading/readers.js';

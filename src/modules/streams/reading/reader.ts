@@ -6,7 +6,7 @@ import type { PlaceNames } from '../../../delivery/place-names.js';
 import type { SubscriptionState } from '../../../kafka/contracts/subscriptions.contracts.js';
 import type { EventLog, LogRecord } from '../../../kafka/log/event-log.js';
 import { cursorHead, type Cursor } from '../domain/cursor.js';
-import { placeOf } from '../domain/event-envelope.js';
+import { placeOf } from '../../../events/event-envelope.js';
 import type { Gap, LogState, Reconciled } from '../../../kafka/log/position.js';
 import { newestRevision, SubscriptionMatcher } from '../../../delivery/subscription-matcher.js';
 import type { Claim } from '../persistence/lease.store.js';

@@ -7,7 +7,7 @@ import { compileFilter, type EventPredicate } from '../../../events/filter/compi
 import { applicationHeaders } from '../../../events/record-headers.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '../../../kafka/log/event-log.js';
 import { LogOffsetOutOfRange } from '../../../kafka/log/log.errors.js';
-import type { EventPlace } from '../domain/event-envelope.js';
+import type { EventPlace } from '../../../events/event-envelope.js';
 import { encodeLook } from '../domain/look-cursor.js';
 import { BoundedScan, type Stretch, type UnreadablePart } from '../reading/bounded-scan.js';
 import { LookStart, type LookedTopic, type LookWhere } from '../reading/look-start.js';

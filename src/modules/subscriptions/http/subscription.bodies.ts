@@ -22,6 +22,7 @@ import {
 } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { recordHeaderLimits } from '../domain/record-headers.js';
 import { startSchema } from './start.openapi.js';
+import { QueueBody } from '../kinds/queue/http/queue.bodies.js';
 import { WebhookBody, WebhookPatchBody } from '../kinds/webhook/http/webhook.bodies.js';
 
 const MAX_NAME = 249;
@@ -51,7 +52,7 @@ class SubscriptionOptions {
     type: [String],
     nullable: true,
     description:
-      'Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream.',
+      'Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream or a queue.',
     example: ['x-request-id'],
   })
   @IsOptional()
@@ -80,6 +81,13 @@ class SubscriptionDefinition extends SubscriptionOptions {
   @IsString()
   @MaxLength(MAX_NAME)
   readonly kind!: string;
+
+  @ApiPropertyOptional({ type: QueueBody, nullable: true, description: 'For kind `queue`.' })
+  @IsOptional()
+  @IsObject()
+  @ValidateNested()
+  @Type(() => QueueBody)
+  readonly queue?: QueueBody | null;
 
   @ApiPropertyOptional({ type: WebhookBody, nullable: true, description: 'For kind `webhook`.' })
   @IsOptional()
@@ -122,6 +130,13 @@ export class PatchSubscriptionBody extends SubscriptionOptions {
   @IsString()
   @MaxLength(MAX_NAME)
   readonly kind?: string;
+
+  @ApiPropertyOptional({ type: QueueBody, description: 'Merged into the present settings.' })
+  @IsOptional()
+  @IsObject()
+  @ValidateNested()
+  @Type(() => QueueBody)
+  readonly queue?: QueueBody | null;
 
   @ApiPropertyOptional({ type: WebhookPatchBody, description: 'Merged into the present settings.' })
   @IsOptional()

@@ -14,6 +14,7 @@ import type { SettingsView } from '../kinds/settings-fields.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
 import { startSchema } from './start.openapi.js';
 import { LastFailureView } from './delivery.views.js';
+import { QueueView } from '../kinds/queue/http/queue.view.js';
 import { WebhookView } from '../kinds/webhook/http/webhook.view.js';
 
 /** A subscription in a response. */
@@ -45,6 +46,9 @@ export class SubscriptionView {
   @ApiProperty({ type: [String], description: 'Kafka headers that events are delivered with.' })
   readonly recordHeaders: readonly string[];
 
+  @ApiProperty({ type: QueueView, nullable: true, description: 'Only for kind `queue`.' })
+  readonly queue: QueueView | null;
+
   @ApiProperty({ type: WebhookView, nullable: true, description: 'Only for kind `webhook`.' })
   readonly webhook: WebhookView | null;
 
@@ -75,7 +79,7 @@ export class SubscriptionView {
   })
   readonly lastFailure: LastFailureView | null;
 
-  constructor(subscription: Subscription, { webhook }: SettingsView) {
+  constructor(subscription: Subscription, { queue, webhook }: SettingsView) {
     this.uid = subscription.uid;
     this.id = subscription.id;
     this.topic = subscription.topic;
@@ -85,6 +89,7 @@ export class SubscriptionView {
     this.start = subscription.requestedStart;
     this.startOffsets = subscription.start;
     this.recordHeaders = subscription.recordHeaders;
+    this.queue = queue;
     this.webhook = webhook;
     this.status = subscription.status;
     this.reason = subscription.reason;

@@ -49,6 +49,7 @@ const inputOf = (body: PutSubscriptionBody): SubscriptionInput => ({
   ...body,
   filter: body.filter ?? null,
   recordHeaders: body.recordHeaders ?? [],
+  queue: body.queue ?? null,
   webhook: body.webhook ?? null,
 });
 

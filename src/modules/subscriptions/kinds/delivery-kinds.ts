@@ -13,6 +13,7 @@ import {
   type StreamStats,
 } from '../../../kafka/contracts/streams.contracts.js';
 import type { SubscriptionKind } from '../../../kafka/contracts/subscriptions.contracts.js';
+import { queueRequests } from '../../../kafka/contracts/queues.contracts.js';
 import { testWebhook, webhookRequests } from '../../../kafka/contracts/webhooks.contracts.js';
 import { InjectRequestClient } from '../../../kafka/transport/client/inject-request-client.decorator.js';
 import type {
@@ -38,6 +39,7 @@ export type ReplyOf<Name extends KindRequest> = NonNullable<KindRequests[Name]['
 /** The requests that the module of each kind handles. */
 const requestsByKind: Readonly<Record<SubscriptionKind, Partial<KindRequests>>> = {
   stream: { stats: getStreamStats, gaps: listStreamGaps, seek: seekStream },
+  queue: queueRequests,
   webhook: { ...webhookRequests, test: testWebhook },
 };
 

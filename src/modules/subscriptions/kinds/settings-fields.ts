@@ -1,16 +1,21 @@
+import type { QueueSettings } from '../../../kafka/contracts/queue-settings.js';
+import type { QueueInput } from './queue/domain/queue-definition.js';
 import type { WebhookDefinition, WebhookInput } from './webhook/domain/webhook-definition.js';
 
 /** Settings in a request, with a field for each kind that has settings. */
 export interface SettingsInput {
+  readonly queue: QueueInput | null;
   readonly webhook: WebhookInput | null;
 }
 
 /** Creates the new settings from the present ones; null: the subscription has none. */
 export interface SettingsWish {
+  readonly queue: (present: QueueSettings | null) => QueueInput | null;
   readonly webhook: (present: WebhookDefinition | null) => WebhookInput | null;
 }
 
 /** Settings in a response. */
 export interface SettingsView {
+  readonly queue: QueueSettings | null;
   readonly webhook: WebhookDefinition | null;
 }

@@ -8,6 +8,8 @@ import {
 import type { SettingsInput, SettingsView, SettingsWish } from './settings-fields.js';
 import { UnknownKind } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
+import { designQueue, reviseQueue } from './queue/domain/queue-definition.js';
+import { QueueUnexpected } from './queue/domain/queue.errors.js';
 import { WebhookUnexpected } from './webhook/domain/webhook.errors.js';
 import { WebhookDefinitions } from './webhook/use-cases/webhook-definitions.js';
 
@@ -16,16 +18,21 @@ import { WebhookDefinitions } from './webhook/use-cases/webhook-definitions.js';
 export class SubscriptionSettings {
   constructor(private readonly webhooks: WebhookDefinitions) {}
 
-  /** @throws WebhookUnexpected, and the errors of WebhookDefinitions.create */
+  /**
+   * @throws QueueUnexpected, WebhookUnexpected, QueueBackoffInvalid, and the errors of
+   *   WebhookDefinitions.create
+   */
   async create(
     uid: string,
     kind: SubscriptionKind,
-    { webhook }: SettingsInput,
+    { queue, webhook }: SettingsInput,
   ): Promise<KindAndSettings> {
+    requireOnlyOwn(kind, { queue, webhook });
     switch (kind) {
       case 'stream':
-        if (webhook !== null) throw new WebhookUnexpected(kind);
         return { kind, settings: null };
+      case 'queue':
+        return { kind, settings: designQueue(queue) };
       case 'webhook':
         return { kind, settings: await this.webhooks.create(uid, webhook) };
     }
@@ -33,13 +40,22 @@ export class SubscriptionSettings {
 
   /**
    * The subscription with the new settings, or the same object if nothing changes.
-   * @throws WebhookUnexpected, and the errors of WebhookDefinitions.revise
+   * @throws QueueUnexpected, WebhookUnexpected, QueueBackoffInvalid, and the errors of
+   *   WebhookDefinitions.revise
    */
   revise(present: Subscription, wish: SettingsWish): Subscription {
+    const { kind } = present;
+    requireOnlyOwn(kind, {
+      queue: kind === 'queue' ? null : wish.queue(null),
+      webhook: kind === 'webhook' ? null : wish.webhook(null),
+    });
     switch (present.kind) {
       case 'stream':
-        if (wish.webhook(null) !== null) throw new WebhookUnexpected(present.kind);
         return present;
+      case 'queue': {
+        const settings = reviseQueue(present.settings, wish.queue(present.settings));
+        return settings === present.settings ? present : { ...present, settings };
+      }
       case 'webhook': {
         const settings = this.webhooks.revise(present.uid, present.settings, wish.webhook);
         return settings === present.settings ? present : { ...present, settings };
@@ -61,8 +77,17 @@ export class SubscriptionSettings {
 
   /** @throws SealBroken */
   show({ uid, kind, settings }: Subscription): SettingsView {
-    return { webhook: kind === 'webhook' ? this.webhooks.show(uid, settings) : null };
+    return {
+      queue: kind === 'queue' ? settings : null,
+      webhook: kind === 'webhook' ? this.webhooks.show(uid, settings) : null,
+    };
   }
+}
+
+/** @throws QueueUnexpected, WebhookUnexpected */
+function requireOnlyOwn(kind: SubscriptionKind, { queue, webhook }: SettingsInput): void {
+  if (queue !== null && kind !== 'queue') throw new QueueUnexpected(kind);
+  if (webhook !== null && kind !== 'webhook') throw new WebhookUnexpected(kind);
 }
 
 /** A process of a later release made it. */

@@ -5,6 +5,7 @@ import type { FilterExpression } from '../../../kafka/contracts/subscriptions.co
 import { mergePatch } from '../domain/merge-patch.js';
 import { parseStart } from '../domain/start-position.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
+import { patchQueue, type QueueInput } from '../kinds/queue/domain/queue-definition.js';
 import type { WebhookInput } from '../kinds/webhook/domain/webhook-definition.js';
 import { patchWebhook } from '../kinds/webhook/domain/webhook-patch.js';
 import { ChangeSubscription } from './change-subscription.js';
@@ -17,10 +18,11 @@ export interface SubscriptionPatch {
   readonly start?: unknown;
   readonly filter?: FilterExpression | null;
   readonly recordHeaders?: readonly string[] | null;
+  readonly queue?: QueueInput | null;
   readonly webhook?: WebhookInput | null;
 }
 
-/** Changes only the given fields (RFC 7396). Filter and webhook are merged with present ones. */
+/** Changes only the given fields (RFC 7396). Filter and settings are merged with present ones. */
 @Injectable()
 export class PatchSubscription {
   constructor(private readonly changeSubscription: ChangeSubscription) {}
@@ -32,13 +34,16 @@ export class PatchSubscription {
     patch: SubscriptionPatch,
     ifMatch: string | undefined,
   ): Promise<Subscription> {
-    const { topic, kind, tenant, filter, recordHeaders, webhook } = patch;
+    const { topic, kind, tenant, filter, recordHeaders, queue, webhook } = patch;
     const start = patch.start === undefined ? undefined : parseStart(patch.start);
     return this.changeSubscription.execute(principal, id, {
       identity: { topic, kind, tenant, start },
       filterOf: (present) => merged(currentFilter(present), filter),
       recordHeaders: recordHeaders === null ? [] : recordHeaders,
-      settingsOf: { webhook: (present) => patchWebhook(present, webhook) },
+      settingsOf: {
+        queue: (present) => patchQueue(present, queue),
+        webhook: (present) => patchWebhook(present, webhook),
+      },
       ifMatch,
     });
   }

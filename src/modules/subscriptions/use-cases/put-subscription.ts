@@ -20,8 +20,8 @@ export interface PutResult {
 /**
  * Creates a subscription or changes it to the given definition. Idempotent. It never moves a
  * position, resumes a subscription or changes a secret. A missing field keeps its value, except
- * that a missing filter and missing record headers are removed, and missing fields of `webhook` get
- * their defaults.
+ * that a missing filter and missing record headers are removed, and missing settings get their
+ * defaults.
  */
 @Injectable()
 export class PutSubscription {
@@ -61,13 +61,13 @@ export class PutSubscription {
     input: SubscriptionInput,
     ifMatch: string | undefined,
   ): Promise<PutResult> {
-    const { topic, kind, tenant, filter, recordHeaders, webhook } = input;
+    const { topic, kind, tenant, filter, recordHeaders, queue, webhook } = input;
     const start = input.start === undefined ? undefined : parseStart(input.start);
     const subscription = await this.changeSubscription.execute(principal, id, {
       identity: { topic, kind, tenant, start },
       filterOf: () => filter,
       recordHeaders,
-      settingsOf: { webhook: () => webhook },
+      settingsOf: { queue: () => queue, webhook: () => webhook },
       ifMatch,
     });
     return { subscription, created: false };

@@ -6,9 +6,9 @@ import { Sealer } from '../../../common/sealing/sealer.js';
 import type {
   AttemptOutcome,
   DeliverableEvent,
-  DeliveryPolicy,
   DeliveryTarget,
   DeliveryTargets,
+  PushPolicy,
 } from '../../../delivery/engine/ports.js';
 import { headersNamed } from '../../../events/record-headers.js';
 import type {
@@ -25,7 +25,7 @@ import { prepareTarget, type WebhookTarget } from './webhook-target.js';
 /** How much longer an attempt may take than the receiver's own timeout. */
 const MARGIN_MS = 2_000;
 
-const policyOf = ({ retry, ...webhook }: WebhookSettings): DeliveryPolicy => ({
+const policyOf = ({ retry, ...webhook }: WebhookSettings): PushPolicy => ({
   ordered: webhook.ordering === 'key',
   inFlight: {
     from: webhook.maxInFlight,
@@ -67,7 +67,7 @@ export class WebhookTargets implements DeliveryTargets {
     return new PreparedWebhook(asWebhook(subscription), this.sender, this.sealer, this.clock);
   }
 
-  policyOf(subscription: SubscriptionState): DeliveryPolicy {
+  policyOf(subscription: SubscriptionState): PushPolicy {
     return policyOf(asWebhook(subscription).settings);
   }
 
@@ -89,7 +89,7 @@ export class WebhookTargets implements DeliveryTargets {
 }
 
 class PreparedWebhook implements DeliveryTarget {
-  readonly policy: DeliveryPolicy;
+  readonly policy: PushPolicy;
   private readonly secrets: readonly OpenedSecret[] = [];
   private readonly headers: Readonly<Record<string, string>> = {};
   private readonly broken: MillraceError | undefined;

@@ -193,5 +193,7 @@ export const lane = (subscriptionUid: string, more: Partial<LaneRow> = {}): Lane
   haltedAt: null,
   filterRevision: 1,
   settled: null,
+  seek: 0,
+  putAt: null,
   ...more,
 });

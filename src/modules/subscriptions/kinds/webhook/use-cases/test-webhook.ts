@@ -32,11 +32,12 @@ export class TestWebhook {
     event: JsonCloudEvent | undefined,
   ): Promise<TestDelivery> {
     const subscription = await this.getSubscription.execute(principal, id);
-    const { uid, kind, topic, settings } = subscription;
+    const { uid, kind, topic } = subscription;
     const defaults = { topic, id: newUid(), at: this.clock.now() };
     const complete = event === undefined ? null : completeTestEvent(event, defaults);
     const request = { subscriptionUid: uid, event: complete };
-    const timeoutMs = (settings?.timeoutSeconds ?? 0) * 1_000 + AROUND_MS;
+    const seconds = subscription.kind === 'webhook' ? subscription.settings.timeoutSeconds : 0;
+    const timeoutMs = seconds * 1_000 + AROUND_MS;
     return this.kinds.ask(kind, 'test', request, { timeoutMs });
   }
 }

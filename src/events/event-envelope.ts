@@ -1,8 +1,8 @@
-import type { CloudEvent } from '../../../events/cloud-event.js';
-import type { KafkaHeader } from '../../../events/codec/kafka-binding.js';
-import { toJsonText } from '../../../events/codec/json-text.js';
-import { messageId } from '../../../events/message-id.js';
-import { headersNamed, showHeaders } from '../../../events/record-headers.js';
+import type { CloudEvent } from './cloud-event.js';
+import type { KafkaHeader } from './codec/kafka-binding.js';
+import { toJsonText } from './codec/json-text.js';
+import { messageId } from './message-id.js';
+import { headersNamed, showHeaders } from './record-headers.js';
 
 /** An event's place in Kafka, and the headers of its record to deliver with it. */
 export interface EventPlace {

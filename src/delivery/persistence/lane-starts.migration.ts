@@ -1,0 +1,18 @@
+import type { MigrationInterface, QueryRunner } from 'typeorm';
+
+/**
+ * Where the newest seek, or the subscription's start, has put a lane, and the number of that seek.
+ * An earlier release leaves these columns as they are.
+ */
+export class LaneStarts1798500000000 implements MigrationInterface {
+  readonly name = 'LaneStarts1798500000000';
+
+  async up(runner: QueryRunner): Promise<void> {
+    await runner.query(`
+      ALTER TABLE lanes ADD COLUMN seek bigint NOT NULL DEFAULT 0, ADD COLUMN put_at bigint`);
+  }
+
+  async down(runner: QueryRunner): Promise<void> {
+    await runner.query(`ALTER TABLE lanes DROP COLUMN seek, DROP COLUMN put_at`);
+  }
+}

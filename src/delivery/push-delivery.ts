@@ -1,0 +1,38 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { ExtraAttempts } from './core/extra-attempts.js';
+import {
+  DELIVERY_POLICIES,
+  DELIVERY_REPORTER,
+  type DeliveryMode,
+  type DeliveryReporter,
+} from './delivery-module.options.js';
+import type { CreateSubscriber, DeliveryEngine } from './engine/delivery-engine.js';
+import type { DeliveryTargets } from './engine/ports.js';
+import { PushSubscriber } from './engine/push-subscriber.js';
+
+/** Enough for two subscriptions at the highest limit. */
+const EXTRA_ATTEMPTS = 512;
+
+/** Sends the events of subscriptions to their receivers. */
+@Injectable()
+export class PushDelivery implements DeliveryMode {
+  private readonly extraAttempts = new ExtraAttempts(EXTRA_ATTEMPTS);
+
+  constructor(
+    @Inject(DELIVERY_POLICIES) private readonly targets: DeliveryTargets,
+    @Inject(DELIVERY_REPORTER) private readonly listener: DeliveryReporter,
+  ) {}
+
+  readonly createSubscriber: CreateSubscriber = (state, services) => {
+    const { targets, listener, extraAttempts } = this;
+    return new PushSubscriber(state, { ...services, targets, listener, extraAttempts });
+  };
+
+  watch(engine: DeliveryEngine): void {
+    this.listener.watch(engine);
+  }
+
+  close(): Promise<void> {
+    return this.targets.close();
+  }
+}

@@ -1,0 +1,64 @@
+import { errorClass } from '../../../common/errors/millrace-error.js';
+
+/** No queue has this id, or it belongs to another tenant. */
+export class QueueNotFound extends errorClass('QUEUES.NOT_FOUND', 'not-found') {
+  constructor(id: string) {
+    super(`There is no queue ${id}.`, { id });
+  }
+}
+
+/** The queue's topic was deleted, so it gets no more messages. */
+export class QueueBroken extends errorClass('QUEUES.SUBSCRIPTION_BROKEN', 'conflict') {
+  constructor(id: string, reason: string | null) {
+    super(`The queue ${id} is broken: ${reason ?? 'its topic was deleted'}.`, { id });
+  }
+}
+
+/** The text is no receipt, or belongs to another queue. */
+export class ReceiptInvalid extends errorClass('QUEUES.RECEIPT_INVALID', 'invalid') {
+  constructor() {
+    super('This is not a receipt, or it belongs to another queue.');
+  }
+}
+
+/** The message's lease has ended, and the report needs one. */
+export class LeaseEnded extends errorClass('QUEUES.LEASE_ENDED', 'conflict') {
+  constructor() {
+    super('The lease has ended. The message is delivered again, or it is finished.');
+  }
+}
+
+/** Another worker has received the message since. */
+export class LeasedAgain extends errorClass('QUEUES.LEASED_AGAIN', 'conflict') {
+  constructor() {
+    super('The lease has ended, and another worker has the message now.');
+  }
+}
+
+/** The message became a dead letter since. */
+export class MessageDead extends errorClass('QUEUES.MESSAGE_DEAD', 'conflict') {
+  constructor() {
+    super('The message has become a dead letter.');
+  }
+}
+
+/** A seek, a purge or a new topic of the same name came after the lease. */
+export class ReceiptOutdated extends errorClass('QUEUES.RECEIPT_OUTDATED', 'conflict') {
+  constructor() {
+    super('The queue was moved or purged, or its topic was created again, after this lease.');
+  }
+}
+
+/** Postgres does not respond, so no result can be saved. */
+export class ResultsNotSaved extends errorClass('QUEUES.RESULTS_NOT_SAVED', 'unavailable') {
+  constructor() {
+    super('Results cannot be saved at present. They may count. Send them again.');
+  }
+}
+
+/** The process that owns the message's partition does not respond, or another one takes over. */
+export class OwnerUnavailable extends errorClass('QUEUES.OWNER_UNAVAILABLE', 'unavailable') {
+  constructor() {
+    super('No process can answer for this message at present. Try again.');
+  }
+}

@@ -1,0 +1,15 @@
+import { Injectable } from '@nestjs/common';
+
+import type { DeliveryPolicies, PullPolicy } from '../../delivery/engine/ports.js';
+import type { SubscriptionState } from '../../kafka/contracts/subscriptions.contracts.js';
+import { queuePolicy } from './domain/queue-policy.js';
+
+/** Tells the delivery engine how workers receive the messages of each queue. */
+@Injectable()
+export class QueuePolicies implements DeliveryPolicies<PullPolicy> {
+  /** @throws TypeError for another kind, which the directory of this module never returns */
+  policyOf(subscription: SubscriptionState): PullPolicy {
+    if (subscription.kind !== 'queue') throw new TypeError(`${subscription.id} is not a queue.`);
+    return queuePolicy(subscription.settings);
+  }
+}

@@ -1,0 +1,83 @@
+import { ApiPropertyOptional } from '@nestjs/swagger';
+import { IsArray, IsIn, IsNumber, IsOptional, Max, Min } from 'class-validator';
+
+import { OptionalInteger } from '../../../../../common/http/fields.js';
+import {
+  queueLimits,
+  queueOrderings,
+  type QueueOrdering,
+} from '../../../../../kafka/contracts/queue-settings.js';
+import { queueDefaults } from '../domain/queue-definition.js';
+
+const { leaseSeconds, maxDeliveries, delaySeconds, backoffEntries, maxOutstanding, maxPerSecond } =
+  queueLimits;
+
+const backoffDocs = {
+  type: 'array',
+  maxItems: backoffEntries.maximum,
+  items: { type: 'integer', ...delaySeconds },
+  default: queueDefaults.backoffSeconds,
+  description:
+    'The pause after the first, second, … delivery without an ack. The last one is repeated.',
+} as const;
+
+/** The field `queue` of a subscription; null: the default. */
+export class QueueBody {
+  @OptionalInteger({
+    type: 'integer',
+    ...leaseSeconds,
+    default: queueDefaults.leaseSeconds,
+    description: 'How long a worker has a message, unless it asks for another time.',
+  })
+  readonly leaseSeconds?: number | null;
+
+  @OptionalInteger({
+    type: 'integer',
+    ...maxDeliveries,
+    default: queueDefaults.maxDeliveries,
+    description: 'After this many deliveries without an ack, a message is a dead letter.',
+  })
+  readonly maxDeliveries?: number | null;
+
+  @OptionalInteger({
+    type: 'integer',
+    ...delaySeconds,
+    default: queueDefaults.delaySeconds,
+    description:
+      "How long a message is held back after its event's timestamp. The event's extension `delayseconds` overrides it.",
+  })
+  readonly delaySeconds?: number | null;
+
+  @ApiPropertyOptional(backoffDocs)
+  @IsOptional()
+  @IsArray()
+  @IsNumber({}, { each: true })
+  readonly backoffSeconds?: number[] | null;
+
+  @ApiPropertyOptional({ enum: queueOrderings, default: queueDefaults.ordering })
+  @IsOptional()
+  @IsIn(queueOrderings)
+  readonly ordering?: QueueOrdering | null;
+
+  @OptionalInteger({
+    type: 'integer',
+    ...maxOutstanding,
+    default: queueDefaults.maxOutstanding,
+    description:
+      'Messages that are leased, delayed or dead letters. Beyond it, workers get only returned ones.',
+  })
+  readonly maxOutstanding?: number | null;
+
+  @ApiPropertyOptional({
+    type: Number,
+    ...maxPerSecond,
+    nullable: true,
+    default: queueDefaults.maxPerSecond,
+    description: 'Messages that workers receive per second. Null: no limit.',
+  })
+  @IsOptional()
+  @IsNumber()
+  @Min(maxPerSecond.minimum)
+  @Max(maxPerSecond.maximum)
+  readonly maxPerSecond?: number | null;
+}
