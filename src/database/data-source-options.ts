@@ -22,7 +22,7 @@ const CONNECT_TIMEOUT_MS = 2_000;
 const STATEMENT_TIMEOUT_MS = 10_000;
 /** For a frozen server. Longer than the server's own limit, which causes a better error. */
 const RESPONSE_TIMEOUT_MS = STATEMENT_TIMEOUT_MS + 2_000;
-/** Small, because six modules share Postgres' default of 100 connections. */
+/** Small, because all modules share Postgres' default of 100 connections. */
 const POOL_SIZE = 5;
 
 /**

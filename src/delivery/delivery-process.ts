@@ -72,20 +72,15 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   }
 
   /**
-   * Makes the engine look for the events of an operation now.
+   * Makes the engine look for the work of an operation now. Other processes look every second.
    * @param operation as stored; undefined or another subscription's: this one was deleted
    * @throws SubscriptionUnknown
    */
   carryOut(subscriptionUid: string, operation: OperationState | undefined): OperationState {
     if (operation?.subscriptionUid !== subscriptionUid)
       throw new SubscriptionUnknown(this.options.module, subscriptionUid);
-    this.lookForRequests();
-    return operation;
-  }
-
-  /** Makes the engine look now for what users requested. Other processes look every second. */
-  lookForRequests(): void {
     this.engine.wake();
+    return operation;
   }
 
   private async begin(): Promise<void> {

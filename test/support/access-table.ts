@@ -4,6 +4,7 @@ import type { CallOptions } from './client.js';
 export interface Target {
   readonly topic: string;
   readonly stream: string;
+  readonly queue: string;
   readonly webhook: string;
   /** Of the webhook. */
   readonly operation: string;
@@ -40,6 +41,12 @@ const publish = 'publish';
 const consume = 'consume';
 const manage = 'manage';
 const admin = 'admin';
+
+const report: Route = {
+  scope: consume,
+  limit: 'subscription',
+  request: json({ receipts: ['none'] }),
+};
 
 /** Every REST route. A new one needs its row here: see open-routes.test.ts. */
 export const routes: Readonly<Record<string, Route>> = {
@@ -114,7 +121,8 @@ export const routes: Readonly<Record<string, Route>> = {
     scope: manage,
     limit: 'subscription',
   },
-  'GET /v1/operations/{id}': { scope: manage, limit: 'subscription' },
+  // `manage`, or `consume` for a purge: see the story of queues.
+  'GET /v1/operations/{id}': { scope: 'any', limit: 'subscription' },
 
   'GET /v1/streams/{id}/events': {
     scope: consume,
@@ -127,6 +135,19 @@ export const routes: Readonly<Record<string, Route>> = {
     request: json({ cursor: 'none' }),
   },
   'POST /v1/streams/{id}/tokens': { scope: consume, limit: 'subscription' },
+
+  'POST /v1/queues/{id}/receive': {
+    scope: consume,
+    limit: 'subscription',
+    request: json({ max: 1, waitSeconds: 0 }),
+  },
+  'POST /v1/queues/{id}/ack': report,
+  'POST /v1/queues/{id}/nack': report,
+  'POST /v1/queues/{id}/release': report,
+  'POST /v1/queues/{id}/extend': report,
+  'POST /v1/queues/{id}/reject': report,
+  'POST /v1/queues/{id}/purge': { scope: consume, limit: 'subscription' },
+  'GET /v1/queues/{id}/peek': { scope: consume, limit: 'subscription' },
 
   'GET /v1/keys': { scope: admin, limit: 'none' },
   'POST /v1/keys': { scope: admin, limit: 'none' },

@@ -92,6 +92,13 @@ export class MillraceClient {
     return id;
   }
 
+  /** Makes a queue and tells its id. */
+  async createQueue(topic: string, more: Record<string, unknown> = {}): Promise<string> {
+    const id = uniqueName('queue');
+    await this.must('POST', '/v1/subscriptions', { json: { id, topic, kind: 'queue', ...more } });
+    return id;
+  }
+
   /** Makes a webhook subscription to an address and tells its id. */
   async createWebhook(
     topic: string,

@@ -3,6 +3,7 @@ import { DeliveryTables1795500000000 } from './delivery-tables.migration.js';
 import { Endpoints1797740000000 } from './endpoints.migration.js';
 import { KeepPauses1797720000000 } from './keep-pauses.migration.js';
 import { LaneStarts1798500000000 } from './lane-starts.migration.js';
+import { SeekOperations1798510000000 } from './seek-operations.migration.js';
 import { Seeks1798200000000 } from './seeks.migration.js';
 import { SettledOffsets1798100000000 } from './settled-offsets.migration.js';
 
@@ -15,4 +16,5 @@ export const deliveryMigrations = [
   SettledOffsets1798100000000,
   Seeks1798200000000,
   LaneStarts1798500000000,
+  SeekOperations1798510000000,
 ] as const;

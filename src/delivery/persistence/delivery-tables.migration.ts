@@ -113,7 +113,8 @@ async function createGaps(runner: QueryRunner): Promise<void> {
   await runner.query(`CREATE INDEX gaps_by_subscription ON gaps (subscription_uid, id)`);
 }
 
-async function createOperations(runner: QueryRunner): Promise<void> {
+/** Modules without the delivery engine have this table too. */
+export async function createOperations(runner: QueryRunner): Promise<void> {
   await runner.query(`
     CREATE TABLE operations (
       id text PRIMARY KEY,

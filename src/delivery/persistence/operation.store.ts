@@ -6,7 +6,7 @@ import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscription
 /** An operation to start. The caller chooses its id. */
 export type NewOperation = Pick<OperationState, 'id' | 'subscriptionUid' | 'type'>;
 
-/** Operations on subscriptions: redrives, resends and retries. */
+/** Operations on subscriptions: redrives, resends, retries, seeks and purges. */
 export class OperationStore {
   constructor(private readonly dataSource: DataSource) {}
 
@@ -32,7 +32,7 @@ export async function findOperation(
 
 /**
  * Starts an operation in its own transaction, unless it exists.
- * @param work creates the operation's rows and returns how many; with none, it finishes at once
+ * @param work creates the operation's rows and returns its total; it finishes if nothing is left
  * @returns undefined if the subscription was deleted
  */
 export async function runOnce(
@@ -63,7 +63,7 @@ async function begin(manager: EntityManager, operation: NewOperation): Promise<b
 async function setTotal(manager: EntityManager, id: string, total: number): Promise<void> {
   await manager.query(
     `UPDATE operations SET total = $2,
-       finished_at = CASE WHEN $2 = 0 THEN clock_timestamp() END
+       finished_at = CASE WHEN $2 = delivered THEN clock_timestamp() END
      WHERE id = $1`,
     [id, total],
   );

@@ -1,6 +1,6 @@
 import type { DataSource, EntityManager } from 'typeorm';
 
-import type { LaneMove, PartitionName, StoredSeek } from '../core/checkpoint.js';
+import type { LaneMove, OperationStep, PartitionName, StoredSeek } from '../core/checkpoint.js';
 import { stepsOf, type EndedRetry } from './asked-retries.js';
 import { keepSubscriptions } from './deleted-subscriptions.js';
 import { namesOf } from './floors.js';
@@ -8,6 +8,12 @@ import { storeLanes } from './lanes.js';
 import { stepOperations } from './operation-steps.js';
 
 const ENDED_AT_ONCE = 1_000;
+
+const failedStep = (operationId: string): OperationStep => ({
+  operationId,
+  delivered: 0,
+  failed: 1,
+});
 
 /** Requested seeks in these partitions. */
 export async function requestedSeeks(
@@ -26,11 +32,14 @@ export async function requestedSeeks(
 /** Carries out a seek. @returns false if a newer seek or a newer owner has replaced it */
 export async function moveLane(manager: EntityManager, move: LaneMove): Promise<boolean> {
   await keepSubscriptions(manager);
-  const taken = (await isOwner(manager, move)) && (await takeSeek(manager, move));
-  if (!taken) return false;
+  if (!(await isOwner(manager, move))) return false;
+  const operationIds = await takeSeek(manager, move);
+  if (operationIds === undefined) return false;
   await storeLanes(manager, [{ ...move.seek, ownerEpoch: move.ownerEpoch, lanes: [move.row] }]);
   await setDeadLettersAside(manager, move.seek);
-  await endWaiting(manager, move.seek);
+  const ended = await endWaiting(manager, move.seek, await purgedBy(manager, operationIds));
+  const moved = operationIds.map((operationId) => ({ operationId, delivered: 1, failed: 0 }));
+  await stepOperations(manager, [...ended, ...moved]);
   return true;
 }
 
@@ -47,12 +56,31 @@ async function isOwner(
   return rows.length > 0;
 }
 
-async function takeSeek(manager: EntityManager, { seek }: LaneMove): Promise<boolean> {
-  const [, taken] = await manager.query<[unknown[], number]>(
-    `DELETE FROM seeks WHERE subscription_uid = $1 AND partition = $2 AND number = $3`,
+/** @returns the operations that wait for the seek; undefined: a newer one has replaced it */
+async function takeSeek(
+  manager: EntityManager,
+  { seek }: LaneMove,
+): Promise<readonly string[] | undefined> {
+  const [[taken]] = await manager.query<[{ ids: string[] }[], number]>(
+    `DELETE FROM seeks WHERE subscription_uid = $1 AND partition = $2 AND number = $3
+     RETURNING operation_ids AS ids`,
     [seek.subscriptionUid, seek.partition, seek.number],
   );
-  return taken > 0;
+  return taken?.ids;
+}
+
+/** The operations that started before a purge among the given ones, and still run. */
+async function purgedBy(
+  manager: EntityManager,
+  operationIds: readonly string[],
+): Promise<readonly string[]> {
+  const rows = await manager.query<{ id: string }[]>(
+    `SELECT DISTINCT o.id FROM operations purge JOIN operations o USING (subscription_uid)
+     WHERE purge.id = ANY ($1) AND purge.type = 'purge'
+       AND o.created_at < purge.created_at AND o.finished_at IS NULL`,
+    [operationIds],
+  );
+  return rows.map(({ id }) => id);
 }
 
 /**
@@ -75,45 +103,62 @@ async function setDeadLettersAside(manager: EntityManager, seek: StoredSeek): Pr
 }
 
 /**
- * Ends waiting events, except those that a user redrove or resent, and their requested retries. It
- * deletes in parts, so no statement reaches its time limit, even with large events.
+ * Ends waiting events and their requested retries. It deletes in parts, so no statement reaches its
+ * time limit, even with large events.
+ * @param purged redriven and resent events stay, except those of these operations
+ * @returns the progress of the events' operations
  */
-async function endWaiting(manager: EntityManager, seek: StoredSeek): Promise<void> {
-  let count = ENDED_AT_ONCE;
-  while (count === ENDED_AT_ONCE) count = await endSome(manager, seek);
-}
-
-/** @returns how many events ended */
-async function endSome(
+async function endWaiting(
   manager: EntityManager,
   { subscriptionUid, topic, partition }: StoredSeek,
-): Promise<number> {
-  const [row] = await manager.query<{ count: number; retries: EndedRetry[] }[]>(
-    `WITH ended AS (
-       DELETE FROM exceptions WHERE id IN (
-         SELECT id FROM exceptions
-         WHERE subscription_uid = $1 AND topic = $2 AND partition = $3
-           AND state IN ('retry', 'parked', 'done') AND operation_id IS NULL LIMIT $4)
-       RETURNING subscription_uid, topic_id, partition, "offset"
-     ), retries AS (
-       DELETE FROM asked_retries r USING ended e
-       WHERE r.subscription_uid = e.subscription_uid AND r.topic_id = e.topic_id
-         AND r.partition = e.partition AND r."offset" = e."offset"
-       RETURNING r.operation_id AS "operationId", r."offset", false AS delivered
-     )
-     SELECT (SELECT count(*)::int FROM ended) AS count,
-       (SELECT coalesce(json_agg(retries), '[]') FROM retries) AS retries`,
-    [subscriptionUid, topic, partition, ENDED_AT_ONCE],
-  );
-  await stepOperations(manager, stepsOf(row?.retries ?? []));
-  return row?.count ?? 0;
+  purged: readonly string[],
+): Promise<readonly OperationStep[]> {
+  const steps: OperationStep[] = [];
+  for (;;) {
+    const [{ operationIds, retries }] = await manager.query<[EndedPart]>(END_PART, [
+      subscriptionUid,
+      topic,
+      partition,
+      purged,
+    ]);
+    steps.push(...operationIds.filter((id) => id !== null).map(failedStep), ...stepsOf(retries));
+    if (operationIds.length < ENDED_AT_ONCE) return steps;
+  }
 }
 
-/** Deletes seeks in former incarnations of topics, whose offsets mean nothing any more. */
+interface EndedPart {
+  /** One for each ended event. */
+  readonly operationIds: readonly (string | null)[];
+  readonly retries: readonly EndedRetry[];
+}
+
+const END_PART = `
+  WITH ended AS (
+    DELETE FROM exceptions WHERE id IN (
+      SELECT id FROM exceptions
+      WHERE subscription_uid = $1 AND topic = $2 AND partition = $3
+        AND state IN ('retry', 'parked', 'redrive', 'done')
+        AND (operation_id IS NULL OR operation_id = ANY ($4)) LIMIT ${ENDED_AT_ONCE})
+    RETURNING subscription_uid, topic_id, partition, "offset", operation_id
+  ), retries AS (
+    DELETE FROM asked_retries r USING ended e
+    WHERE r.subscription_uid = e.subscription_uid AND r.topic_id = e.topic_id
+      AND r.partition = e.partition AND r."offset" = e."offset"
+    RETURNING r.operation_id AS "operationId", r."offset", false AS delivered
+  )
+  SELECT ARRAY(SELECT operation_id FROM ended) AS "operationIds",
+    (SELECT coalesce(json_agg(retries), '[]') FROM retries) AS retries`;
+
+/** Ends seeks in former incarnations of topics as failed: their offsets mean nothing any more. */
 export async function sweepSeeks(dataSource: DataSource): Promise<void> {
-  await dataSource.query(
-    `DELETE FROM seeks s USING partition_floors f
-     WHERE f.topic = s.topic AND f.partition = s.partition AND f.topic_id <> s.topic_id
-       AND s.asked_at < now() - interval '10 minutes'`,
-  );
+  await dataSource.transaction(async (manager) => {
+    await keepSubscriptions(manager);
+    const [swept] = await manager.query<[{ ids: string[] }[], number]>(
+      `DELETE FROM seeks s USING partition_floors f
+       WHERE f.topic = s.topic AND f.partition = s.partition AND f.topic_id <> s.topic_id
+         AND s.asked_at < now() - interval '10 minutes'
+       RETURNING s.operation_ids AS ids`,
+    );
+    await stepOperations(manager, swept.flatMap(({ ids }) => ids).map(failedStep));
+  });
 }

@@ -4,7 +4,7 @@ import type { OperationState } from '../../kafka/contracts/delivery-shapes.js';
 import { DELIVERY_OPTIONS, type DeliveryModuleOptions } from '../delivery-module.options.js';
 import { DeliveryOperationNotFound } from '../delivery.errors.js';
 
-/** Returns the progress of a redrive, resend or retry. */
+/** Returns the progress of an operation. */
 @Injectable()
 export class FindOperation {
   constructor(

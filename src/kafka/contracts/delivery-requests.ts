@@ -53,7 +53,7 @@ export interface RetryRequest extends OperationRequest {
 }
 
 /** Moves a subscription to other offsets of its topic. */
-export interface SeekRequest extends AboutSubscription {
+export interface SeekRequest extends OperationRequest {
   /** Kafka's id of the topic that the offsets belong to. */
   readonly topicId: string;
   readonly offsets: PartitionOffsets;
@@ -106,7 +106,7 @@ const events = {
   },
 };
 
-/** Operations may read thousands of events before they reply. */
+/** Operations may read thousands of events, or wait for an owner, before they reply. */
 const OPERATION_TIMEOUT_MS = 30_000;
 
 /** The request for a page of gaps. Modules without the delivery engine handle it too. */
@@ -126,14 +126,32 @@ export const seekRequest = (owner: ModuleName, kind: string) =>
     name: `${owner}.seek.v1`,
     owner,
     access: 'internal',
-    description: `Moves a ${kind} subscription to other offsets of its topic.`,
+    description: `Moves a ${kind} subscription to other offsets of its topic, as an operation.`,
     schema: aboutSubscription({
+      operationId: string,
       topicId: string,
       offsets: { type: 'object', additionalProperties: position },
       filterRevision: position,
       dryRun: { type: 'boolean' },
     }),
     replySchema: replyWith({ partitions: { type: 'array' } }),
+    timeoutMs: OPERATION_TIMEOUT_MS,
+  });
+
+/** The request for an operation's progress. Modules without the delivery engine handle it too. */
+export const operationRequest = (owner: ModuleName, kind: string) =>
+  defineRequest<{ readonly operationId: string }, OperationState>({
+    name: `${owner}.operation.get.v1`,
+    owner,
+    access: 'internal',
+    description: `Progress of an operation on a ${kind} subscription.`,
+    schema: {
+      type: 'object',
+      required: ['operationId'],
+      additionalProperties: false,
+      properties: { operationId: string },
+    },
+    replySchema: { type: 'object' },
   });
 
 /**
@@ -230,17 +248,7 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       `Retries events that wait for a ${kind} subscription now`,
       { messageIds: { type: ['array', 'null'], items: string } },
     ),
-    operation: request<{ readonly operationId: string }, OperationState>(
-      'operation.get',
-      'Progress of a redrive, resend or retry.',
-      {
-        type: 'object',
-        required: ['operationId'],
-        additionalProperties: false,
-        properties: { operationId: string },
-      },
-      { type: 'object' },
-    ),
+    operation: operationRequest(owner, kind),
   };
 }
 

@@ -106,10 +106,16 @@ export interface SoughtPartition {
   readonly to: number;
 }
 
-/** The result of a seek. */
-export interface SeekReply {
+/** Where a seek moves a subscription. */
+export interface SeekPlaces {
   readonly partitions: readonly SoughtPartition[];
 }
+
+/** A seek or purge that has started. */
+export type StartedSeek = OperationState & SeekPlaces;
+
+/** The reply to a seek. A dry run starts no operation. */
+export type SeekReply = StartedSeek | SeekPlaces;
 
 /** A subscription's exceptions, by state. */
 export interface ExceptionCounts {
@@ -124,11 +130,11 @@ export interface ExceptionCounts {
 export interface OperationState {
   readonly id: string;
   readonly subscriptionUid: string;
-  readonly type: 'redrive' | 'resend' | 'retry';
+  readonly type: 'redrive' | 'resend' | 'retry' | 'seek' | 'purge';
   readonly status: 'running' | 'done';
   /**
    * `total` counts the events of the operation. `failed` counts those that became dead letters
-   * again, or whose retry failed.
+   * again, were purged, or whose retry failed. A seek or purge counts partitions instead.
    */
   readonly total: number;
   readonly delivered: number;

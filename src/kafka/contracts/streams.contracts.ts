@@ -1,5 +1,10 @@
 import { defineRequest } from './contract.js';
-import { gapsRequest, seekRequest, type AboutSubscription } from './delivery-requests.js';
+import {
+  gapsRequest,
+  operationRequest,
+  seekRequest,
+  type AboutSubscription,
+} from './delivery-requests.js';
 import { aboutSubscription, replyWith } from './request-schemas.js';
 
 /** A stream subscription's progress in one partition. */
@@ -37,6 +42,9 @@ export const listStreamGaps = gapsRequest('streams', 'stream');
 
 /** Moves a stream subscription, for POST /v1/subscriptions/{id}/seek. */
 export const seekStream = seekRequest('streams', 'stream');
+
+/** A seek of a stream subscription, for GET /v1/operations/{id}. */
+export const getStreamOperation = operationRequest('streams', 'stream');
 
 /** Commits a cursor: POST /v1/streams/{id}/commit as a command. */
 export const commitCursor = defineRequest<

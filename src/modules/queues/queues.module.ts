@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 
 import { DeliveryModule } from '../../delivery/delivery.module.js';
 import { queueRequests } from '../../kafka/contracts/queues.contracts.js';
+import { PurgeController } from './http/purge.controller.js';
 import { QueuesController } from './http/queues.controller.js';
 import { QueueDirectory } from './queue-directory.js';
 import { QueuePolicies } from './queue-policies.js';
@@ -18,7 +19,7 @@ import { ReportResults } from './use-cases/report-results.js';
       kind: 'queue',
       requests: queueRequests,
       mode: { policies: QueuePolicies },
-      controllers: [QueuesController],
+      controllers: [PurgeController, QueuesController],
       providers: [
         PeekMessages,
         PurgeQueue,

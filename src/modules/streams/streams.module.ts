@@ -4,6 +4,7 @@ import { readSilentPeers } from '../../common/net/silent-peers.js';
 import { DatabaseModule } from '../../database/database.module.js';
 import { storeOf } from '../../delivery/persistence/delivery-stores.js';
 import { GapList } from '../../delivery/persistence/gap-list.js';
+import { OperationStore } from '../../delivery/persistence/operation.store.js';
 import { PlaceNames } from '../../delivery/place-names.js';
 import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
 import { TransportModule } from '../../kafka/transport/transport.module.js';
@@ -18,6 +19,7 @@ import { LeaseStore } from './persistence/lease.store.js';
 import { CreateStreams1795400000000 } from './persistence/migrations/1795400000000-create-streams.js';
 import { RememberDeletedSubscriptions1797617000000 } from './persistence/migrations/1797617000000-remember-deleted-subscriptions.js';
 import { AddSeeks1798200000000 } from './persistence/migrations/1798200000000-add-seeks.js';
+import { AddOperations1798510000000 } from './persistence/migrations/1798510000000-add-operations.js';
 import { PositionStore } from './persistence/position.store.js';
 import { LeaseKeeper } from './reading/lease-keeper.js';
 import { LeaseProof } from './reading/lease-proof.js';
@@ -47,6 +49,7 @@ import { SeekStream } from './use-cases/seek-stream.js';
         CreateStreams1795400000000,
         RememberDeletedSubscriptions1797617000000,
         AddSeeks1798200000000,
+        AddOperations1798510000000,
       ],
     }),
     TransportModule.forModule({ module: 'streams' }),
@@ -54,6 +57,7 @@ import { SeekStream } from './use-cases/seek-stream.js';
   controllers: [StreamsController, ReadTokensController, LookController, StreamsHandlers],
   providers: [
     storeOf(GapList, 'streams'),
+    storeOf(OperationStore, 'streams'),
     { provide: STREAM_LIMITS, useValue: defaultStreamLimits },
     { provide: SILENT_PEERS, useValue: readSilentPeers },
     CommitCursor,

@@ -1,15 +1,16 @@
 import type { MillraceClient } from '../../support/client.js';
 import { badInputStory } from './bad-input.js';
 import { commandsStory } from './commands.js';
+import { everyKindStory } from './every-kind.js';
 import { keysStory } from './keys.js';
 import { publishingStory } from './publishing.js';
+import { queueSettingsStory } from './queues-settings.js';
+import { queuesStory } from './queues.js';
 import { streamsStory } from './streams.js';
-import { subscriptionsStory } from './subscriptions.js';
 import { topicsStory } from './topics.js';
 import { webhookAddressesStory } from './webhooks-addresses.js';
 import { webhookAskedForStory } from './webhooks-asked-for.js';
 import { webhookBreakerStory } from './webhooks-breaker.js';
-import { webhookChoiceStory } from './webhooks-choice.js';
 import { webhookDeadLettersStory } from './webhooks-dead-letters.js';
 import { webhookGoneStory } from './webhooks-gone.js';
 import { webhookIsolationStory } from './webhooks-isolation.js';
@@ -17,7 +18,6 @@ import { webhookOrderingStory } from './webhooks-ordering.js';
 import { webhookPausingStory } from './webhooks-pausing.js';
 import { webhookPayloadsStory } from './webhooks-payloads.js';
 import { webhookProgressStory } from './webhooks-progress.js';
-import { webhookReplayStory } from './webhooks-replay.js';
 import { webhookRetriesStory } from './webhooks-retries.js';
 import { webhookSecretsStory } from './webhooks-secrets.js';
 import { webhookTopicsStory } from './webhooks-topics.js';
@@ -37,13 +37,11 @@ export const storiesBetweenModules: readonly Story[] = [
   keysStory,
   // `catalog` asks `subscriptions` before it deletes a topic, and `ingest` follows `catalog`.
   topicsStory,
-  // `streams` and `webhooks` follow `subscriptions`.
+  // `streams`, `queues` and `webhooks` follow `subscriptions`.
+  everyKindStory,
   streamsStory,
-  subscriptionsStory,
-  webhookChoiceStory,
   webhookPausingStory,
   webhookProgressStory,
-  webhookReplayStory,
   webhookSecretsStory,
   // `webhooks` makes `subscriptions` disable a webhook.
   webhookGoneStory,
@@ -54,6 +52,8 @@ export const stories: readonly Story[] = [
   ...storiesBetweenModules,
   badInputStory,
   publishingStory,
+  queuesStory,
+  queueSettingsStory,
   webhookAddressesStory,
   webhookAskedForStory,
   webhookBreakerStory,

@@ -23,7 +23,7 @@ interface Reach {
 
 /** All except `beside`. */
 const listed = ({ own, away, nowhere }: World): readonly string[] =>
-  [own, away, nowhere].flatMap(({ stream, webhook }) => [stream, webhook]);
+  [own, away, nowhere].flatMap(({ queue, stream, webhook }) => [queue, stream, webhook]);
 
 const reaches: readonly Reach[] = [
   {
@@ -67,6 +67,7 @@ const reaches: readonly Reach[] = [
 
 /** Errors for missing entities, or for entities that the key must not see. */
 const HIDDEN = [
+  'QUEUES.NOT_FOUND',
   'STREAMS.NOT_FOUND',
   'SUBSCRIPTIONS.NOT_FOUND',
   'SUBSCRIPTIONS.OPERATION_NOT_FOUND',
@@ -95,6 +96,7 @@ export function limitsStory(millrace: () => MillraceClient): void {
         topic,
         webhook,
         operation,
+        queue: await millrace().createQueue(topic, { tenant }),
         stream: await millrace().createStream(topic, { tenant }),
       };
     };
@@ -109,6 +111,7 @@ export function limitsStory(millrace: () => MillraceClient): void {
         away: await makeTarget(far, null),
         nowhere: {
           topic: uniqueName('topic'),
+          queue: uniqueName('queue'),
           stream: uniqueName('stream'),
           webhook: uniqueName('webhook'),
           operation: own.operation.replace(/.{12}$/, '0'.repeat(12)),
@@ -194,10 +197,14 @@ export function limitsStory(millrace: () => MillraceClient): void {
       const { own, away } = world;
       expect(await list(await alone!, '/v1/topics')).toEqual([]);
       expect(await list(await alone!, '/v1/subscriptions')).toEqual(
-        [own.stream, own.webhook, away.stream, away.webhook].sort(),
+        [own.queue, own.stream, own.webhook, away.queue, away.stream, away.webhook].sort(),
       );
       expect(await list(await both!, '/v1/topics')).toEqual([own.topic]);
-      expect(await list(await both!, '/v1/subscriptions')).toEqual([own.stream, own.webhook]);
+      expect(await list(await both!, '/v1/subscriptions')).toEqual([
+        own.queue,
+        own.stream,
+        own.webhook,
+      ]);
     });
 
     it('does not let a key delete its subscription and create it on another topic', async () => {

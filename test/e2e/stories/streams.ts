@@ -126,6 +126,28 @@ export function streamsStory(millrace: () => MillraceClient): void {
       expect(takenOver()).toBe(true);
     });
 
+    it('deliver the events that match their filter, by attribute and by payload', async () => {
+      const topic = await millrace().createTopic({ partitions: 1 });
+      const byType = await millrace().createStream(topic, {
+        filter: { prefix: { type: 'order.' } },
+      });
+      const byData = await millrace().createStream(topic, {
+        filter: { data: { exact: { 'customer.country': 'NL' } } },
+      });
+      const send = (id: string, type: string, country: string) =>
+        millrace().publish(topic, { customer: { country } }, { id, type });
+      await send('1', 'order.paid', 'DE');
+      await send('2', 'invoice.sent', 'NL');
+      await send('3', 'order.sent', 'NL');
+      const [one, other] = await Promise.all(
+        [byType, byData].map((stream) => SseConnection.open(millrace(), stream)),
+      );
+      expect(idsOf(envelopes(await one!.events(2)))).toEqual(['1', '3']);
+      expect(idsOf(envelopes(await other!.events(2)))).toEqual(['2', '3']);
+      one!.close();
+      other!.close();
+    });
+
     it('deliver the few events that pass a filter as quickly as many, live and from the start', async () => {
       const topic = await millrace().createTopic({ partitions: 2 });
       const stream = await millrace().createStream(topic, { filter: { exact: { type: 'rare' } } });

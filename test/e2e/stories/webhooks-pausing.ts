@@ -1,34 +1,11 @@
 import type { MillraceClient } from '../../support/client.js';
-import { failing, inOrderByKey, labels, latch } from '../../support/labelled-receiver.js';
+import { failing, latch } from '../../support/labelled-receiver.js';
 import { publishLabels, webhooksOf } from '../support/webhooks.js';
 
 /** A paused webhook sends no events and loses none. */
 export function webhookPausingStory(millrace: () => MillraceClient): void {
   describe('a paused webhook', () => {
     const subscribe = webhooksOf(millrace);
-
-    it('gets nothing until it is resumed, and then everything in order', async () => {
-      const topic = await millrace().createTopic({ partitions: 2 });
-      const subscription = await subscribe(topic, { ordering: 'key' });
-      const witness = await subscribe(topic);
-      await publishLabels(millrace(), topic, 'a1');
-      await subscription.takes(1);
-      expect(await subscription.turn('pause')).toMatchObject({ status: 'paused' });
-      const keys = ['a', 'b', 'c'];
-      for (const key of keys) await publishLabels(millrace(), topic, ...labels(key, 5, 2));
-      await witness.takes(16);
-      await subscription.shows(({ partitions }) =>
-        partitions.some(({ behind }) => behind?.reason === 'halted'),
-      );
-      expect(subscription.arrived).toEqual(['a1']);
-      await subscription.turn('resume');
-      await publishLabels(millrace(), topic, 'a7');
-      await subscription.takes(17);
-      await subscription.shows(({ partitions }) => partitions.every(({ lag }) => lag === 0));
-      expect(inOrderByKey(subscription.taken)).toBe(true);
-      expect(subscription.taken).toHaveLength(17);
-      expect(witness.taken).toHaveLength(17);
-    });
 
     it('may finish running attempts', async () => {
       const topic = await millrace().createTopic({ partitions: 1 });

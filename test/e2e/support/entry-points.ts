@@ -23,8 +23,12 @@ const untilJudged = (ask: () => Promise<string | undefined>): Promise<string | u
 
 const EXAMPLES = { type: 'asked', version: '1', partition: '0', offset: '0', deadLetterId: '1' };
 
-function pathOf(template: string, { topic, webhook, stream, operation }: Target): string {
-  const ids: Readonly<Record<string, string>> = { streams: stream, operations: operation };
+function pathOf(template: string, { topic, webhook, stream, queue, operation }: Target): string {
+  const ids: Readonly<Record<string, string>> = {
+    streams: stream,
+    queues: queue,
+    operations: operation,
+  };
   const id = ids[template.split('/')[2]!] ?? webhook;
   const parts: Readonly<Record<string, string>> = { ...EXAMPLES, topic, id, module: 'access' };
   return template.replaceAll(/\{(\w+)\}/g, (_, part: string) => parts[part]!);

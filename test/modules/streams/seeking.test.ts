@@ -45,7 +45,8 @@ describe('a stream that is moved to another place', () => {
     expect((await commit(stream, before)).status).toBe(200);
     const moved = { partitions: [{ partition: 0, from: 4, to: 1 }] };
     expect(await seek(stream, { to: { offsets: { 0: 1 } }, dryRun: true })).toEqual(moved);
-    expect(await seek(stream, { to: { offsets: { 0: 1 } } })).toEqual(moved);
+    const done = { type: 'seek', status: 'done', total: 1, delivered: 1, ...moved };
+    expect(await seek(stream, { to: { offsets: { 0: 1 } } })).toMatchObject(done);
     expect(await commit(stream, before)).toMatchObject({
       status: 409,
       body: { code: 'STREAMS.LEASE_LOST' },

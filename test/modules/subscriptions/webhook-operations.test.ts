@@ -148,8 +148,7 @@ describe('the operations of a webhook subscription', () => {
         expect([status, body['code']]).toEqual([404, 'SUBSCRIPTIONS.OPERATION_NOT_FOUND']);
     });
 
-    it('of a kind without operations, or of a deleted subscription, is unknown', async () => {
-      expect((await get(id.replace('webhook', 'stream'))).status).toBe(404);
+    it('of a deleted subscription is unknown', async () => {
       const gone = await create(definition);
       app.webhooks.answers(webhookRequests.operation, () => started('redrive', id, gone.uid));
       expect((await get(id)).status).toBe(200);

@@ -1,7 +1,9 @@
 import { jest } from '@jest/globals';
 
+import { newOperationId } from '../../../src/delivery/operation-id.js';
 import { PostgresCheckpointStore } from '../../../src/delivery/persistence/checkpoint.store.js';
 import { SeekSubscription } from '../../../src/delivery/use-cases/seek-subscription.js';
+import type { SeekRequest } from '../../../src/kafka/contracts/delivery-requests.js';
 import type { SubscriptionState } from '../../../src/kafka/contracts/subscriptions.contracts.js';
 import { eventually } from '../../support/eventually.js';
 import { failing, labels, latch, LabelledReceiver } from '../../support/labelled-receiver.js';
@@ -36,10 +38,21 @@ describe('a webhook that is moved to another offset', () => {
     await rows.followed(topic.name, 1);
     return state;
   };
-  const seek = async ({ uid, kafkaTopicId }: SubscriptionState, offset: number, dryRun = false) => {
-    const request = { topicId: kafkaTopicId, offsets: { 0: offset }, filterRevision: 1, dryRun };
-    const useCase = app.get(SeekSubscription);
-    return (await useCase.execute({ subscriptionUid: uid, ...request })).partitions;
+  const seek = async (
+    state: SubscriptionState,
+    offset: number,
+    more: Partial<SeekRequest> = {},
+  ) => {
+    const { partitions } = await app.get(SeekSubscription).execute({
+      subscriptionUid: state.uid,
+      operationId: newOperationId('webhook'),
+      topicId: state.kafkaTopicId,
+      offsets: { 0: offset },
+      filterRevision: 1,
+      dryRun: false,
+      ...more,
+    });
+    return partitions;
   };
   const floorIs = (topic: string, wanted: number) =>
     eventually(
@@ -57,7 +70,7 @@ describe('a webhook that is moved to another offset', () => {
     await app.publish(state.topic, labels('a', 5));
     await receiver.takes(5);
     await floorIs(state.topic, 5);
-    expect(await seek(state, 2, true)).toEqual([{ partition: 0, from: 5, to: 2 }]);
+    expect(await seek(state, 2, { dryRun: true })).toEqual([{ partition: 0, from: 5, to: 2 }]);
     expect(await seek(state, 2)).toEqual([{ partition: 0, from: 5, to: 2 }]);
     await receiver.takes(8);
     await rows.followed(state.topic, 1, 2);
@@ -175,9 +188,7 @@ describe('a webhook that is moved to another offset', () => {
     await app.publish(state.topic, ['a1', 'b1', 'b2']);
     await receiver.takes(1);
     await floorIs(state.topic, 3);
-    const offsets = { 0: 3 };
-    const request = { topicId: state.kafkaTopicId, offsets, filterRevision: 2, dryRun: false };
-    await app.get(SeekSubscription).execute({ subscriptionUid: state.uid, ...request });
+    await seek(state, 3, { filterRevision: 2 });
     await rows.behind(state.uid, 'seek');
     app.know(state.uid, { ...state, filters: [filter(1, 'a', 0), filter(2, 'b', 1)] });
     await app.publish(state.topic, ['b3']);

@@ -23,11 +23,12 @@ describe('the schema of subscriptions', () => {
   it('checks the settings of each kind', () => {
     expect(check('stream', null)).not.toThrow();
     expect(check('stream', {})).toThrow('/webhook must be null');
+    expect(check('queue', { leaseSeconds: 30 })).toThrow('/webhook must have');
     expect(check('webhook', { url: 'https://shop.example' })).toThrow('/webhook must have');
     expect(check('webhook', null)).toThrow('/webhook must be object');
   });
 
   it('accepts any settings of a kind that a later release has', () => {
-    expect(check('queue', { visibilityTimeoutSeconds: 30 })).not.toThrow();
+    expect(check('pigeon', { visibilityTimeoutSeconds: 30 })).not.toThrow();
   });
 });

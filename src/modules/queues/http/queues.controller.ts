@@ -8,10 +8,8 @@ import { RequireScope } from '../../../auth/require-scope.decorator.js';
 import type { MillraceError } from '../../../common/errors/millrace-error.js';
 import { PROBLEM_JSON, problemOf } from '../../../common/http/problem.js';
 import type { LeaseReport } from '../../../delivery/engine/leases.js';
-import type { SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
 import { encodeReceipt } from '../domain/receipt.js';
 import { PeekMessages } from '../use-cases/peek-messages.js';
-import { PurgeQueue } from '../use-cases/purge-queue.js';
 import { ReceiveMessages, type Received } from '../use-cases/receive-messages.js';
 import { ReportResults } from '../use-cases/report-results.js';
 import { eventText, messageText } from './message-text.js';
@@ -36,7 +34,6 @@ export class QueuesController {
     private readonly receiveMessages: ReceiveMessages,
     private readonly reportResults: ReportResults,
     private readonly peekMessages: PeekMessages,
-    private readonly purgeQueue: PurgeQueue,
   ) {}
 
   @Post('receive')
@@ -148,13 +145,6 @@ export class QueuesController {
     const { queue, messages } = await this.peekMessages.execute(principal, id, limit, gone.signal);
     const list = messages.map((message) => eventText(queue, message.event, message)).join(',');
     await reply.type(JSON_TYPE).send(`{"messages":[${list}]}`);
-  }
-
-  @Post('purge')
-  @HttpCode(200)
-  @RequireScope('consume')
-  purge(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<SeekReply> {
-    return this.purgeQueue.execute(principal, id);
   }
 
   private async release(

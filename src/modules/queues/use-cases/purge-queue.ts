@@ -1,15 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import type { Principal } from '../../../auth/principal.js';
+import { newOperationId } from '../../../delivery/operation-id.js';
 import { SeekSubscription } from '../../../delivery/use-cases/seek-subscription.js';
-import type { SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
+import type { StartedSeek } from '../../../kafka/contracts/delivery-shapes.js';
 import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
 import { QueueBroken } from '../domain/queues.errors.js';
 import { QueueDirectory } from '../queue-directory.js';
 
 /**
- * Finishes all messages that were stored before the request, also leased and delayed ones: the queue
- * moves to the end of its topic. Dead letters stay.
+ * Finishes all messages that were stored before the request, also leased, delayed, redriven and
+ * resent ones: the queue moves to the end of its topic. Dead letters stay.
  */
 @Injectable()
 export class PurgeQueue {
@@ -20,16 +21,16 @@ export class PurgeQueue {
   ) {}
 
   /** @throws QueueNotFound, QueueBroken, LogUnavailable, DatabaseUnavailable */
-  async execute(principal: Principal, id: string): Promise<SeekReply> {
+  async execute(principal: Principal, id: string): Promise<StartedSeek> {
     const { uid, topic, filters } = await this.directory.require(principal, id);
     const description = await this.log.admin.describeTopic(topic);
     if (description === undefined) throw new QueueBroken(id, null);
-    return this.seek.execute({
+    return this.seek.start('purge', {
+      operationId: newOperationId('queue'),
       subscriptionUid: uid,
       topicId: description.id,
       offsets: Object.fromEntries(await this.log.admin.offsets(topic, 'latest')),
       filterRevision: filters.at(-1)?.number ?? 0,
-      dryRun: false,
     });
   }
 }

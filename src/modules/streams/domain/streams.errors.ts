@@ -74,3 +74,13 @@ export class FormatUnknown extends errorClass('STREAMS.FORMAT_UNKNOWN', 'invalid
     super('`Accept` must allow text/event-stream, application/x-ndjson or application/json.');
   }
 }
+
+/** No seek of a stream has this id. */
+export class StreamOperationNotFound extends errorClass(
+  'STREAMS.OPERATION_NOT_FOUND',
+  'not-found',
+) {
+  constructor(id: string) {
+    super(`There is no operation ${id}.`, { id });
+  }
+}

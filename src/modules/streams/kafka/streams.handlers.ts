@@ -5,15 +5,17 @@ import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
 import { GapList } from '../../../delivery/persistence/gap-list.js';
+import { OperationStore } from '../../../delivery/persistence/operation.store.js';
 import type {
   AboutSubscription,
   GapPage,
   PageRequest,
   SeekRequest,
 } from '../../../kafka/contracts/delivery-requests.js';
-import type { SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
+import type { OperationState, SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
 import {
   commitCursor,
+  getStreamOperation,
   getStreamStats,
   listStreamGaps,
   seekStream,
@@ -25,6 +27,7 @@ import {
   HandlesRequest,
 } from '../../../kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '../../../kafka/transport/server/message-context.js';
+import { StreamOperationNotFound } from '../domain/streams.errors.js';
 import { PositionStore } from '../persistence/position.store.js';
 import { CommitCursor } from '../use-cases/commit-cursor.js';
 import { GetStreamStats } from '../use-cases/get-stream-stats.js';
@@ -38,6 +41,7 @@ export class StreamsHandlers {
     private readonly statsUseCase: GetStreamStats,
     private readonly seekUseCase: SeekStream,
     private readonly gapList: GapList,
+    private readonly operations: OperationStore,
     private readonly positions: PositionStore,
   ) {}
 
@@ -62,6 +66,13 @@ export class StreamsHandlers {
   @HandlesRequest(seekStream)
   async seek(@Payload() request: SeekRequest): Promise<SeekReply> {
     return this.seekUseCase.execute(request);
+  }
+
+  @HandlesRequest(getStreamOperation)
+  async operation(@Payload() request: { readonly operationId: string }): Promise<OperationState> {
+    const found = await this.operations.find(request.operationId);
+    if (found === undefined) throw new StreamOperationNotFound(request.operationId);
+    return found;
   }
 
   @HandlesRequest(commitCursor)

@@ -5,8 +5,11 @@ import { DataSource, type EntityManager } from 'typeorm';
 import { columnsOf } from '../../../database/columns-of.js';
 import type { Cursor, CursorPosition } from '../domain/cursor.js';
 import type { SeekRequest } from '../../../kafka/contracts/delivery-requests.js';
+import type { OperationState } from '../../../kafka/contracts/delivery-shapes.js';
 import type { Position } from '../../../kafka/log/position.js';
 import { rememberDeleted } from '../../../delivery/persistence/deleted-subscriptions.js';
+import { stepOperations } from '../../../delivery/persistence/operation-steps.js';
+import { runOnce } from '../../../delivery/persistence/operation.store.js';
 import { movePositions } from './seeks.js';
 
 /** The result of a commit. */
@@ -54,9 +57,19 @@ export class PositionStore {
     });
   }
 
-  /** Moves positions to any other offsets. See `movePositions`. */
-  async seek(seek: Omit<SeekRequest, 'dryRun'>): Promise<void> {
-    await this.dataSource.transaction((manager) => movePositions(manager, seek));
+  /**
+   * Moves positions to any other offsets, as an operation that is done at once. See `movePositions`.
+   * @returns undefined if the subscription was deleted
+   */
+  async seek(seek: Omit<SeekRequest, 'dryRun'>): Promise<OperationState | undefined> {
+    const { operationId, subscriptionUid, offsets } = seek;
+    const operation = { id: operationId, subscriptionUid, type: 'seek' } as const;
+    const total = Object.keys(offsets).length;
+    return runOnce(this.dataSource, operation, async (manager) => {
+      await movePositions(manager, seek);
+      await stepOperations(manager, [{ operationId, delivered: total, failed: 0 }]);
+      return total;
+    });
   }
 
   /** Progress in all partitions that were ever leased or committed, and the number of readers. */
@@ -86,7 +99,7 @@ export class PositionStore {
    */
   async forget(manager: EntityManager, subscriptionUid: string): Promise<void> {
     await rememberDeleted(manager, subscriptionUid);
-    for (const table of ['groups', 'readers', 'leases', 'positions', 'gaps'])
+    for (const table of ['groups', 'readers', 'leases', 'positions', 'gaps', 'operations'])
       await manager.query(`DELETE FROM ${table} WHERE subscription_uid = $1`, [subscriptionUid]);
   }
 }

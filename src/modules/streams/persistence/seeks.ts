@@ -1,20 +1,18 @@
 import type { EntityManager } from 'typeorm';
 
-import { keepSubscriptions } from '../../../delivery/persistence/deleted-subscriptions.js';
 import type { SeekRequest } from '../../../kafka/contracts/delivery-requests.js';
 import { bumpGeneration, lockGroup } from './groups.js';
 
 /**
  * Moves the committed positions of a subscription, as if another reader had taken each partition,
  * committed there and left: no earlier cursor can be committed, and all readers start again at the
- * new positions. Ignores a deleted subscription.
+ * new positions. The caller keeps the subscription from being deleted.
  */
 export async function movePositions(
   manager: EntityManager,
   { subscriptionUid, topicId, offsets, filterRevision }: Omit<SeekRequest, 'dryRun'>,
 ): Promise<void> {
-  await keepSubscriptions(manager);
-  if ((await lockGroup(manager, subscriptionUid)) === undefined) return;
+  await lockGroup(manager, subscriptionUid);
   await manager.query(
     `WITH sought AS (
        SELECT * FROM unnest($2::int[], $3::bigint[]) AS p (partition, "offset") ORDER BY partition

@@ -3,6 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { soughtPartitions } from '../../../delivery/sought-partitions.js';
 import type { SeekRequest } from '../../../kafka/contracts/delivery-requests.js';
 import type { SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
+import { StreamNotFound } from '../domain/streams.errors.js';
 import { PositionStore } from '../persistence/position.store.js';
 import { GetStreamStats } from './get-stream-stats.js';
 
@@ -18,7 +19,10 @@ export class SeekStream {
   async execute({ dryRun, ...seek }: SeekRequest): Promise<SeekReply> {
     const { partitions } = await this.getStats.execute(seek.subscriptionUid);
     const present = new Map(partitions.map((each) => [each.partition, each.committedOffset]));
-    if (!dryRun) await this.positions.seek(seek);
-    return { partitions: soughtPartitions(seek.offsets, present) };
+    const places = { partitions: soughtPartitions(seek.offsets, present) };
+    if (dryRun) return places;
+    const operation = await this.positions.seek(seek);
+    if (operation === undefined) throw new StreamNotFound(seek.subscriptionUid);
+    return { ...operation, ...places };
   }
 }

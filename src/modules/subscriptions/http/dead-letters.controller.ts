@@ -5,14 +5,15 @@ import type { FastifyReply } from 'fastify';
 import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
+import { accepted, acceptedHeaders } from '../../../delivery/http/accepted.js';
+import { OperationView } from '../../../delivery/http/operation.views.js';
 import { ExactNumbers } from '../../../common/http/body-parsers.js';
 import { PageQuery } from '../../../common/http/page-query.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
 import { GetDeadLetter } from '../use-cases/get-dead-letter.js';
 import { RequestRedrive } from '../use-cases/request-redrive.js';
-import { accepted, acceptedHeaders } from './accepted.js';
 import { RedriveBody } from './delivery.bodies.js';
-import { DeadLetterPageView, DeadLetterWithEventView, OperationView } from './delivery.views.js';
+import { DeadLetterPageView, DeadLetterWithEventView } from './delivery.views.js';
 
 /** A subscription's dead letters. */
 @ApiTags('subscriptions')

@@ -5,12 +5,13 @@ import type { FastifyReply } from 'fastify';
 import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
+import { accepted, acceptedHeaders } from '../../../delivery/http/accepted.js';
+import { OperationView } from '../../../delivery/http/operation.views.js';
 import { PageQuery } from '../../../common/http/page-query.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
 import { TestWebhook } from '../kinds/webhook/use-cases/test-webhook.js';
-import { accepted, acceptedHeaders } from './accepted.js';
 import { ResendBody, RetryNowBody, TestBody } from './delivery.bodies.js';
-import { OperationView, TestDeliveryView, WaitingPageView } from './delivery.views.js';
+import { TestDeliveryView, WaitingPageView } from './delivery.views.js';
 
 /** Events that wait for delivery, and deliveries on request. */
 @ApiTags('subscriptions')

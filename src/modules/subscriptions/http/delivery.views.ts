@@ -6,7 +6,6 @@ import type {
   DeadLetterSummary,
   DeliveryProgress,
   EventSummary,
-  OperationState,
   RecordHeaderView,
   TestDelivery,
   WaitingEvent,
@@ -148,39 +147,6 @@ export class DeadLetterWithEventView extends DeadLetterSummaryView {
 
 /** A page of dead letters. */
 export class DeadLetterPageView extends pageViewOf(DeadLetterSummaryView) {}
-
-/** A redrive, resend or retry, and its progress. */
-export class OperationView implements OperationState {
-  @ApiProperty({ example: 'op-webhook-…' })
-  readonly id!: string;
-
-  @ApiProperty()
-  readonly subscriptionUid!: string;
-
-  @ApiProperty({ enum: ['redrive', 'resend', 'retry'] })
-  readonly type!: OperationState['type'];
-
-  @ApiProperty({ enum: ['running', 'done'] })
-  readonly status!: OperationState['status'];
-
-  @ApiProperty({ type: 'integer', description: 'Number of its events.' })
-  readonly total!: number;
-
-  @ApiProperty({ type: 'integer' })
-  readonly delivered!: number;
-
-  @ApiProperty({
-    type: 'integer',
-    description: 'Events that became dead letters again, or whose retry failed.',
-  })
-  readonly failed!: number;
-
-  @ApiProperty({ format: 'date-time' })
-  readonly createdAt!: string;
-
-  @ApiProperty({ type: String, format: 'date-time', nullable: true })
-  readonly finishedAt!: string | null;
-}
 
 /** The result of a test delivery. */
 export class TestDeliveryView implements TestDelivery {

@@ -3,9 +3,9 @@ import { ApiBearerAuth, ApiResponse, ApiTags } from '@nestjs/swagger';
 
 import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../auth/principal.js';
-import { RequireScope } from '../../../auth/require-scope.decorator.js';
+import { DeclareScope } from '../../../common/http/route-access.js';
+import { OperationView } from '../../../delivery/http/operation.views.js';
 import { GetOperation } from '../use-cases/get-operation.js';
-import { OperationView } from './delivery.views.js';
 
 /** Operations, which continue after their request was answered with 202. */
 @ApiTags('operations')
@@ -14,8 +14,9 @@ import { OperationView } from './delivery.views.js';
 export class OperationsController {
   constructor(private readonly getOperation: GetOperation) {}
 
+  /** The scope depends on the operation, so the use case checks it. */
   @Get(':id')
-  @RequireScope('manage')
+  @DeclareScope()
   @ApiResponse({ status: 200, type: OperationView })
   get(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<OperationView> {
     return this.getOperation.execute(principal, id);

@@ -121,18 +121,6 @@ const webhookStats = objectSchema(
 /** A subscription's progress per partition. */
 export const statsSchema = { oneOf: [streamStats, webhookStats] };
 
-/** Where a seek moves the subscription. */
-export const seekSchema = objectSchema({
-  partitions: {
-    type: 'array' as const,
-    items: objectSchema({
-      partition: integer,
-      from: { ...integer, description: 'The next offset before the seek.' },
-      to: { ...integer, description: 'The next offset after it.' },
-    }),
-  },
-});
-
 /** Events that the subscription did not get, because they were gone or unreadable. */
 export const gapsSchema = objectSchema({
   data: {

@@ -1,11 +1,14 @@
-import { Body, Controller, Get, HttpCode, Param, Post, Query } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
 import { ApiBearerAuth, ApiResponse, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
 
 import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
 import { PageQuery } from '../../../common/http/page-query.js';
 import type { Page } from '../../../common/paging.js';
+import { accepted, acceptedHeaders } from '../../../delivery/http/accepted.js';
+import { SeekPlacesView, StartedSeekView } from '../../../delivery/http/operation.views.js';
 import type { DeliveryGap, SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
 import type { SubscriptionStats } from '../kinds/delivery-kinds.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
@@ -14,7 +17,7 @@ import { SeekSubscription } from '../use-cases/seek-subscription.js';
 import { SeekBody } from './delivery.bodies.js';
 import { SubscriptionView } from './subscription.view.js';
 import { SubscriptionViews } from './subscription-views.js';
-import { gapsSchema, seekSchema, statsSchema } from './progress.openapi.js';
+import { gapsSchema, statsSchema } from './progress.openapi.js';
 
 /** Actions on a subscription, and its progress. */
 @ApiTags('subscriptions')
@@ -64,13 +67,16 @@ export class SubscriptionActionsController {
   @Post('seek')
   @HttpCode(200)
   @RequireScope('manage')
-  @ApiResponse({ status: 200, schema: seekSchema })
+  @ApiResponse({ status: 200, type: SeekPlacesView, description: 'With `dryRun`.' })
+  @ApiResponse({ status: 202, type: StartedSeekView, headers: acceptedHeaders })
   async seek(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
     @Body() { to, dryRun }: SeekBody,
+    @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SeekReply> {
-    return this.seekSubscription.execute(principal, id, to, dryRun === true);
+    const seek = await this.seekSubscription.execute(principal, id, to, dryRun === true);
+    return 'id' in seek ? accepted(reply.code(202), seek) : seek;
   }
 
   @Get('stats')

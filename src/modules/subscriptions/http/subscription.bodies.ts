@@ -131,7 +131,11 @@ export class PatchSubscriptionBody extends SubscriptionOptions {
   @MaxLength(MAX_NAME)
   readonly kind?: string;
 
-  @ApiPropertyOptional({ type: QueueBody, description: 'Merged into the present settings.' })
+  @ApiPropertyOptional({
+    type: QueueBody,
+    nullable: true,
+    description: 'Merged into the present settings.',
+  })
   @IsOptional()
   @IsObject()
   @ValidateNested()

@@ -7,6 +7,7 @@ import type {
   DeliveryStats,
 } from '../../../kafka/contracts/delivery-requests.js';
 import {
+  getStreamOperation,
   getStreamStats,
   listStreamGaps,
   seekStream,
@@ -38,7 +39,12 @@ export type ReplyOf<Name extends KindRequest> = NonNullable<KindRequests[Name]['
 
 /** The requests that the module of each kind handles. */
 const requestsByKind: Readonly<Record<SubscriptionKind, Partial<KindRequests>>> = {
-  stream: { stats: getStreamStats, gaps: listStreamGaps, seek: seekStream },
+  stream: {
+    stats: getStreamStats,
+    gaps: listStreamGaps,
+    seek: seekStream,
+    operation: getStreamOperation,
+  },
   queue: queueRequests,
   webhook: { ...webhookRequests, test: testWebhook },
 };

@@ -1,16 +1,19 @@
 import { Injectable } from '@nestjs/common';
 
-import { seesSubscription } from '../../../auth/permissions.js';
+import { hasScope, requireScope, seesSubscription } from '../../../auth/permissions.js';
 import type { Principal } from '../../../auth/principal.js';
+import { kindOfOperation } from '../../../delivery/operation-id.js';
 import type { OperationState } from '../../../kafka/contracts/delivery-shapes.js';
 import type { SubscriptionKind } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { RemoteError } from '../../../kafka/transport/transport.errors.js';
-import { kindOfOperation } from '../domain/operation-id.js';
-import { OperationNotFound, UnsupportedByKind } from '../domain/subscription.errors.js';
+import { OperationNotFound } from '../domain/subscription.errors.js';
 import { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 
-/** Returns an operation's progress to callers that may see its subscription. */
+/**
+ * Returns an operation's progress to callers that may see its subscription. They need the scope
+ * `manage`. For a purge, `consume` is enough, because that scope starts it.
+ */
 @Injectable()
 export class GetOperation {
   constructor(
@@ -18,14 +21,16 @@ export class GetOperation {
     private readonly kinds: DeliveryKinds,
   ) {}
 
-  /** @throws OperationNotFound, RequestTimedOut, RemoteError */
+  /** @throws ScopeMissing, OperationNotFound, RequestTimedOut, RemoteError */
   async execute(principal: Principal, id: string): Promise<OperationState> {
+    if (!hasScope(principal, 'consume')) requireScope(principal, 'manage');
     const kind = kindOfOperation(id);
     if (kind === undefined) throw new OperationNotFound(id);
     const operation = await this.ask(kind, id);
     const subscription = await this.store.findByUid(operation.subscriptionUid);
     if (subscription === undefined || !seesSubscription(principal, subscription))
       throw new OperationNotFound(id);
+    if (operation.type !== 'purge') requireScope(principal, 'manage');
     return operation;
   }
 
@@ -40,5 +45,4 @@ export class GetOperation {
 
 /** The response is the same for a missing operation and a hidden one. */
 const saysUnknown = (error: unknown): boolean =>
-  error instanceof UnsupportedByKind ||
-  (error instanceof RemoteError && error.kind === 'not-found');
+  error instanceof RemoteError && error.kind === 'not-found';

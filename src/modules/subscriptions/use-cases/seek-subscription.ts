@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import type { Principal } from '../../../auth/principal.js';
+import { newOperationId } from '../../../delivery/operation-id.js';
 import type { SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
 import type { PartitionOffsets } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { parseStart, type StartPosition } from '../domain/start-position.js';
@@ -36,6 +37,7 @@ export class SeekSubscription {
     const { kafkaTopicId, offsets } = await this.positions.fixStart(topic, place);
     return this.kinds.ask(kind, 'seek', {
       subscriptionUid: uid,
+      operationId: newOperationId(kind),
       topicId: kafkaTopicId,
       offsets: chosen(place, offsets),
       filterRevision: filters.at(-1)?.number ?? 0,

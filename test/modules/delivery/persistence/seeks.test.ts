@@ -4,7 +4,9 @@ import type { StoredSeek } from '../../../../src/delivery/core/checkpoint.js';
 import { AskedRetryStore } from '../../../../src/delivery/persistence/asked-retry.store.js';
 import { PostgresCheckpointStore } from '../../../../src/delivery/persistence/checkpoint.store.js';
 import { OperationStore } from '../../../../src/delivery/persistence/operation.store.js';
+import { RedriveStore } from '../../../../src/delivery/persistence/redrive.store.js';
 import { SeekStore } from '../../../../src/delivery/persistence/seek.store.js';
+import { sweepSeeks } from '../../../../src/delivery/persistence/seeks.js';
 import {
   checkpoint,
   claimOne,
@@ -30,6 +32,8 @@ describe('requested seeks', () => {
 
   afterAll(() => schema.close());
 
+  const find = (id: string) => new OperationStore(schema.dataSource).find(id);
+
   /** A partition with rows of a new subscription, and a requested seek to an offset. */
   async function sought(offset: number) {
     const uid = randomUUID();
@@ -38,15 +42,26 @@ describe('requested seeks', () => {
     const onRequest = retry(uid, 2, { operationId: 'redrive' });
     const writes = [retry(uid, 1), onRequest, dead(uid, 3), dead(uid, 4), retry(randomUUID(), 5)];
     await store.write([checkpoint(partition!, ownerEpoch, { writes, lanes: [lane(uid)] })]);
-    const ask = async (to: number): Promise<StoredSeek> => {
+    const operationIds: string[] = [];
+    const ask = async (to: number, type: 'seek' | 'purge' = 'seek'): Promise<StoredSeek> => {
       const place = { topic: partition!.topic, topicId: TOPIC_ID, offsets: { 0: to } };
-      await seeks.ask({ subscriptionUid: uid, ...place, filterRevision: 1 });
+      const id = randomUUID();
+      operationIds.push(id);
+      await seeks.ask({ id, subscriptionUid: uid, type }, { ...place, filterRevision: 1 });
       const found = await store.seeks([partition!]);
       expect(found).toMatchObject([{ ...partition, subscriptionUid: uid, offset: to }]);
       return found[0]!;
     };
     const row = lane(uid, { fromOffset: offset, reason: 'seek' });
-    return { uid, partition: partition!, ownerEpoch, ask, row, seek: await ask(offset) };
+    return {
+      uid,
+      partition: partition!,
+      ownerEpoch,
+      ask,
+      row,
+      operationIds,
+      seek: await ask(offset),
+    };
   }
 
   it('end waiting events and their requested retries, but nothing that is sent on request', async () => {
@@ -55,7 +70,7 @@ describe('requested seeks', () => {
     await new AskedRetryStore(schema.dataSource).ask(operation, partition.topic, null);
     expect(await store.seek({ seek, ownerEpoch, row })).toMatchObject([{ offset: 2 }]);
     expect(await store.seeks([partition])).toEqual([]);
-    expect(await new OperationStore(schema.dataSource).find(operation.id)).toMatchObject({
+    expect(await find(operation.id)).toMatchObject({
       total: 2,
       failed: 1,
     });
@@ -65,6 +80,48 @@ describe('requested seeks', () => {
     const own = claimed.exceptions.filter(({ subscriptionUid }) => subscriptionUid === uid);
     expect(own.map(({ offset }) => offset)).toEqual([2, 3]);
     expect(claimed.counts.get(uid)).toBe(3);
+  });
+
+  it('finish their operation, and those of the seeks that they replaced, once', async () => {
+    const { uid, partition, ownerEpoch, ask, row, operationIds } = await sought(4);
+    const seek = await ask(0);
+    const running = { status: 'running', total: 1, delivered: 0 };
+    expect(await Promise.all(operationIds.map(find))).toMatchObject([running, running]);
+    await store.seek({ seek, ownerEpoch, row });
+    const done = { status: 'done', total: 1, delivered: 1, failed: 0 };
+    expect(await Promise.all(operationIds.map(find))).toMatchObject([done, done]);
+    const repeated = { id: operationIds[0]!, subscriptionUid: uid, type: 'seek' } as const;
+    expect(await seeks.ask(repeated, { ...seek, offsets: { 0: 4 } })).toMatchObject(done);
+    expect(await store.seeks([partition])).toEqual([]);
+  });
+
+  it('end what was redriven before a purge, even if a seek has replaced the purge', async () => {
+    const { uid, partition, ownerEpoch, ask, row } = await sought(4);
+    const redrive = async (wanted: number): Promise<string> => {
+      const operation = { id: randomUUID(), subscriptionUid: uid, type: 'redrive' } as const;
+      await new RedriveStore(schema.dataSource).redrive(
+        operation,
+        (_, { offset }) => offset === wanted,
+      );
+      return operation.id;
+    };
+    const before = await redrive(3);
+    await ask(9, 'purge');
+    const after = await redrive(4);
+    await store.seek({ seek: await ask(8), ownerEpoch, row });
+    expect(await find(before)).toMatchObject({ status: 'done', total: 1, failed: 1 });
+    expect(await find(after)).toMatchObject({ status: 'running', total: 1, failed: 0 });
+    expect(await store.takeRedriven([partition])).toMatchObject([{ offset: 4 }]);
+  });
+
+  it('fail if their topic was created again', async () => {
+    const { uid, operationIds } = await sought(4);
+    await schema.dataSource.query(
+      `UPDATE seeks SET topic_id = 'former', asked_at = '2020-01-01' WHERE subscription_uid = $1`,
+      [uid],
+    );
+    await sweepSeeks(schema.dataSource);
+    expect(await find(operationIds[0]!)).toMatchObject({ status: 'done', delivered: 0, failed: 1 });
   });
 
   it('are left to a newer seek, and to a newer owner', async () => {

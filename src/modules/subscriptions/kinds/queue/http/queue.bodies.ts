@@ -16,6 +16,7 @@ const backoffDocs = {
   type: 'array',
   maxItems: backoffEntries.maximum,
   items: { type: 'integer', ...delaySeconds },
+  nullable: true,
   default: queueDefaults.backoffSeconds,
   description:
     'The pause after the first, second, … delivery without an ack. The last one is repeated.',
@@ -26,6 +27,7 @@ export class QueueBody {
   @OptionalInteger({
     type: 'integer',
     ...leaseSeconds,
+    nullable: true,
     default: queueDefaults.leaseSeconds,
     description: 'How long a worker has a message, unless it asks for another time.',
   })
@@ -34,6 +36,7 @@ export class QueueBody {
   @OptionalInteger({
     type: 'integer',
     ...maxDeliveries,
+    nullable: true,
     default: queueDefaults.maxDeliveries,
     description: 'After this many deliveries without an ack, a message is a dead letter.',
   })
@@ -42,6 +45,7 @@ export class QueueBody {
   @OptionalInteger({
     type: 'integer',
     ...delaySeconds,
+    nullable: true,
     default: queueDefaults.delaySeconds,
     description:
       "How long a message is held back after its event's timestamp. The event's extension `delayseconds` overrides it.",
@@ -54,7 +58,7 @@ export class QueueBody {
   @IsNumber({}, { each: true })
   readonly backoffSeconds?: number[] | null;
 
-  @ApiPropertyOptional({ enum: queueOrderings, default: queueDefaults.ordering })
+  @ApiPropertyOptional({ enum: queueOrderings, nullable: true, default: queueDefaults.ordering })
   @IsOptional()
   @IsIn(queueOrderings)
   readonly ordering?: QueueOrdering | null;
@@ -62,9 +66,9 @@ export class QueueBody {
   @OptionalInteger({
     type: 'integer',
     ...maxOutstanding,
+    nullable: true,
     default: queueDefaults.maxOutstanding,
-    description:
-      'Messages that are leased, delayed or dead letters. Beyond it, workers get only returned ones.',
+    description: 'Messages that are leased or delayed. Beyond it, workers get only returned ones.',
   })
   readonly maxOutstanding?: number | null;
 

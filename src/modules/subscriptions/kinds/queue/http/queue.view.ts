@@ -17,7 +17,7 @@ export class QueueView implements QueueSettings {
   @ApiProperty({ type: 'integer' })
   readonly delaySeconds!: number;
 
-  @ApiProperty({ type: [Number] })
+  @ApiProperty({ type: 'array', items: { type: 'integer' } })
   readonly backoffSeconds!: readonly number[];
 
   @ApiProperty({ enum: queueOrderings })

@@ -1,6 +1,6 @@
 import type { FastifyReply } from 'fastify';
 
-import type { OperationState } from '../../../kafka/contracts/delivery-shapes.js';
+import type { OperationState } from '../../kafka/contracts/delivery-shapes.js';
 
 /** Headers of the responses that start an operation. */
 export const acceptedHeaders = {
@@ -8,7 +8,10 @@ export const acceptedHeaders = {
 };
 
 /** Sets the URL of an operation's progress (RFC 9110, section 15.3.3). */
-export function accepted(reply: FastifyReply, operation: OperationState): OperationState {
+export function accepted<Operation extends OperationState>(
+  reply: FastifyReply,
+  operation: Operation,
+): Operation {
   reply.header('location', `/v1/operations/${operation.id}`);
   return operation;
 }

@@ -1,8 +1,8 @@
-import { newUid } from '../../../common/ids.js';
+import { newUid } from '../common/ids.js';
 import {
   subscriptionKinds,
   type SubscriptionKind,
-} from '../../../kafka/contracts/subscriptions.contracts.js';
+} from '../kafka/contracts/subscriptions.contracts.js';
 
 const OPERATION_ID = /^op-([a-z]+)-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 

@@ -1,0 +1,85 @@
+/** A consumer for each kind of subscription, behind one interface. Events have labels as data. */
+import type { SubscriptionKind } from '../../../src/kafka/contracts/subscriptions.contracts.js';
+import type { MillraceClient } from '../../support/client.js';
+import { eventually } from '../../support/eventually.js';
+import { LabelledReceiver } from '../../support/labelled-receiver.js';
+import { envelopes, SseConnection } from '../../support/sse.js';
+import { labelsOf, QueueWorker } from './queue-worker.js';
+import type { WebhookStats } from './webhooks.js';
+
+/** Takes the events of a subscription, each key in order, and confirms them. */
+export interface Consumer {
+  /** Labels of the confirmed events. */
+  readonly taken: readonly string[];
+  /** Takes the next events, if the kind needs a request for that. */
+  step?(): Promise<unknown>;
+  /** Whether the module that delivers knows of a pause. May take events. */
+  isPaused(): Promise<boolean>;
+  /** Call it after the subscription was deleted. */
+  close?(): Promise<unknown>;
+}
+
+/** @param create creates the subscription, with the settings of its kind */
+type OpenConsumer = (
+  millrace: MillraceClient,
+  id: string,
+  create: (settings: object) => Promise<unknown>,
+) => Promise<Consumer>;
+
+const stream: OpenConsumer = async (millrace, id, create) => {
+  await create({});
+  const connection = await SseConnection.open(millrace, id);
+  const taken: string[] = [];
+  let paused = false;
+  const step = async (): Promise<boolean> => {
+    const { event, data, id: cursor } = (await connection.next())!;
+    if (event === 'paused' || event === 'resumed') paused = event === 'paused';
+    if (event !== undefined || data === undefined) return paused;
+    if (paused) throw new Error(`A paused stream delivered ${data}`);
+    const { status } = await millrace.call('POST', `/v1/streams/${id}/commit`, {
+      json: { cursor },
+    });
+    // 409: the event was read at the place from before a seek.
+    expect([200, 409]).toContain(status);
+    if (status === 200) taken.push(String(envelopes([{ data }])[0]!.event['data']));
+    return paused;
+  };
+  // Waits for the end of the connection. Until then,
+  // a new connection could still find the deleted stream.
+  const close = () =>
+    eventually(
+      () => connection.next(),
+      (message) => message === undefined,
+    );
+  return { taken, step, isPaused: async () => paused || step(), close };
+};
+
+const queue: OpenConsumer = async (millrace, id, create) => {
+  await create({ queue: { ordering: 'key' } });
+  const worker = new QueueWorker(millrace, id);
+  const taken: string[] = [];
+  const step = async (): Promise<boolean> => {
+    const { messages, status } = await worker.receive();
+    if (messages.length > 0) await worker.report('ack', messages);
+    taken.push(...labelsOf(messages));
+    return status === 'paused';
+  };
+  return { taken, step, isPaused: step };
+};
+
+const webhook: OpenConsumer = async (millrace, id, create) => {
+  const endpoint = await LabelledReceiver.listen();
+  await create({ webhook: { url: endpoint.receiver.url, ordering: 'key' } });
+  const isPaused = async (): Promise<boolean> => {
+    const stats = await millrace.must<WebhookStats>('GET', `/v1/subscriptions/${id}/stats`);
+    return stats.partitions.every(({ behind }) => behind?.reason === 'halted');
+  };
+  return { taken: endpoint.taken, isPaused, close: () => endpoint.close() };
+};
+
+/** The compiler requires a consumer for a new kind. */
+export const consumers: Readonly<Record<SubscriptionKind, OpenConsumer>> = {
+  stream,
+  queue,
+  webhook,
+};
