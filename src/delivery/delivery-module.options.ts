@@ -1,5 +1,5 @@
 import type { Provider, Type } from '@nestjs/common';
-import type { DeliveryRequests } from '../kafka/contracts/delivery-requests.js';
+import type { AboutSubscription, DeliveryRequests } from '../kafka/contracts/delivery-requests.js';
 import type { ModuleName } from '../kafka/contracts/module-names.js';
 import type { SubscriptionKind } from '../kafka/contracts/subscriptions.contracts.js';
 import type { CreateSubscriber, DeliveryEngine } from './engine/delivery-engine.js';
@@ -27,10 +27,14 @@ export interface PushMode {
 export interface PullMode {
   /** Defines when workers get events; one of `providers`. */
   readonly policies: Type<DeliveryPolicies<PullPolicy>>;
+  /** Answers the request for stats; one of `providers`. */
+  readonly stats: Type<{ execute(request: AboutSubscription): Promise<object> }>;
 }
 
 /** Runs the subscribers of a kind. */
 export interface DeliveryMode {
+  /** Whether one process owns all partitions of a topic; default false. */
+  readonly wholeTopics?: boolean;
   readonly createSubscriber: CreateSubscriber;
   /** Called once, before the engine starts. */
   watch(engine: DeliveryEngine): void;

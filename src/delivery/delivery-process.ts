@@ -48,6 +48,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     this.logger = new Logger(`Delivery ${module}`);
     this.engine = new DeliveryEngine({
       groupId: `${settings.kafka.prefix}${module}.delivery`,
+      wholeTopics: mode.wholeTopics,
       eventLog,
       store,
       subscriptions,

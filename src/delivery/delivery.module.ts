@@ -40,12 +40,14 @@ const pushProviders = ({ targets, reporter }: PushMode): readonly Provider[] => 
   { provide: DELIVERY_REPORTER, useExisting: reporter },
   { provide: DELIVERY_LIMITS, useValue: defaultDeliveryLimits },
   { provide: DELIVERY_MODE, useClass: PushDelivery },
+  GetStats,
 ];
 
-const pullProviders = ({ policies }: PullMode): readonly Provider[] => [
+const pullProviders = ({ policies, stats }: PullMode): readonly Provider[] => [
   { provide: DELIVERY_POLICIES, useExisting: policies },
   { provide: DELIVERY_LIMITS, useValue: pullLimits },
   { provide: DELIVERY_MODE, useExisting: PullDelivery },
+  { provide: GetStats, useExisting: stats },
   PullDelivery,
 ];
 
@@ -65,7 +67,8 @@ export class DeliveryModule {
           entities: [],
           migrations: [...transportMigrations, ...deliveryMigrations],
         }),
-        TransportModule.forModule({ module }),
+        // A worker may ask any process, which passes the request on.
+        TransportModule.forModule({ module, sendsRequests: 'policies' in mode }),
       ],
       controllers: [deliveryHandlers(module, requests), ...controllers],
       providers: [
@@ -77,7 +80,6 @@ export class DeliveryModule {
         DeliveryProcess,
         FindDeadLetter,
         FindOperation,
-        GetStats,
         FindDeadLetters,
         ListWaitingEvents,
         PlaceNames,

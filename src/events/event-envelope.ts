@@ -10,6 +10,8 @@ export interface EventPlace {
   readonly partition: number;
   readonly offset: number;
   readonly headers?: readonly KafkaHeader[];
+  /** The event's message id, if the caller has it already. */
+  readonly messageId?: string;
 }
 
 /** The place of a record, with the headers that the subscription delivers. */
@@ -28,7 +30,7 @@ export function placeOf(
  */
 export function envelopeOf(event: CloudEvent, place: EventPlace, members = ''): string {
   const { topic, partition, offset, headers = [] } = place;
-  const id = messageId(topic, event.source, event.id);
+  const id = place.messageId ?? messageId(topic, event.source, event.id);
   const text = toJsonText(event, { singleLine: true });
   const more = headers.length === 0 ? '' : `"headers":${JSON.stringify(showHeaders(headers))},`;
   return `{${members}"messageId":"${id}","topic":"${topic}","partition":${partition},"offset":${offset},${more}"event":${text}}`;

@@ -46,6 +46,15 @@ export interface ExceptionName {
   readonly offset: number;
 }
 
+/** Identifies a lease in a lane. */
+export interface LeaseId {
+  /** The lane's `seek` at that time. */
+  readonly seek: number;
+  readonly ownerEpoch: number;
+  /** Rises with each lease of one owner epoch and seek. */
+  readonly number: number;
+}
+
 /** The new state of an exception. */
 export interface ExceptionWrite extends ExceptionName {
   readonly state: ExceptionState;
@@ -56,6 +65,8 @@ export interface ExceptionWrite extends ExceptionName {
   readonly due: number | null;
   /** The pause since its last failure; null: it has not failed. */
   readonly pause: RetryPause | null;
+  /** Set if a worker has the event. The lease ends at `due`. */
+  readonly lease?: LeaseId | undefined;
   /** Null keeps the stored record. If there is none, the log has it. */
   readonly record: KeptRecord | null;
   /** Null keeps the stored summary. The same applies to `error`. */
@@ -156,6 +167,7 @@ export interface StoredException extends ExceptionName {
   readonly orderKey: Buffer | null;
   readonly attempts: number;
   readonly due: number | null;
+  readonly lease?: LeaseId | undefined;
   /** Also null in rows that an earlier version of Millrace wrote. */
   readonly pause: RetryPause | null;
   readonly operationId: string | null;

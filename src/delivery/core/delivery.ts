@@ -1,5 +1,5 @@
 import type { AttemptFault } from '../../kafka/contracts/delivery-shapes.js';
-import type { ExceptionName, KeptRecord } from './checkpoint.js';
+import type { ExceptionName, KeptRecord, LeaseId } from './checkpoint.js';
 import type { Keyed } from './key-table.js';
 import type { RetryPause } from './retry-schedule.js';
 
@@ -19,13 +19,6 @@ export type DeliveryState =
 export interface AskedRetry {
   readonly operationId: string;
   readonly state: 'asked' | 'under-way' | 'over';
-}
-
-/** Identifies a lease. */
-export interface LeaseId {
-  readonly ownerEpoch: number;
-  /** Distinguishes the leases of one owner epoch. */
-  readonly number: number;
 }
 
 /** The initial properties of a delivery. */

@@ -3,6 +3,8 @@ interface Waiting<Item> {
   readonly due: number;
 }
 
+const STALE_ENTRIES = 256;
+
 /** Items ordered by their due time, in a binary heap. Each item has one due time. Pure. */
 export class DueHeap<Item> {
   private readonly heap: Waiting<Item>[] = [];
@@ -18,19 +20,14 @@ export class DueHeap<Item> {
     return this.heap[0]?.due;
   }
 
-  /** How many items are due. */
-  countDue(now: number): number {
-    let count = 0;
-    for (const due of this.dues.values()) if (due <= now) count += 1;
-    return count;
-  }
-
   /** Adds an item, or changes its due time. */
   set(item: Item, due: number): void {
     if (this.dues.get(item) === due) return;
     this.dues.set(item, due);
     this.heap.push({ item, due });
     this.rise(this.heap.length - 1);
+    // Entries of deleted items stay while an earlier item waits, which can take hours.
+    if (this.heap.length > 2 * this.dues.size + STALE_ENTRIES) this.shift(0);
   }
 
   delete(item: Item): void {

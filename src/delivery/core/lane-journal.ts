@@ -235,6 +235,7 @@ export class LaneJournal {
       attempts: delivery.attempts,
       due: state === 'retry' ? (delivery.due ?? inFlightDue) : null,
       pause: delivery.pause,
+      lease: delivery.lease ?? undefined,
       record: isStored ? record : null,
       summary: state === 'dead' || (record !== null && keepsRecords) ? summarise(delivery) : null,
       error: delivery.error,

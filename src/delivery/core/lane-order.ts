@@ -27,15 +27,14 @@ export class LaneOrder {
     return this.ready.size;
   }
 
-  /** How many deliveries could be sent now, and how many wait for a time. */
-  counts(now: number): { readonly ready: number; readonly delayed: number } {
-    const due = this.dues.countDue(now);
-    return { ready: this.ready.size + due, delayed: this.dues.size - due };
+  /** Deliveries that wait for a time, or whose time has come. */
+  get scheduled(): number {
+    return this.dues.size;
   }
 
-  /** The ready deliveries that have waited longest. */
-  head(count: number): readonly Delivery[] {
-    return this.ready.head(count);
+  /** The next delivery whose time has come. */
+  nextScheduled(now: number): Delivery | undefined {
+    return this.takeTurn(now, () => undefined);
   }
 
   /** The ready delivery that has waited longest. */

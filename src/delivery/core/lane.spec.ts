@@ -20,7 +20,6 @@ const options: fc.Arbitrary<WorldOptions> = fc.record({
   ordered: fc.boolean(),
   maxExceptions: fc.integer({ min: 1, max: 8 }),
   maxInFlight: fc.integer({ min: 1, max: 4 }),
-  pulled: fc.boolean(),
 });
 
 const play = (chosen: WorldOptions, script: readonly Happening[]): void => {
@@ -183,17 +182,12 @@ describe('a lane keeps its promises', () => {
   });
 
   it.each(FOUND)('so that %s', (_, chosen, script) => {
-    const all = { ordered: false, maxExceptions: 1, maxInFlight: 1, pulled: false, ...chosen };
+    const all = { ordered: false, maxExceptions: 1, maxInFlight: 1, ...chosen };
     expect(() => play(all, parse(script))).not.toThrow();
   });
 
   it('so that a changed schedule applies to waiting events, under any owner', () => {
-    const world = new LaneWorld({
-      ordered: false,
-      maxExceptions: 1,
-      maxInFlight: 1,
-      pulled: false,
-    });
+    const world = new LaneWorld({ ordered: false, maxExceptions: 1, maxInFlight: 1 });
     for (const [name, n] of parse('publish readLive catchUp send fail store')) {
       HAPPENINGS[name]?.[1](world, n);
     }

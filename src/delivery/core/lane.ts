@@ -9,7 +9,7 @@ import type {
 } from '../../kafka/contracts/delivery-shapes.js';
 import { OF_LANE, type KeptRecord, type LaneRow, type StoredException } from './checkpoint.js';
 import { DeliveryList } from './delivery-list.js';
-import { Delivery, type LeaseId } from './delivery.js';
+import { Delivery } from './delivery.js';
 import type { ExceptionShare } from './exception-budget.js';
 import {
   LaneJournal,
@@ -37,10 +37,6 @@ export interface LaneLimits {
   readonly settleWithinMs: number;
   /** Deliveries beyond the floor that a crash may repeat, besides those since the last checkpoint. */
   readonly maxRepeated: number;
-  /** Whether the next event of a key waits until the end of the earlier one is stored. */
-  readonly keysWaitForStore: boolean;
-  /** Whether rows of waiting events contain their records. Otherwise the log must have them. */
-  readonly keepsRecords: boolean;
 }
 
 export const defaultLaneLimits: LaneLimits = {
@@ -50,8 +46,6 @@ export const defaultLaneLimits: LaneLimits = {
   catchUpBytes: 1024 * 1024,
   settleWithinMs: 1_000,
   maxRepeated: 16,
-  keysWaitForStore: false,
-  keepsRecords: true,
 };
 
 /** Dependencies and initial state of a lane. */
@@ -83,11 +77,6 @@ export interface Offer {
   readonly due?: number | null;
 }
 
-/** Records up to this size stay in memory while only the log has them otherwise. */
-const SMALL_BYTES = 2_048;
-/** How many settled events a lane remembers, in case a newer filter judges them again. */
-const REMEMBERED = 10_000;
-
 /**
  * One subscription in one partition. Live reading, catching up, retries and redrives share its key
  * table. Pure: the caller passes the times, and sends and stores what the lane returns. Times of
@@ -96,24 +85,22 @@ const REMEMBERED = 10_000;
 export class Lane {
   readonly place: LanePlace;
   filterRevision: number;
-  private readonly journal: LaneJournal;
-  private readonly queue = new LaneOrder();
-  private readonly deliveries: LaneDeliveries;
-  private readonly rows: LaneRows;
+  protected readonly journal: LaneJournal;
+  protected readonly queue = new LaneOrder();
+  protected readonly deliveries: LaneDeliveries;
+  protected readonly rows: LaneRows;
   /** Deliveries without a stored row, oldest first. */
-  private readonly fresh = new DeliveryList();
+  protected readonly fresh = new DeliveryList();
   /** Settled offsets that may be read again, and are then skipped. */
-  private readonly skip = new Set<number>();
+  protected readonly skip = new Set<number>();
   /** Events that the former owner has settled. This lane reads them again, but does not send them. */
-  private former: FormerlySettled | undefined;
+  protected former: FormerlySettled | undefined;
   /** Offsets that were settled since the row was stored. */
   private unsaved: number[] = [];
-  private haltedAt: number | null;
+  protected haltedAt: number | null;
   private storedFrom: number | null | undefined;
-  /** Events that workers have finished, the last ones. */
-  private finished: number[] = [];
 
-  constructor(private readonly options: LaneOptions) {
+  constructor(protected readonly options: LaneOptions) {
     const { row, startOffset, liveOffset } = options;
     this.filterRevision = row?.filterRevision ?? options.filterRevision;
     this.haltedAt = row?.haltedAt ?? null;
@@ -122,11 +109,16 @@ export class Lane {
     const from = row === undefined ? startOffset : row.fromOffset;
     this.place = new LanePlace(from, row?.reason ?? 'start', liveOffset);
     const { subscriptionUid, summarise } = options;
-    const { keepsRecords } = options.limits;
+    const { keepsRecords } = this;
     this.journal = new LaneJournal({ subscriptionUid, summarise, keepsRecords });
     this.deliveries = new LaneDeliveries(options.topicId);
     this.rows = new LaneRows(this.journal, this.queue, options.budget);
     if (row === undefined) this.journal.rowMoved();
+  }
+
+  /** Whether rows of waiting events contain their records. Otherwise the log must have them. */
+  protected get keepsRecords(): boolean {
+    return true;
   }
 
   get subscriptionUid(): string {
@@ -175,8 +167,12 @@ export class Lane {
 
   /** Whether catching up may continue. */
   get wantsMore(): boolean {
+    return !this.halted && this.hasRoomToCatchUp;
+  }
+
+  protected get hasRoomToCatchUp(): boolean {
     const { limits } = this.options;
-    if (this.place.followsLive || this.halted || this.rows.full) return false;
+    if (this.place.followsLive || this.rows.full) return false;
     return this.fresh.size < limits.catchUpWaiting && this.queue.bytes < limits.catchUpBytes;
   }
 
@@ -210,8 +206,7 @@ export class Lane {
       return;
     }
     const present = current ? this.deliveries.at(offset) : undefined;
-    if (present?.state === 'settling') this.stopSettling(present);
-    else if (present !== undefined) return this.joinRow(present, stored);
+    if (present !== undefined) return this.joinRow(present, stored);
     const delivery = this.revive(stored, readAt);
     // The row is live again, whatever its state was.
     this.journal.revived(delivery);
@@ -243,80 +238,6 @@ export class Lane {
     const { operationId } = delivery;
     if (operationId !== null) this.journal.step({ operationId, delivered: 1, failed: 0 });
     this.close(delivery);
-  }
-
-  /** An unfinished delivery. */
-  find(place: Pick<Delivery, 'topicId' | 'offset'>): Delivery | undefined {
-    return this.deliveries.find(place);
-  }
-
-  /** Leased deliveries that do not count as rows yet. */
-  get leasedWithoutRow(): number {
-    let count = 0;
-    for (const delivery of this.fresh) {
-      if (delivery.state === 'in-flight' && !this.rows.has(delivery)) count += 1;
-    }
-    return count;
-  }
-
-  /** How many deliveries a worker could get now, and how many wait for a time. */
-  counts(now: number): { readonly ready: number; readonly delayed: number } {
-    return this.queue.counts(now);
-  }
-
-  /** The next deliveries, which stay where they are. */
-  peek(count: number): readonly Delivery[] {
-    return this.queue.head(count);
-  }
-
-  /** The next delivery that has a row: a worker had it before, or it was delayed. */
-  nextReturned(now: number): Delivery | undefined {
-    return this.queue.next(now, ({ row }) => row !== 'none');
-  }
-
-  /** Gives a delivery in flight to a worker until `until`, Unix milliseconds, or longer than before. */
-  lease(delivery: Delivery, id: LeaseId, until: number): void {
-    delivery.lease = id;
-    // The end of a lease is no pause, so a changed schedule does not move it.
-    delivery.pause = null;
-    delivery.due = until;
-    if (this.rows.has(delivery)) this.rows.keep(delivery);
-  }
-
-  /** Ends a lease without counting it. The event waits until `due`. */
-  endLease(delivery: Delivery, due: number): void {
-    if (delivery.state !== 'in-flight') return;
-    delivery.lease = null;
-    delivery.due = null;
-    this.putBack(delivery, due);
-    if (this.rows.has(delivery)) this.rows.keep(delivery);
-  }
-
-  /** Takes a delivery that waits, because its worker has reported late. */
-  withdraw(delivery: Delivery): void {
-    this.queue.withdraw(delivery);
-  }
-
-  /** Whether an event is settled that is no unfinished delivery. */
-  isSettled(offset: number): boolean {
-    return (
-      this.place.isSettled(offset) || this.skip.has(offset) || this.former?.has(offset) === true
-    );
-  }
-
-  /** Settles an event that the lane has not read yet, or would read again. */
-  settleUnread(offset: number): void {
-    const { topicId } = this.options;
-    const delivery = new Delivery({
-      topicId,
-      offset,
-      recordKey: null,
-      ordered: false,
-      readAt: -Infinity,
-    });
-    delivery.state = 'settling';
-    this.deliveries.add(delivery);
-    this.rows.keep(delivery);
   }
 
   /** Records a failed attempt and schedules the next one. */
@@ -432,8 +353,6 @@ export class Lane {
     this.former = settled.before(settledBefore);
     this.journal.rowMoved();
     this.dropWaiting();
-    const again = this.finished.filter((each) => each >= settledBefore && !this.isSettled(each));
-    for (const each of again) if (!this.deliveries.at(each)) this.settleUnread(each);
   }
 
   /**
@@ -480,8 +399,12 @@ export class Lane {
     if (this.haltedAt === null) return;
     const byMs = Math.max(0, now - this.haltedAt);
     this.haltedAt = null;
-    this.journal.shift(byMs);
     this.journal.rowMoved();
+    this.postponeRetries(byMs);
+  }
+
+  protected postponeRetries(byMs: number): void {
+    this.journal.shift(byMs);
     for (const delivery of this.deliveries) {
       if (delivery.due !== null) delivery.due += byMs;
       if (delivery.pause !== null) delivery.pause = postpone(delivery.pause, byMs);
@@ -541,7 +464,7 @@ export class Lane {
   }
 
   /** The checkpoint is stored, so its rows no longer hold the floor. */
-  stored({ written, writes, ended, coveredBelow }: LaneChanges): void {
+  stored({ written, writes, coveredBelow }: LaneChanges): void {
     written.forEach((delivery, index) => {
       const write = writes[index];
       delivery.row = 'stored';
@@ -549,10 +472,8 @@ export class Lane {
       this.fresh.delete(delivery);
       this.release(delivery);
       if (write?.state === 'dead' && delivery.state === 'dying') this.bury(delivery);
-      else if (write?.state === 'done') this.endSettling(delivery, coveredBelow);
       else if (this.mayUnload(delivery)) this.queue.unload(delivery);
     });
-    for (const delivery of ended) this.leave(delivery);
     this.stopSkipping(coveredBelow);
   }
 
@@ -562,11 +483,9 @@ export class Lane {
   }
 
   /** A record that the row or the log has need not stay in memory until its turn. */
-  private mayUnload({ state, recordStored, bytes }: Delivery): boolean {
-    if (!this.options.limits.keepsRecords && bytes <= SMALL_BYTES) return false;
+  protected mayUnload({ state, recordStored }: Delivery): boolean {
     // Parked at collection, it may have failed since. Then its record is not stored yet.
-    const isSafe = recordStored || !this.options.limits.keepsRecords;
-    return state === 'queued' || (state === 'retrying' && isSafe);
+    return state === 'queued' || (state === 'retrying' && recordStored);
   }
 
   private settledBeyond(place: number): SettledOffsets | null {
@@ -591,7 +510,7 @@ export class Lane {
     }
   }
 
-  private dueOf({ due, pause, attempts }: Delivery): number | null {
+  protected dueOf({ due, pause, attempts }: Delivery): number | null {
     if (due === null || pause === null || attempts === 0) return due;
     return dueUnder(this.options.schedule(), attempts, { ...pause, due });
   }
@@ -625,7 +544,7 @@ export class Lane {
     const former = topicId !== this.options.topicId;
     const delivery = new Delivery({ topicId, offset, recordKey, ordered, readAt, former });
     delivery.row = 'stored';
-    delivery.recordStored = this.options.limits.keepsRecords ? stored.state !== 'parked' : redriven;
+    delivery.recordStored = this.keepsRecords ? stored.state !== 'parked' : redriven;
     delivery.attempts = stored.attempts;
     delivery.due = stored.state === 'retry' ? stored.due : null;
     delivery.pause = stored.pause;
@@ -664,7 +583,8 @@ export class Lane {
 
   /** Ends a delivery that was delivered or lost. The next one of its key may proceed. */
   private close(delivery: Delivery): void {
-    if (delivery.row === 'none') this.unsaved.push(delivery.offset);
+    // A row that is not confirmed may not exist, and then its end stores nothing.
+    if (delivery.row !== 'stored') this.unsaved.push(delivery.offset);
     this.rows.end(delivery);
     delivery.state = 'over';
     this.release(delivery);
@@ -672,35 +592,12 @@ export class Lane {
     // The reader will still reach an event that was restored from its row, or read before a jump.
     if (topicId === this.options.topicId && !this.place.isSettled(offset)) this.skip.add(offset);
     this.forget(delivery);
-    if (!this.options.limits.keysWaitForStore) return this.leave(delivery);
-    this.journal.keyWaits(delivery);
-    if (topicId === this.options.topicId) this.remember(offset);
+    this.freeKey(delivery);
   }
 
-  /** Ends a delivery whose event was settled before it was read. Its row stays until then. */
-  private endSettling(delivery: Delivery, coveredBelow: number): void {
-    if (delivery.state === 'over') return;
-    const { topicId, offset } = delivery;
-    if (offset < coveredBelow) this.journal.end(delivery);
-    else this.journal.found(offset, topicId);
-    this.skip.add(offset);
-    this.rows.settled();
-    delivery.state = 'over';
-    this.forget(delivery);
-  }
-
-  /** A user wants the event again. */
-  private stopSettling(delivery: Delivery): void {
-    this.journal.dropWrite(delivery);
-    this.rows.settled();
-    delivery.state = 'over';
-    this.forget(delivery);
-  }
-
-  /** Remembers an event that a worker has finished: a newer filter must not bring it back. */
-  private remember(offset: number): void {
-    this.finished.push(offset);
-    if (this.finished.length >= 2 * REMEMBERED) this.finished = this.finished.slice(-REMEMBERED);
+  /** Lets the key of a closed delivery go on. */
+  protected freeKey(delivery: Delivery): void {
+    this.leave(delivery);
   }
 
   /** Ends a delivery that is stored as a dead letter. */
@@ -715,13 +612,13 @@ export class Lane {
     if (operationId !== null) this.journal.step({ operationId, delivered: 0, failed: 1 });
   }
 
-  private forget(delivery: Delivery): void {
+  protected forget(delivery: Delivery): void {
     this.fresh.delete(delivery);
     this.deliveries.delete(delivery);
   }
 
   /** The next delivery of its key may proceed. */
-  private leave(delivery: Delivery): void {
+  protected leave(delivery: Delivery): void {
     const next = this.queue.leave(delivery);
     if (next !== undefined) this.rows.unpark(next);
   }

@@ -14,7 +14,10 @@ export class RateLimit {
   /** Attempts that could start at once at the time `at`. */
   private tokens = 0;
 
-  constructor(private at: number) {}
+  constructor(
+    private at: number,
+    private readonly burstMs = BURST_MS,
+  ) {}
 
   /** When the next attempt may start. Only `started` and `setRate` change it. */
   get nextAt(): number {
@@ -40,7 +43,7 @@ export class RateLimit {
   }
 
   private fill(now: number, perMs: number): void {
-    const burst = 1 + perMs * BURST_MS;
+    const burst = 1 + perMs * this.burstMs;
     this.tokens = Math.min(burst, this.tokens + (now - this.at) * perMs);
     this.at = now;
   }

@@ -18,11 +18,6 @@ export class ReadyList {
     return this.items[this.start];
   }
 
-  /** The deliveries that have waited longest. */
-  head(count: number): readonly Delivery[] {
-    return this.items.slice(this.start, this.start + count);
-  }
-
   put(delivery: Delivery): void {
     this.items.push(delivery);
     this.heldBytes += delivery.bytes;

@@ -39,6 +39,12 @@ export class FormerlySettled {
     return new FormerlySettled(settledBefore(this.stored, end));
   }
 
+  /** The same, without these offsets. */
+  without(offsets: readonly number[]): FormerlySettled {
+    const except = [...new Set([...this.except, ...offsets])].sort((one, other) => one - other);
+    return new FormerlySettled(settledOffsets(this.until, except));
+  }
+
   /** Adds what is left of it to what this owner has settled before `read`. */
   and(own: SettledOffsets, unsettled: readonly number[], read: number): SettledOffsets {
     if (read >= this.until) return own;

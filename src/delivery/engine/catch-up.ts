@@ -61,6 +61,11 @@ export class CatchUp implements LoopOwner {
     if (lane.place.nextOffset >= owner.liveOffset || this.mayRead()) this.wakeUp.wake();
   }
 
+  /** Ignores the response to a read that is under way. */
+  restart(): void {
+    this.loop.restart();
+  }
+
   close(): void {
     this.loop.close();
   }
@@ -93,6 +98,7 @@ export class CatchUp implements LoopOwner {
     }
     const next = Math.min(Math.max(slice.nextOffset, at), owner.liveOffset);
     lane.place.passTo(next);
+    owner.changed();
     subscriber.pump();
   }
 
@@ -104,6 +110,7 @@ export class CatchUp implements LoopOwner {
     const to = Math.min(gap.to, owner.liveOffset);
     lane.recordGap({ ...gap, to });
     lane.place.passTo(to);
+    owner.changed();
     return true;
   }
 

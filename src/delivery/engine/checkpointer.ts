@@ -127,10 +127,11 @@ export class Checkpointer {
         if (next !== undefined) taken.set(owner, next);
         else if (owner.isIdle) this.changed.delete(owner);
       }
-      if (taken.size === 0) return true;
-      this.writtenAt = performance.now();
-      const fenced = await this.store.write([...taken.values()].map((each) => each.checkpoint));
-      this.settle(taken, new Set(fenced.map(nameOf)));
+      if (taken.size > 0) {
+        this.writtenAt = performance.now();
+        const fenced = await this.store.write([...taken.values()].map((each) => each.checkpoint));
+        this.settle(taken, new Set(fenced.map(nameOf)));
+      }
       this.pauseMs = EVERY_MS;
       return true;
     } catch (error) {

@@ -53,6 +53,8 @@ export type CreateSubscriber = (
 /** Dependencies of an engine. */
 export interface DeliveryEngineOptions {
   readonly groupId: string;
+  /** Whether one process owns all partitions of a topic. */
+  readonly wholeTopics?: boolean;
   readonly eventLog: EventLog;
   readonly store: CheckpointStore;
   readonly subscriptions: SubscriptionSource;
@@ -93,6 +95,8 @@ export class DeliveryEngine implements PartitionGroupListener {
   private stopListening = (): void => undefined;
   private stopped = false;
   private looking = false;
+  /** Whether the last look succeeded. This shows an outage while there is nothing to write. */
+  private storeResponds = true;
   /** Operations whose retries all lanes of this process know. */
   private retried: ReadonlySet<string> = new Set();
   /** The floors that Kafka has. */
@@ -110,7 +114,8 @@ export class DeliveryEngine implements PartitionGroupListener {
       log,
       partitionCount: (topic) => eventLog.partitionCount(topic),
       maxExceptions: this.limits.maxExceptions,
-      saves: () => this.checkpointer.healthy,
+      saves: () => this.checkpointer.healthy && this.storeResponds,
+      save: () => this.checkpointer.save(),
     };
   }
 
@@ -139,22 +144,22 @@ export class DeliveryEngine implements PartitionGroupListener {
     return this.subscribers.get(uid);
   }
 
-  /** Saves the present state with the next write. @returns whether that succeeded */
-  save(): Promise<boolean> {
-    return this.checkpointer.save();
-  }
-
-  /** Whether the last write of progress succeeded. */
-  get saves(): boolean {
-    return this.checkpointer.healthy;
+  /** Whether the group has assigned a partition to this process. Its claim may be under way. */
+  isAssigned(partition: PartitionName): boolean {
+    return this.assigned.has(nameOf(partition)) && this.isMember();
   }
 
   /** Starts the engine, which joins the group in the background. */
   start(): void {
-    const { subscriptions, eventLog, groupId } = this.options;
+    const { subscriptions, eventLog, groupId, wholeTopics } = this.options;
     this.stopListening = subscriptions.onChange((uid, state) => this.onChange(uid, state));
     for (const state of subscriptions.values()) this.onChange(state.uid, state);
-    this.group = eventLog.joinGroup({ groupId, listener: this, topics: this.topicNames() });
+    this.group = eventLog.joinGroup({
+      groupId,
+      wholeTopics,
+      listener: this,
+      topics: this.topicNames(),
+    });
     this.timers = [
       setInterval(() => void this.mirrorFloors(), COMMIT_EVERY_MS),
       setInterval(() => void this.look(), LOOK_EVERY_MS),
@@ -354,7 +359,11 @@ export class DeliveryEngine implements PartitionGroupListener {
     if (this.owners.size === 0 || this.looking) return;
     this.looking = true;
     try {
-      const asked = await this.options.store.hasRequests();
+      const asked = await this.options.store.hasRequests().catch((error: unknown) => {
+        this.storeResponds = false;
+        throw error;
+      });
+      this.storeResponds = true;
       await this.checkpointer.between(() => this.takeRedriven(asked));
       if (asked) await this.takeSeeks();
       if (asked) await this.takeRetries();

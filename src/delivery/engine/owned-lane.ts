@@ -2,10 +2,12 @@ import type { BehindReason } from '../../kafka/contracts/delivery-shapes.js';
 import type { LaneRow, StoredSeek } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import type { ExceptionShare } from '../core/exception-budget.js';
-import { Lane } from '../core/lane.js';
+import type { Lane } from '../core/lane.js';
+import { LeasingLane } from '../core/leasing-lane.js';
 import { newestRevision, rejudgedOffset } from '../subscription-matcher.js';
 import { CatchUp, type CatchUpLane } from './catch-up.js';
 import type { LaneOwner } from './lane-owner.js';
+import { MissedEvents } from './missed-events.js';
 import { ReadEvent } from './read-event.js';
 import type { Subscriber, SubscriberLane } from './subscriber.js';
 
@@ -16,6 +18,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   inFlight = 0;
   private readonly budget: ExceptionShare;
   private readonly catchUp: CatchUp;
+  private missedEvents: MissedEvents | undefined;
   private closed = false;
 
   constructor(
@@ -26,7 +29,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const { state } = subscriber;
     this.budget = subscriber.budget.share();
     this.budget.rows = stored.rows;
-    this.lane = new Lane({
+    this.lane = subscriber.createLane({
       subscriptionUid: state.uid,
       topicId: owner.topicId,
       ordered: () => subscriber.ordered,
@@ -141,6 +144,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     if (this.closed) return;
     this.closed = true;
     this.catchUp.close();
+    this.missedEvents?.close();
     this.subscriber.detach(this);
     this.budget.release();
   }
@@ -154,8 +158,16 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const offset = Math.max(reads, this.lane.judgedUntil);
     const position = { topicId: this.owner.topicId, offset, filterRevision };
     const from = rejudgedOffset(state, this.owner.name.partition, position);
+    if (this.lane instanceof LeasingLane && from < offset) return this.findMissed(this.lane, from);
     this.lane.judgedBy(newest, from);
     if (from >= reads) return;
     this.lane.jump(Math.min(from, place.lowestUnsettled ?? from), 'filter', from);
+  }
+
+  private findMissed(lane: LeasingLane, from: number): void {
+    lane.stopJudging(this.owner.liveOffset);
+    this.catchUp.restart();
+    this.missedEvents?.close();
+    this.missedEvents = new MissedEvents(this, lane, this.subscriber.state, from);
   }
 }

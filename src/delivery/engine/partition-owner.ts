@@ -363,7 +363,11 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const rows = this.claim.counts.get(uid) ?? 0;
     const lane = new OwnedLane(this, subscriber, { row, rows });
     const now = this.services.clock.monotonicMs();
-    const inOrder = exceptions.toSorted((one, other) => one.offset - other.offset);
+    // A leased event keeps its key, even before a redriven one with a lower offset.
+    const rank = ({ lease }: StoredException): number => (lease === undefined ? 1 : 0);
+    const inOrder = exceptions.toSorted(
+      (one, other) => rank(one) - rank(other) || one.offset - other.offset,
+    );
     for (const one of inOrder) lane.lane.restore(one, now);
     this.lanes.set(uid, lane);
     lane.start();

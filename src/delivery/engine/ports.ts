@@ -27,8 +27,8 @@ export interface PushPolicy extends DeliveryPolicy {
 export interface PullPolicy extends DeliveryPolicy {
   /** How long a lease lasts if its worker asks for no other time. */
   readonly leaseMs: number;
-  /** How long an event is held back after its timestamp, unless it has a delay of its own. */
-  readonly delayMs: number;
+  /** How long an event is held back after its timestamp. */
+  readonly delayMsOf: (event: CloudEvent) => number;
   /** Leased and delayed events. Beyond it, workers get only returned ones. */
   readonly maxOutstanding: number;
 }

@@ -1,19 +1,22 @@
-/** Long because it is the whole life of a lease: who waits, who gets an event, and how that ends. */
-import type { AttemptFault } from '../../kafka/contracts/delivery-shapes.js';
-import type { SubscriptionState } from '../../kafka/contracts/subscriptions.contracts.js';
-import type { Delivery, LeaseId } from '../core/delivery.js';
-import { DueHeap } from '../core/due-heap.js';
-import { pauseAfter } from '../core/retry-schedule.js';
+/** Long because it shares a subscription's events among its workers, under all its limits. */
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { WaitingLine } from '../../common/waiting-line.js';
 import type {
+  Census,
   Demand,
-  LeasedEvent,
   LeaseName,
   LeaseReport,
   ReportResult,
-  SeenEvent,
-} from './leases.js';
+} from '../../kafka/contracts/lease-shapes.js';
+import type { SubscriptionState } from '../../kafka/contracts/subscriptions.contracts.js';
+import type { Delivery } from '../core/delivery.js';
+import type { LaneOptions } from '../core/lane.js';
+import { LeasingLane } from '../core/leasing-lane.js';
+import { LaneLeases, type LeasedEvent, type Verdict } from './lane-leases.js';
+import { censusOf, readyEventsOf } from './look-at-lanes.js';
 import type { DeliverableEvent, DeliveryPolicies, PullPolicy } from './ports.js';
-import { RecordMissing } from './record-loader.js';
+import type { ReadEvent } from './read-event.js';
 import {
   DOUBT_MS,
   Subscriber,
@@ -24,472 +27,302 @@ import {
 /** Services that all subscribers with workers share. */
 export interface PullServices extends SubscriberServices {
   readonly policies: DeliveryPolicies<PullPolicy>;
-  readonly deadLettered: (subscription: SubscriptionState) => void;
+  readonly deadLetters: {
+    deadAmong(
+      subscriptionUid: string,
+      names: readonly LeaseName[],
+    ): Promise<ReadonlySet<LeaseName>>;
+  };
+  readonly deadLettered: () => void;
 }
 
 /** A delivery that was taken out of its lane for a worker. */
-interface Taken {
-  readonly owned: SubscriberLane;
-  readonly delivery: Delivery;
-}
+type Taken = readonly [LaneLeases, Delivery];
 
-/** A worker that waits for events. */
-interface Poll {
-  readonly demand: Demand;
-  readonly end: (taken: readonly Taken[]) => void;
-}
-
-/** Lanes read ahead for this long after the last poll. */
+/** Lanes keep events in memory for this long after the last request. */
 const READ_ON_MS = 10_000;
-/** A poll without waiting still waits while its lanes read events that the log already has. */
+/** A request waits this long for lanes to read events that the log already has. */
 const CATCH_UP_MS = 1_000;
-const LOOK_AGAIN_MS = 10;
+const LOOK_AGAIN_MS = 5;
 const LOAD_AGAIN_MS = 1_000;
-/** Larger records do not stay in memory while a worker has them: their row or the log has them. */
-const SMALL_BYTES = 2_048;
-/** The lease of a delivery that is about to become a dead letter. */
-const DYING: LeaseId = { ownerEpoch: -1, number: -1 };
+/** A worker that asks once a second gets nearly the whole rate. */
+const BURST_MS = 900;
 
-const EXPIRED: AttemptFault = {
-  code: 'QUEUES.LEASE_EXPIRED',
-  message: 'The worker did not report a result before its lease ended.',
-};
-const RETURNED: AttemptFault = {
-  code: 'QUEUES.RETURNED',
-  message: 'The worker returned the message.',
-};
-
-/** A subscription whose events workers ask for. */
+/** A subscription whose events workers ask for. This process owns all its partitions, or none. */
 export class PullSubscriber extends Subscriber {
-  /** The leased deliveries of each lane, by the end of their leases. */
-  private readonly leases = new Map<SubscriberLane, DueHeap<Delivery>>();
-  private polls: Poll[] = [];
-  /** Monotonic: when a worker last asked. */
-  private polledAt = -Infinity;
-  private lastLease = 0;
-  private stopped = false;
-  protected policy: PullPolicy;
+  /** A stored event without a lease is due at once for the next owner. */
+  readonly attemptTimeoutMs = 0;
+  /** A lane rejoins the live reader only when the workers have taken all its events. */
+  readonly waitsUntil = Infinity;
+  protected policy!: PullPolicy;
+  /** By partition, in the order of their turns. */
+  private readonly partitions = new Map<number, LaneLeases>();
+  private readonly polls = new WaitingLine<Demand, readonly Taken[]>();
+  private readonly watchers = new WaitingLine<null, true>();
+  /** Deliveries that are taken, but not leased yet. */
+  private taken = 0;
+  /** Monotonic: until when lanes read; undefined: they do not. */
+  private readsUntil: number | undefined;
 
   constructor(
     state: SubscriptionState,
     protected override readonly services: PullServices,
   ) {
-    super(state, services);
-    this.policy = services.policies.policyOf(state);
-    this.budget.maximum = this.policy.maxOutstanding;
-  }
-
-  get attemptTimeoutMs(): number {
-    return this.policy.leaseMs;
+    super(state, services, BURST_MS);
+    this.usePolicyOf(state);
   }
 
   /** Events that workers have. */
   get busy(): number {
-    let count = 0;
-    for (const leases of this.leases.values()) count += leases.size;
+    let count = this.taken;
+    for (const { lane } of this.partitions.values()) count += lane.leased;
     return count;
   }
 
   get readsOn(): boolean {
-    const since = this.services.clock.monotonicMs() - READ_ON_MS;
-    return !this.halted && (this.polls.length > 0 || this.polledAt > since);
+    return this.readsUntil !== undefined;
   }
 
-  get waitsUntil(): number {
-    return this.nextOfRate(this.services.clock.monotonicMs());
+  /** Whether results can be saved at present. Otherwise workers get no events. */
+  get saves(): boolean {
+    return this.services.saves();
   }
 
-  /** How many events a worker could get now, how many wait for a time, and how many workers have. */
-  get counts(): { readonly ready: number; readonly delayed: number; readonly leased: number } {
-    const now = this.services.clock.now().getTime();
-    const each = [...this.lanes].map(({ lane }) => lane.counts(now));
-    const sum = (of: 'ready' | 'delayed'): number =>
-      each.reduce((total, counts) => total + counts[of], 0);
-    return { ready: sum('ready'), delayed: sum('delayed'), leased: this.busy };
+  override firstDue(event: DeliverableEvent): number | null {
+    const delayMs = this.policy.delayMsOf(event.event);
+    const due = event.timestamp + delayMs;
+    return delayMs > 0 && due > this.now ? due : null;
   }
 
-  /** An event's own delay counts before that of the subscription. */
-  override firstDue({ event, timestamp }: DeliverableEvent): number | null {
-    const own = Number(event.extensions['delayseconds'] ?? Number.NaN);
-    const delayMs = own >= 0 ? Math.min(own * 1_000, LONGEST_DELAY_MS) : this.policy.delayMs;
-    const due = timestamp + delayMs;
-    return delayMs > 0 && due > this.services.clock.now().getTime() ? due : null;
+  override createLane(options: LaneOptions): LeasingLane {
+    return new LeasingLane(options);
   }
 
-  override attach(lane: SubscriberLane): void {
-    super.attach(lane);
-    this.leases.set(lane, new DueHeap());
+  override attach(owned: SubscriberLane): void {
+    super.attach(owned);
+    const leases = new LaneLeases(owned, this.services, () => this.policy);
+    this.partitions.set(owned.owner.name.partition, leases);
   }
 
-  /** Its leases stay stored, and the next owner honours them. */
-  override detach(lane: SubscriberLane): void {
-    super.detach(lane);
-    this.leases.delete(lane);
+  override detach(owned: SubscriberLane): void {
+    super.detach(owned);
+    this.partitions.delete(owned.owner.name.partition);
   }
 
   override update(state: SubscriptionState): void {
-    this.policy = this.services.policies.policyOf(state);
-    this.budget.maximum = this.policy.maxOutstanding;
+    this.usePolicyOf(state);
     super.update(state);
   }
 
-  /** Waiting events are due now. */
   retryNow(): void {
     this.goOn();
   }
 
-  /** Ends all polls. */
-  override end(): void {
-    super.end();
-    this.stopped = true;
-    for (const poll of this.polls.splice(0)) poll.end([]);
+  /**
+   * Leases events to a worker. Waits for the first one, and then gives all that are ready.
+   * @returns none if none came in time, the signal was aborted, or the taken ones are gone
+   */
+  async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedEvent[]> {
+    // Otherwise, the first poll after a quiet time would get the events of one partition only.
+    if (!this.readsOn) await this.readAhead();
+    const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
+    for (let { waitMs } = demand; ; waitMs = LOOK_AGAIN_MS) {
+      const turn = this.polls.wait(demand, waitMs, signal);
+      this.readFor(waitMs);
+      const taken = await turn;
+      if (taken !== undefined) return this.give(taken, demand, signal);
+      if (signal?.aborted || !this.catchesUp(until)) return [];
+    }
+  }
+
+  /** Waits until a worker could get an event. @returns false if the time ran out first */
+  async whenReady(waitMs: number): Promise<boolean> {
+    const ready = this.watchers.wait(null, waitMs);
+    this.readFor(waitMs);
+    return (await ready) ?? false;
   }
 
   /**
-   * Leases events to a worker. Waits for the first one, and then gives all that are ready.
-   * @returns none if none came in time, or the signal was aborted
+   * Applies what a worker says about its leases, and waits until that is saved.
+   * @returns a result for each name, in the same order
+   * @throws an error of the store
    */
-  async receive(demand: Demand, signal: AbortSignal): Promise<readonly LeasedEvent[]> {
-    const begun = this.services.clock.monotonicMs();
-    for (;;) {
-      const taken = await this.poll(demand, begun, signal);
-      if (taken.length === 0) return [];
-      const given = await this.give(taken, demand, signal);
-      // Otherwise, the log has lost these events, or they cannot be loaded now.
-      if (given.length > 0 || signal.aborted) return given;
+  async report(names: readonly LeaseName[], report: LeaseReport): Promise<readonly ReportResult[]> {
+    const lanes = names.map(({ partition }) => this.partitions.get(partition));
+    const applied: (Verdict | Promise<Verdict>)[] = names.map(() => 'elsewhere');
+    // Backwards, because each released event goes to the front of its lane.
+    for (const [index, name] of [...names.entries()].toReversed()) {
+      applied[index] = lanes[index]?.report(name, report) ?? 'elsewhere';
     }
-  }
-
-  /** The next events, which stay where they are. */
-  async peek(count: number, signal: AbortSignal): Promise<readonly SeenEvent[]> {
-    this.polledAt = this.services.clock.monotonicMs();
-    this.goOn();
-    const until = this.polledAt + CATCH_UP_MS;
-    while (this.catchesUp && this.counts.ready < count && !signal.aborted) {
-      if (this.services.clock.monotonicMs() > until) break;
-      await new Promise((resolve) => setTimeout(resolve, LOOK_AGAIN_MS));
-    }
-    const seen: SeenEvent[] = [];
-    for (const owned of this.lanes) {
-      for (const delivery of owned.lane.peek(count - seen.length)) {
-        if (delivery.record === undefined) continue;
-        const { partition } = owned.owner.name;
-        seen.push({ partition, offset: delivery.offset, event: owned.eventOf(delivery) });
-      }
-    }
-    return seen;
-  }
-
-  /** Whether this process owns a partition, and may deliver its events. */
-  owns(partition: number): boolean {
-    return this.laneOf(partition)?.mayDeliver === true;
-  }
-
-  /** Applies what a worker says. The result counts once the engine has saved it. */
-  async report(name: LeaseName, report: LeaseReport): Promise<ReportResult> {
-    const owned = this.laneOf(name.partition);
-    if (owned === undefined || !owned.mayDeliver) return 'elsewhere';
-    const { lane } = owned;
-    if (lane.seek !== name.seek) return 'outdated';
-    const delivery = lane.find(name);
-    if (delivery === undefined) return finishUnknown(owned, name, report);
-    if (delivery.state === 'dying' || delivery.lease === DYING) return 'dead';
-    if (delivery.state === 'settling') return 'settled';
-    if (!this.isHeld(owned, delivery, name)) {
-      if (report.verb !== 'ack') return 'ended';
-      if (delivery.state === 'in-flight') return 'leased-again';
-      lane.withdraw(delivery);
-    }
-    await this.apply(owned, delivery, name, report);
-    owned.deliveryEnded();
+    const verdicts = await Promise.all(applied);
+    for (const leases of new Set(lanes)) leases?.owned.deliveryEnded();
     this.pump();
-    return 'done';
-  }
-
-  pump(): boolean {
-    if (this.stopped) return false;
-    const now = this.services.clock.now().getTime();
-    const mono = this.services.clock.monotonicMs();
-    this.endLeases(now);
-    let gives = false;
-    while (!this.halted && this.polls[0] !== undefined) {
-      const taken = this.take(this.polls[0].demand, now, mono);
-      if (taken.length === 0) break;
-      gives = true;
-      this.polls.shift()?.end(taken);
-    }
-    this.planWake(now, mono);
-    return gives;
-  }
-
-  private laneOf(partition: number): SubscriberLane | undefined {
-    for (const owned of this.lanes) if (owned.owner.name.partition === partition) return owned;
-    return undefined;
-  }
-
-  /** Waits until it is this worker's turn and there are events. */
-  private poll(demand: Demand, begun: number, signal: AbortSignal): Promise<readonly Taken[]> {
-    const { clock } = this.services;
-    return new Promise((resolve) => {
-      let timer: NodeJS.Timeout | undefined;
-      const end = (taken: readonly Taken[]): void => {
-        clearTimeout(timer);
-        signal.removeEventListener('abort', giveUp);
-        this.polledAt = clock.monotonicMs();
-        resolve(taken);
-      };
-      const poll: Poll = { demand, end };
-      const giveUp = (): void => {
-        this.polls = this.polls.filter((other) => other !== poll);
-        end([]);
-      };
-      const look = (): void => {
-        const waited = clock.monotonicMs() - begun;
-        const mayComeSoon = waited < CATCH_UP_MS && this.catchesUp;
-        if (waited >= demand.waitMs && !mayComeSoon) return giveUp();
-        timer = setTimeout(look, Math.max(demand.waitMs - waited, LOOK_AGAIN_MS));
-      };
-      if (signal.aborted || this.stopped) return resolve([]);
-      signal.addEventListener('abort', giveUp, { once: true });
-      this.polls.push(poll);
-      this.goOn();
-      if (this.polls.includes(poll)) look();
+    const saved = await this.services.save();
+    // A lane that was closed meanwhile was fenced, or may have missed the checkpoint.
+    const kept = names.map(({ partition }, at) => this.partitions.get(partition) === lanes[at]);
+    const settled = saved ? names.filter((_, index) => verdicts[index] === 'settled') : [];
+    const { deadLetters } = this.services;
+    const dead = settled.length > 0 ? await deadLetters.deadAmong(this.state.uid, settled) : null;
+    return verdicts.map((verdict, index) => {
+      if (verdict !== 'done' && verdict !== 'settled') return verdict;
+      if (!saved) return 'not-saved';
+      if (!kept[index]) return 'elsewhere';
+      return dead?.has(names[index]!) ? 'dead' : 'done';
     });
   }
 
-  /** Whether a lane must still read events that the log already has, or may not deliver yet. */
-  private get catchesUp(): boolean {
-    if (this.halted) return false;
-    if (this.lanes.size === 0) return true;
-    return [...this.lanes].some(
-      ({ lane: { place, wantsMore }, owner, mayDeliver }) =>
-        !mayDeliver || (!place.followsLive && place.nextOffset < owner.liveOffset && wantsMore),
-    );
+  /** Counts the unfinished events. @throws LogUnavailable, or an error of the store */
+  async census(): Promise<Census> {
+    await this.readAhead();
+    return censusOf([...this.partitions.values()], this.services.records, this.now);
   }
 
-  private take({ maxEvents, maxBytes }: Demand, now: number, mono: number): readonly Taken[] {
+  /** The events that wait for a worker. They stay where they are. @throws like `census` */
+  async *peek(): AsyncGenerator<ReadEvent> {
+    await this.readAhead();
+    yield* readyEventsOf([...this.partitions.values()], this.services.records, this.now);
+  }
+
+  pump(): boolean {
+    const { now, taken } = this;
+    const mono = this.services.clock.monotonicMs();
+    for (const leases of this.partitions.values()) leases.expire(now);
+    if (mono >= (this.readsUntil ?? Infinity)) this.stopReading();
+    this.polls.serve((demand) => this.take(demand, now, mono));
+    this.watchers.serve(() => this.canTake(now, mono) || undefined);
+    this.planWake(now, mono);
+    return this.taken > taken;
+  }
+
+  private get now(): number {
+    return this.services.clock.now().getTime();
+  }
+
+  private usePolicyOf(state: SubscriptionState): void {
+    this.policy = this.services.policies.policyOf(state);
+    this.budget.maximum = this.policy.maxOutstanding + this.services.maxExceptions;
+  }
+
+  private readFor(waitMs: number): void {
+    const until = this.services.clock.monotonicMs() + waitMs + READ_ON_MS;
+    this.readsUntil = Math.max(this.readsUntil ?? 0, until);
+    this.goOn();
+  }
+
+  /** Without workers, waiting events stay in the log instead of in memory. */
+  private stopReading(): void {
+    this.readsUntil = undefined;
+    for (const owned of this.lanes) {
+      const { reason } = owned.lane.place;
+      if (reason !== null) owned.goBehind(reason);
+    }
+  }
+
+  private async readAhead(): Promise<void> {
+    this.readFor(0);
+    const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
+    while (this.catchesUp(until)) await pause(LOOK_AGAIN_MS);
+  }
+
+  /** Whether to wait for lanes that are still being claimed or read. @param until monotonic */
+  private catchesUp(until: number): boolean {
+    if (this.services.clock.monotonicMs() > until) return false;
+    if (this.partitions.size < (this.services.partitionCount(this.state.topic) ?? 1)) return true;
+    return [...this.partitions.values()].some((leases) => leases.catchesUp);
+  }
+
+  private mayGive(mono: number): boolean {
+    if (this.halted || !this.saves) return false;
+    return this.busy < this.policy.maxOutstanding && mono >= this.nextOfRate(mono);
+  }
+
+  /** Whether so many events are leased, delayed or returned that new ones must wait. */
+  private get isFull(): boolean {
+    let outstanding = this.busy;
+    for (const { lane } of this.partitions.values()) outstanding += lane.scheduled;
+    return outstanding >= this.policy.maxOutstanding;
+  }
+
+  private canTake(now: number, mono: number): boolean {
+    const { isFull } = this;
+    const has = ({ owned, lane }: LaneLeases): boolean =>
+      owned.mayDeliver && lane.canTake(now, isFull);
+    return this.mayGive(mono) && [...this.partitions.values()].some(has);
+  }
+
+  private take({ maxEvents, maxBytes }: Demand, now: number, mono: number): Taken[] | undefined {
     const taken: Taken[] = [];
-    let room = this.room;
     let bytes = 0;
-    for (const owned of [...this.lanes]) {
-      if (!owned.mayDeliver) continue;
-      const before = taken.length;
-      while (taken.length < maxEvents && bytes < maxBytes && mono >= this.nextOfRate(mono)) {
-        const delivery = room > 0 ? owned.lane.next(now) : owned.lane.nextReturned(now);
+    for (const [partition, leases] of Array.from(this.partitions)) {
+      if (!leases.owned.mayDeliver) continue;
+      while (taken.length < maxEvents && bytes < maxBytes && this.mayGive(mono)) {
+        const delivery = leases.lane.take(now, this.isFull);
         if (delivery === undefined) break;
-        if (delivery.row === 'none') room -= 1;
+        delivery.startedAt = mono;
         bytes += delivery.bytes;
         this.rate.started(mono);
-        taken.push({ owned, delivery });
+        this.taken += 1;
+        taken.push([leases, delivery]);
       }
-      if (taken.length === before) continue;
-      // Lanes take turns.
-      this.lanes.delete(owned);
-      this.lanes.add(owned);
+      if (taken.at(-1)?.[0] !== leases) continue;
+      this.partitions.delete(partition);
+      this.partitions.set(partition, leases);
     }
-    return taken;
-  }
-
-  /** How many events may be leased that have no row yet. */
-  private get room(): number {
-    const { maxOutstanding } = this.policy;
-    const most = maxOutstanding - this.budget.held;
-    if (most > this.busy) return most - this.busy;
-    let young = 0;
-    for (const { lane } of this.lanes) young += lane.leasedWithoutRow;
-    return most - young;
+    return taken.length > 0 ? taken : undefined;
   }
 
   private async give(
     taken: readonly Taken[],
     { leaseMs, maxBytes }: Demand,
-    signal: AbortSignal,
+    signal?: AbortSignal,
   ): Promise<readonly LeasedEvent[]> {
-    if (taken.some(({ delivery }) => delivery.record === undefined)) {
-      await Promise.all(taken.map((each) => this.load(each)));
-    }
-    const now = this.services.clock.now().getTime();
+    const failed = await loadRecords(taken, maxBytes);
+    const { now } = this;
     const endsAt = now + (leaseMs ?? this.policy.leaseMs);
+    const isWanted = !signal?.aborted && !this.halted;
     const given: LeasedEvent[] = [];
-    let bytes = 0;
-    for (const { owned, delivery } of taken) {
-      if (delivery.state !== 'in-flight' || delivery.record === undefined) continue;
-      bytes += delivery.bytes;
-      const fits = given.length === 0 || bytes <= maxBytes;
-      const mayGive = fits && !signal.aborted && !this.halted && owned.mayDeliver;
-      if (mayGive) given.push(this.lease(owned, delivery, endsAt));
-      else this.putBack(owned, delivery, now);
+    for (const [leases, delivery] of taken.toReversed()) {
+      // A late ack or a gap may have ended it meanwhile.
+      const isOpen = delivery.state === 'in-flight' && delivery.record !== undefined;
+      if (isOpen && isWanted && leases.owned.mayDeliver) given.push(leases.grant(delivery, endsAt));
+      else leases.lane.putBack(delivery, failed.has(leases) ? now + LOAD_AGAIN_MS : now);
     }
+    this.taken -= taken.length;
+    for (const { owned } of new Set(taken.map(([leases]) => leases))) owned.deliveryEnded();
     this.pump();
-    return given;
-  }
-
-  /** Loads a missing record. If that fails, the event vanishes or waits. */
-  private async load({ owned, delivery }: Taken): Promise<void> {
-    if (delivery.record !== undefined) return;
-    try {
-      await this.services.records.load(owned, delivery);
-    } catch (error) {
-      this.onLoadFailed(owned, delivery, error);
-    }
-  }
-
-  private onLoadFailed(owned: SubscriberLane, delivery: Delivery, error: unknown): void {
-    if (error instanceof RecordMissing) {
-      owned.lane.vanish(delivery, error.reason);
-      return owned.deliveryEnded();
-    }
-    const { id } = this.state;
-    this.services.log.warn(`${id}: cannot load offset ${delivery.offset} yet: ${String(error)}`);
-    this.putBack(owned, delivery, this.services.clock.now().getTime() + LOAD_AGAIN_MS);
-  }
-
-  private putBack(owned: SubscriberLane, delivery: Delivery, due: number): void {
-    owned.lane.endLease(delivery, due);
-    owned.deliveryEnded();
-  }
-
-  private lease(owned: SubscriberLane, delivery: Delivery, endsAt: number): LeasedEvent {
-    const { offset, topicId, attempts } = delivery;
-    const { ownerEpoch, name } = owned.owner;
-    const number = (this.lastLease += 1);
-    const event = owned.eventOf(delivery);
-    this.hold(owned, delivery, { ownerEpoch, number }, endsAt);
-    if (delivery.bytes > SMALL_BYTES) delivery.record = undefined;
-    const place = { topicId, partition: name.partition, offset };
-    const deliveryCount = attempts + 1;
-    return {
-      name: { ...place, seek: owned.lane.seek, ownerEpoch, number, deliveryCount },
-      event,
-      endsAt,
-    };
-  }
-
-  private hold(owned: SubscriberLane, delivery: Delivery, id: LeaseId, endsAt: number): void {
-    owned.lane.lease(delivery, id, endsAt);
-    this.leases.get(owned)?.set(delivery, endsAt);
-  }
-
-  /**
-   * Whether the worker still has the event. A lease that a former owner has stored continues when its
-   * worker reports.
-   */
-  private isHeld(owned: SubscriberLane, delivery: Delivery, name: LeaseName): boolean {
-    const { state, due, attempts, lease } = delivery;
-    const { ownerEpoch, number, deliveryCount } = name;
-    if (state === 'in-flight') return lease?.number === number && lease.ownerEpoch === ownerEpoch;
-    const isStored = state === 'retrying' && ownerEpoch < owned.owner.ownerEpoch;
-    if (!isStored || lease !== null || attempts + 1 !== deliveryCount) return false;
-    if (due === null || due <= this.services.clock.now().getTime()) return false;
-    owned.lane.withdraw(delivery);
-    return true;
-  }
-
-  private async apply(
-    owned: SubscriberLane,
-    delivery: Delivery,
-    { ownerEpoch, number }: LeaseId,
-    report: LeaseReport,
-  ): Promise<void> {
-    const now = this.services.clock.now().getTime();
-    if (report.verb === 'extend') {
-      return this.hold(
-        owned,
-        delivery,
-        { ownerEpoch, number },
-        now + (report.leaseMs ?? this.policy.leaseMs),
-      );
-    }
-    this.leases.get(owned)?.delete(delivery);
-    switch (report.verb) {
-      case 'ack':
-        return owned.lane.delivered(delivery);
-      case 'release':
-        return owned.lane.endLease(delivery, now);
-      case 'nack':
-        return this.return(owned, delivery, RETURNED, report.delayMs);
-      case 'reject':
-        return this.bury(owned, delivery, { code: 'QUEUES.REJECTED', message: report.reason });
-    }
-  }
-
-  private endLeases(now: number): void {
-    for (const [owned, leases] of this.leases) {
-      for (let ended = leases.take(now); ended !== undefined; ended = leases.take(now)) {
-        // A worker whose report cannot be saved must not lose an attempt.
-        if (!this.services.saves()) this.putBack(owned, ended, now);
-        else {
-          void this.return(owned, ended, EXPIRED, null);
-          owned.deliveryEnded();
-        }
-      }
-    }
-  }
-
-  /** Counts a delivery. The event waits, or becomes a dead letter. */
-  private async return(
-    owned: SubscriberLane,
-    delivery: Delivery,
-    error: AttemptFault,
-    delayMs: number | null,
-  ): Promise<void> {
-    const now = this.services.clock.now().getTime();
-    const pause = pauseAfter(this.schedule, delivery.attempts + 1, now, { random: 0 });
-    if (pause === undefined) return this.bury(owned, delivery, error);
-    delivery.lease = null;
-    if (delayMs === null) return owned.lane.retry(delivery, pause, error);
-    const due = now + delayMs;
-    owned.lane.retry(delivery, { since: now, notBefore: due, due }, error);
-  }
-
-  /** Makes the event a dead letter, which contains its record. */
-  private async bury(
-    owned: SubscriberLane,
-    delivery: Delivery,
-    error: AttemptFault,
-  ): Promise<void> {
-    delivery.lease = DYING;
-    try {
-      if (delivery.record === undefined) await this.services.records.load(owned, delivery);
-    } catch (failure) {
-      return this.onLoadFailed(owned, delivery, failure);
-    }
-    owned.lane.die(delivery, error);
-    owned.deliveryEnded();
-    this.services.deadLettered(this.state);
+    if (given.length === 0 && failed.size > 0) await pause(DOUBT_MS);
+    return given.toReversed();
   }
 
   /** Sets a timer if only time delays the next step. All other changes call `pump`. */
   private planWake(now: number, mono: number): void {
-    let at = Infinity;
-    const atTime = (due: number | undefined): void => {
-      if (due !== undefined) at = Math.min(at, mono + due - now);
+    const isAsked = this.polls.size + this.watchers.size > 0;
+    let inMs = (this.readsUntil ?? Infinity) - mono;
+    const consider = (ms: number): void => {
+      if (ms > 0) inMs = Math.min(inMs, ms);
     };
-    for (const leases of this.leases.values()) atTime(leases.nextDue);
-    if (this.polls.length > 0 && !this.halted) {
-      const rate = this.nextOfRate(mono);
-      if (rate > mono) at = Math.min(at, rate === Infinity ? mono + DOUBT_MS : rate);
-      for (const { lane, mayDeliver } of this.lanes) {
-        if (mayDeliver) atTime(lane.nextDue);
-        else at = Math.min(at, mono + DOUBT_MS);
-      }
+    const rateMs = this.nextOfRate(mono) - mono;
+    if (isAsked) consider(rateMs === Infinity || !this.saves ? DOUBT_MS : rateMs);
+    for (const { lane, owned } of this.partitions.values()) {
+      consider((lane.nextLeaseEnd ?? Infinity) - now);
+      if (isAsked) consider(owned.mayDeliver ? (lane.nextDue ?? Infinity) - now : DOUBT_MS);
     }
-    this.wake(at, mono);
+    this.wake(mono + inMs, mono);
   }
 }
 
-const LONGEST_DELAY_MS = 12 * 3_600_000;
-
-/** A worker reports an event that is no unfinished delivery. */
-function finishUnknown(
-  owned: SubscriberLane,
-  { topicId, offset }: LeaseName,
-  { verb }: LeaseReport,
-): ReportResult {
-  if (topicId !== owned.owner.topicId) return 'outdated';
-  if (owned.lane.isSettled(offset)) return 'settled';
-  if (verb !== 'ack') return 'ended';
-  owned.lane.settleUnread(offset);
-  owned.deliveryEnded();
-  return 'done';
+/** Loads missing records until there are enough bytes. @returns the lanes in which that failed */
+async function loadRecords(
+  taken: readonly Taken[],
+  maxBytes: number,
+): Promise<ReadonlySet<LaneLeases>> {
+  const failed = new Set<LaneLeases>();
+  let bytes = 0;
+  for (const [leases, delivery] of taken) {
+    if (bytes >= maxBytes) break;
+    const mustLoad = delivery.record === undefined && !failed.has(leases);
+    if (mustLoad && !(await leases.load(delivery))) failed.add(leases);
+    bytes += delivery.bytes;
+  }
+  return failed;
 }

@@ -40,9 +40,12 @@ export class RecordLoader {
    * @throws LogUnavailable, or an error of the store: try again later
    */
   async load(lane: LoadingLane, delivery: Delivery): Promise<void> {
-    delivery.record = delivery.recordStored
-      ? await this.fromRow(lane, delivery)
-      : await this.fromLog(lane, delivery);
+    delivery.record = await this.read(lane, delivery);
+  }
+
+  /** Returns the record without keeping it. @throws like `load` */
+  read(lane: LoadingLane, delivery: Delivery): Promise<KeptRecord> {
+    return delivery.recordStored ? this.fromRow(lane, delivery) : this.fromLog(lane, delivery);
   }
 
   private async fromRow({ lane, owner }: LoadingLane, delivery: Delivery): Promise<KeptRecord> {
@@ -52,10 +55,11 @@ export class RecordLoader {
     return record;
   }
 
-  private async fromLog(
+  /** The event that the log has at an offset. @throws like `load` */
+  async fromLog(
     { owner }: LoadingLane,
-    { offset, topicId }: Delivery,
-  ): Promise<KeptRecord> {
+    { offset, topicId }: Pick<Delivery, 'offset' | 'topicId'>,
+  ): Promise<ReadEvent> {
     if (topicId !== owner.topicId) throw new RecordMissing('deleted');
     try {
       const place = { ...owner.name, topicId, offset };

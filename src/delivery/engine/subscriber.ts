@@ -3,7 +3,7 @@ import type { BehindReason } from '../../kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '../../kafka/contracts/subscriptions.contracts.js';
 import type { Delivery } from '../core/delivery.js';
 import { ExceptionBudget } from '../core/exception-budget.js';
-import type { Lane } from '../core/lane.js';
+import { Lane, type LaneOptions } from '../core/lane.js';
 import { RateLimit } from '../core/rate-limit.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 import { SubscriptionMatcher } from '../subscription-matcher.js';
@@ -21,6 +21,8 @@ export interface SubscriberServices {
   readonly maxExceptions: number;
   /** Whether progress can be saved at present. */
   readonly saves: () => boolean;
+  /** Saves the present state with the next write. @returns whether that succeeded */
+  readonly save: () => Promise<boolean>;
 }
 
 /** A lane, as its subscription uses it. */
@@ -49,7 +51,7 @@ export abstract class Subscriber {
   protected readonly lanes = new Set<SubscriberLane>();
   protected readonly rate: RateLimit;
   /** The partitions of the topic, including those of other processes. */
-  private partitions = Infinity;
+  private partitionCount = Infinity;
   private matcher: SubscriptionMatcher;
   private wakeTimer: NodeJS.Timeout | undefined;
   private wakeAt = Infinity;
@@ -57,10 +59,11 @@ export abstract class Subscriber {
   constructor(
     private current: SubscriptionState,
     protected readonly services: SubscriberServices,
+    burstMs?: number,
   ) {
     this.budget = new ExceptionBudget(services.maxExceptions);
     this.matcher = new SubscriptionMatcher(current);
-    this.rate = new RateLimit(services.clock.monotonicMs());
+    this.rate = new RateLimit(services.clock.monotonicMs(), burstMs);
   }
 
   protected abstract get policy(): DeliveryPolicy;
@@ -113,6 +116,10 @@ export abstract class Subscriber {
     return null;
   }
 
+  createLane(options: LaneOptions): Lane {
+    return new Lane(options);
+  }
+
   attach(lane: SubscriberLane): void {
     this.lanes.add(lane);
   }
@@ -142,16 +149,16 @@ export abstract class Subscriber {
     const { maxPerSecond } = this.policy;
     if (maxPerSecond === null) this.rate.setRate(null, now);
     else {
-      this.partitions = this.services.partitionCount(this.current.topic) ?? this.partitions;
-      const share = Math.min(1, this.lanes.size / this.partitions);
+      this.partitionCount = this.services.partitionCount(this.current.topic) ?? this.partitionCount;
+      const share = Math.min(1, this.lanes.size / this.partitionCount);
       this.rate.setRate(maxPerSecond * share, now);
     }
     return this.rate.nextAt;
   }
 
-  /** Goes on at a monotonic time. The last call counts. @param at Infinity: only a change goes on */
+  /** Goes on at a monotonic time. The earliest call counts. @param at Infinity: only a change goes on */
   protected wake(at: number, mono: number): void {
-    if (at === Infinity || (this.wakeTimer !== undefined && this.wakeAt === at)) return;
+    if (at === Infinity || (this.wakeTimer !== undefined && this.wakeAt <= at)) return;
     clearTimeout(this.wakeTimer);
     this.wakeAt = at;
     const inMs = Math.min(Math.max(1, Math.ceil(at - mono)), LONGEST_SLEEP_MS);

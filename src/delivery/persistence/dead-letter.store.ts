@@ -52,7 +52,7 @@ export class DeadLetterStore {
     return rows.map(summaryOf);
   }
 
-  /** Those of these events that are dead letters. */
+  /** Those of these events that are dead letters, or were until a redrive just now. */
   async deadAmong<Name extends Pick<RecordPlace, 'topicId' | 'partition' | 'offset'>>(
     subscriptionUid: string,
     names: readonly Name[],
@@ -62,7 +62,7 @@ export class DeadLetterStore {
          JOIN unnest($2::text[], $3::int[], $4::bigint[])
              WITH ORDINALITY AS n (topic_id, partition, "offset", place)
            ON e.topic_id = n.topic_id AND e.partition = n.partition AND e."offset" = n."offset"
-       WHERE e.subscription_uid = $1 AND e.state = 'dead'`,
+       WHERE e.subscription_uid = $1 AND (e.state = 'dead' OR e.operation_id IS NOT NULL)`,
       [subscriptionUid, ...columnsOf(names, 'topicId', 'partition', 'offset')],
     );
     return new Set(rows.flatMap(({ place }) => names[Number(place) - 1] ?? []));

@@ -12,7 +12,7 @@ export const NOT_TO_BE_TAKEN = `(e.state <> 'redrive' OR e.taken)`;
 
 const COLUMNS = `e.subscription_uid AS "subscriptionUid", e.topic, e.topic_id AS "topicId",
   e.partition, e."offset"::float8 AS "offset", e.state, e.order_key AS "orderKey", e.attempts, e.due,
-  e.waits_since, e.not_before, e.operation_id AS "operationId"`;
+  e.waits_since, e.not_before, e.lease, e.operation_id AS "operationId"`;
 
 /**
  * Returns the exceptions that a new owner needs: all except dead letters that are not read again.
@@ -126,6 +126,7 @@ export const pauseOf = ({ waits_since, not_before }: PauseColumns): RetryPause |
 
 const exceptionOf = ({ waits_since, not_before, due, ...row }: ExceptionRow): StoredException => ({
   ...row,
+  lease: row.lease ?? undefined,
   due: due?.getTime() ?? null,
   pause: pauseOf({ waits_since, not_before }),
 });

@@ -49,6 +49,7 @@ async function store(manager: EntityManager, writes: readonly PlacedWrite[]): Pr
     writes.map(({ pause }) => dateOf(pause?.since)),
     writes.map(({ pause }) => dateOf(pause?.notBefore)),
     ...recordParameters(writes.map(({ record }) => record)),
+    writes.map(({ lease }) => jsonOf(lease ?? null)),
   ]);
 }
 
@@ -68,25 +69,25 @@ const STORE = `
   INSERT INTO exceptions AS e
     (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
      summary, error, operation_id, waits_since, not_before, record_key, record_headers,
-     record_timestamp, record_value, dead_at)
+     record_timestamp, record_value, lease, dead_at)
   SELECT topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
     summary, error, operation_id, waits_since, not_before, record_key, record_headers,
-    record_timestamp, substring($20::bytea FROM value_start FOR value_size),
+    record_timestamp, substring($20::bytea FROM value_start FOR value_size), lease,
     CASE WHEN state = 'dead' THEN date_trunc('milliseconds', clock_timestamp()) END
   FROM unnest($1::text[], $2::int[], $3::uuid[], $4::text[], $5::bigint[], $6::text[], $7::bytea[],
       $8::int[], $9::timestamptz[], $10::json[], $11::json[], $12::text[],
       $13::timestamptz[], $14::timestamptz[], $15::bytea[], $16::json[], $17::bigint[], $18::int[],
-      $19::int[])
+      $19::int[], $21::json[])
     AS w (topic, partition, subscription_uid, topic_id, "offset", state, order_key, attempts, due,
       summary, error, operation_id, waits_since, not_before, record_key, record_headers,
-      record_timestamp, value_start, value_size)
+      record_timestamp, value_start, value_size, lease)
   WHERE ${OF_KNOWN_SUBSCRIPTION}
   ON CONFLICT (subscription_uid, topic_id, partition, "offset") DO UPDATE
   SET state = excluded.state, order_key = excluded.order_key, attempts = excluded.attempts,
     due = excluded.due, summary = coalesce(excluded.summary, e.summary),
     error = coalesce(excluded.error, e.error), operation_id = excluded.operation_id,
     waits_since = excluded.waits_since, not_before = excluded.not_before, taken = true,
-    updated_at = clock_timestamp(),
+    lease = excluded.lease, updated_at = clock_timestamp(),
     dead_at = CASE WHEN excluded.state = 'dead' THEN coalesce(e.dead_at, excluded.dead_at) END,
     ${KEPT_UNLESS_GIVEN}
   WHERE ${NOT_TO_BE_TAKEN}`;

@@ -52,6 +52,13 @@ export interface RequestContract<Request, Reply> extends ContractBase {
   readonly replySchema: JsonSchema;
   /** How long the reply may take, in milliseconds; default 5 s. */
   readonly timeoutMs?: number;
+  /** How many requests of a partition are handled at once; default 16. */
+  readonly concurrency?: number;
+  /**
+   * Whether every process of the owner gets the request, instead of any one. Only one of them may
+   * reply, and the reply may have any size.
+   */
+  readonly broadcast?: true;
   /** Type carriers only; never set. */
   readonly request?: Request;
   readonly reply?: Reply;

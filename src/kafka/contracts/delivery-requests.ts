@@ -1,4 +1,4 @@
-import { defineRequest } from './contract.js';
+import { defineRequest, type RequestContract } from './contract.js';
 import type {
   ChosenEvent,
   DeadLetterSummary,
@@ -245,4 +245,7 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
 }
 
 /** See `deliveryRequests`. */
-export type DeliveryRequests = ReturnType<typeof deliveryRequests>;
+export type DeliveryRequests = Omit<ReturnType<typeof deliveryRequests>, 'stats'> & {
+  /** A kind may have stats of its own. */
+  readonly stats: RequestContract<AboutSubscription, object>;
+};

@@ -7,7 +7,7 @@ export type QueueOrdering = (typeof queueOrderings)[number];
 const TWELVE_HOURS = 43_200;
 const SEVEN_DAYS = 604_800;
 
-/** Limits of a queue's settings, the same for REST and Kafka. */
+/** Limits of a queue's settings and its workers' requests, the same for REST and Kafka. */
 export const queueLimits = {
   leaseSeconds: { minimum: 1, maximum: TWELVE_HOURS },
   maxDeliveries: { minimum: 1, maximum: 1_000 },
@@ -15,7 +15,13 @@ export const queueLimits = {
   backoffEntries: { minimum: 0, maximum: 32 },
   maxOutstanding: { minimum: 1, maximum: 100_000 },
   maxPerSecond: { minimum: 0.01, maximum: 10_000 },
+  messages: { minimum: 1, maximum: 1_000 },
+  waitSeconds: { minimum: 0, maximum: 20 },
+  reasonLength: 1_000,
 } as const;
+
+/** What a worker gets if it asks for nothing else. */
+export const receiveDefaults = { max: 1, waitSeconds: 1 } as const;
 
 /** The settings of a queue. */
 export interface QueueSettings {

@@ -259,6 +259,8 @@ export interface JoinGroupOptions {
   readonly listener: PartitionGroupListener;
   /** Default: none. Without topics this process does not join. */
   readonly topics?: readonly string[];
+  /** Whether one member gets all partitions of a topic. All members must agree. Default: false. */
+  readonly wholeTopics?: boolean;
   /** Kafka removes a member that sends no heartbeat for this time. Default: 10 s. */
   readonly sessionTimeoutMs?: number;
   /** How long a rebalance waits for its members. Default: 60 s. */

@@ -1,7 +1,9 @@
 import { Injectable } from '@nestjs/common';
 
+import { KeyInvalid } from '../../auth/auth.errors.js';
 import { requireSubscription, seesSubscription } from '../../auth/permissions.js';
-import type { Principal } from '../../auth/principal.js';
+import { ADMIN, type Principal } from '../../auth/principal.js';
+import { keysState, type KeyState } from '../../kafka/contracts/access.contracts.js';
 import {
   subscriptionsState,
   type SubscriptionState,
@@ -17,6 +19,7 @@ export class QueueDirectory {
 
   constructor(
     @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
+    @InjectStateTable(keysState) private readonly keys: StateTable<KeyState>,
   ) {
     this.byId = table.indexBy(({ id }) => id);
   }
@@ -29,12 +32,15 @@ export class QueueDirectory {
     requireSubscription(principal, id);
     const state = await this.byId.lookup(id);
     if (state?.kind !== 'queue' || !seesSubscription(principal, state)) throw new QueueNotFound(id);
-    if (state.status === 'broken') throw new QueueBroken(id, state.reason);
-    return state;
+    return this.requireStill(principal, state);
   }
 
-  /** The present state of a queue; undefined: it was deleted. */
-  get(uid: string): SubscriptionState | undefined {
-    return this.table.get(uid);
+  /** The present state of a queue, for a caller that waits. @throws KeyInvalid, QueueNotFound, QueueBroken */
+  requireStill({ keyUid }: Principal, { uid, id }: SubscriptionState): SubscriptionState {
+    if (keyUid !== ADMIN.keyUid && this.keys.get(keyUid) === undefined) throw new KeyInvalid();
+    const state = this.table.get(uid);
+    if (state === undefined) throw new QueueNotFound(id);
+    if (state.status === 'broken') throw new QueueBroken(id, state.reason);
+    return state;
   }
 }

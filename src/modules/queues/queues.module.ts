@@ -1,10 +1,16 @@
 import { Module } from '@nestjs/common';
 
+import { SETTINGS, type Settings } from '../../config/settings.js';
 import { DeliveryModule } from '../../delivery/delivery.module.js';
 import { queueRequests } from '../../kafka/contracts/queues.contracts.js';
+import { Receipts } from './domain/receipt.js';
 import { QueuesController } from './http/queues.controller.js';
+import { OwnerHandlers } from './kafka/owner.handlers.js';
+import { QueuesHandlers } from './kafka/queues.handlers.js';
+import { QueueOwners } from './owners/queue-owners.js';
 import { QueueDirectory } from './queue-directory.js';
 import { QueuePolicies } from './queue-policies.js';
+import { CountMessages } from './use-cases/count-messages.js';
 import { PeekMessages } from './use-cases/peek-messages.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
 import { ReceiveMessages } from './use-cases/receive-messages.js';
@@ -17,12 +23,19 @@ import { ReportResults } from './use-cases/report-results.js';
       module: 'queues',
       kind: 'queue',
       requests: queueRequests,
-      mode: { policies: QueuePolicies },
-      controllers: [QueuesController],
+      mode: { policies: QueuePolicies, stats: CountMessages },
+      controllers: [QueuesController, QueuesHandlers, OwnerHandlers],
       providers: [
+        {
+          provide: Receipts,
+          useFactory: ({ encryptionKey }: Settings) => new Receipts(encryptionKey),
+          inject: [SETTINGS],
+        },
+        CountMessages,
         PeekMessages,
         PurgeQueue,
         QueueDirectory,
+        QueueOwners,
         QueuePolicies,
         ReceiveMessages,
         ReportResults,

@@ -42,6 +42,9 @@ function sidesOf(name: string, contract: Contract, sides: Sides): readonly Rule[
       ];
     case 'request': {
       const [group = name, member] = name.split('.');
+      const isSent = contract.broadcast
+        ? mentions(owner, `request\\(\\s*${name}\\b`)
+        : mentions(others, `\\b${group}\\b`);
       return [
         [
           member === undefined
@@ -51,7 +54,7 @@ function sidesOf(name: string, contract: Contract, sides: Sides): readonly Rule[
           'its owner never answers it',
         ],
         contract.access === 'internal'
-          ? [mentions(others, `\\b${group}\\b`), 'no other module sends it']
+          ? [isSent, 'no other module or process sends it']
           : [mentions(tests, `\\b${name}\\b`), 'no test sends it'],
       ];
     }

@@ -15,7 +15,6 @@ export const HAPPENINGS: Readonly<
   fail: [6, (world, n) => world.fail(n, n % 2000)],
   refuse: [2, (world, n) => world.refuse(n)],
   putBack: [2, (world, n) => world.putBack(n)],
-  finishLate: [3, (world, n) => world.finishLate(n)],
   time: [6, (world, n) => void (world.now += 10 + (n % 1500))],
   store: [8, (world) => world.checkpoint('stored')],
   begin: [3, (world) => world.begin()],

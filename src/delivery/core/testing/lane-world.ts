@@ -17,8 +17,6 @@ export interface WorldOptions {
   readonly ordered: boolean;
   readonly maxExceptions: number;
   readonly maxInFlight: number;
-  /** Whether workers pull the events, as from a queue. */
-  readonly pulled: boolean;
 }
 
 /** The result of a checkpoint. `lost`: it is stored, but the response does not arrive. */
@@ -47,11 +45,7 @@ export const limits: LaneLimits = {
   catchUpBytes: 1_000,
   settleWithinMs: 1_000,
   maxRepeated: 0,
-  keysWaitForStore: false,
-  keepsRecords: true,
 };
-
-const pulledLimits: LaneLimits = { ...limits, keysWaitForStore: true, keepsRecords: false };
 
 /**
  * A lane with a log, a store and an owner that may crash. A test chooses the engine's steps, and
@@ -90,7 +84,7 @@ export class LaneWorld {
   private resent = 0;
 
   constructor(readonly options: WorldOptions) {
-    this.ledger = new Ledger(this.log, this.store, options, this.filters, () => this.lastStored);
+    this.ledger = new Ledger(this.log, this.store, options.ordered, this.filters);
     this.own();
   }
 
@@ -199,25 +193,6 @@ export class LaneWorld {
     this.open = false;
     this.ledger.delivered(delivery, this.now, this.checkpoints + 1);
     this.lane.delivered(delivery);
-  }
-
-  /** A worker reports that it has finished an event, after its lease has ended. */
-  finishLate(index: number): void {
-    const late = this.options.pulled && !this.makesWay ? this.ledger.returned : [];
-    const event = late[index % Math.max(1, late.length)];
-    if (event === undefined) return;
-    const { offset } = event;
-    const delivery = this.lane.find(event);
-    if (delivery === undefined) {
-      if (this.lane.isSettled(offset)) return;
-      this.lane.settleUnread(offset);
-      this.ledger.settledUnread(event);
-    } else {
-      if (!['ready', 'queued', 'retrying'].includes(delivery.state)) return;
-      this.lane.withdraw(delivery);
-      this.lane.delivered(delivery);
-    }
-    this.ledger.finished(event, this.now, this.checkpoints + 1);
   }
 
   /** @param retryAfterMs the pause that the receiver asks for */
@@ -493,7 +468,7 @@ export class LaneWorld {
       ordered: () => options.ordered,
       schedule: () => this.schedule,
       budget: this.budget,
-      limits: options.pulled ? pulledLimits : limits,
+      limits,
       summarise: () => SUMMARY,
       row,
       startOffset: 0,

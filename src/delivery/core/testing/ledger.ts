@@ -26,8 +26,6 @@ interface Account {
   isRedriven: boolean;
   /** Whether a seek has passed it. */
   wasPassed: boolean;
-  /** Whether it was sent since the last seek. */
-  wasSent: boolean;
 }
 
 const NOTHING: Omit<Account, 'deliveredAt'> = {
@@ -40,7 +38,6 @@ const NOTHING: Omit<Account, 'deliveredAt'> = {
   wasDead: false,
   isRedriven: false,
   wasPassed: false,
-  wasSent: false,
 };
 
 /** A broken promise. */
@@ -57,30 +54,14 @@ export function promise(kept: boolean, what: string): asserts kept {
 export class Ledger {
   private readonly accounts = new Map<ModelEvent, Account>();
   private readonly excused = new Set<ModelEvent>();
-  private readonly unread = new Set<ModelEvent>();
   private readonly inFlight = new Map<Delivery, ModelEvent>();
 
   constructor(
     private readonly log: LogModel,
     private readonly store: StoreModel,
-    private readonly options: { readonly ordered: boolean; readonly pulled: boolean },
+    private readonly ordered: boolean,
     private readonly filters: FilterModel,
-    /** Number of the last stored checkpoint. */
-    private readonly lastStored: () => number,
   ) {}
-
-  /** Events of the present topic that were sent, and neither ended nor are under way. */
-  get returned(): readonly ModelEvent[] {
-    const running = new Set(this.inFlight.values());
-    return this.log.published.filter(
-      (event) =>
-        event.topicId === this.log.topicId &&
-        event.gone === undefined &&
-        this.of(event).wasSent &&
-        !this.isThrough(event) &&
-        !running.has(event),
-    );
-  }
 
   get underWay(): readonly Delivery[] {
     return [...this.inFlight.keys()];
@@ -93,11 +74,9 @@ export class Ledger {
       promise(orderKey === null || other.orderKey !== orderKey, `two in flight of ${orderKey}`);
     }
     this.inFlight.set(delivery, event);
-    const account = this.of(event);
-    account.wasSent = true;
-    const { wasDead, isRedriven } = account;
+    const { wasDead, isRedriven } = this.of(event);
     promise(!wasDead || isRedriven, `${event.offset} is a dead letter and was sent again`);
-    if (!this.options.ordered || event.key === null || delivery.operationId !== null) return;
+    if (!this.ordered || event.key === null || delivery.operationId !== null) return;
     const earlier = this.log.published.filter(
       ({ topicId, key, id, gone }) =>
         topicId === event.topicId && key === event.key && id < event.id && !gone,
@@ -106,13 +85,6 @@ export class Ledger {
       const isThrough =
         this.isThrough(each) || this.of(each).isRedriven || !this.filters.wants(each);
       promise(isThrough, `${event.offset} was sent before ${each.offset}, of its key`);
-      const { checkpoint, deliveredAt } = this.of(each);
-      const isStored =
-        !this.filters.wants(each) ||
-        this.unread.has(each) ||
-        deliveredAt.length === 0 ||
-        checkpoint <= this.lastStored();
-      promise(isStored || !this.options.pulled, `the end of ${each.offset} was not stored`);
     }
   }
 
@@ -134,16 +106,6 @@ export class Ledger {
     const event = this.inFlight.get(delivery);
     promise(event !== undefined, 'delivered without an attempt');
     this.inFlight.delete(delivery);
-    this.finished(event, now, checkpoint);
-  }
-
-  /** The lane does not know the key of an event that it settles before it reads it. */
-  settledUnread(event: ModelEvent): void {
-    this.unread.add(event);
-  }
-
-  /** An event was delivered. */
-  finished(event: ModelEvent, now: number, checkpoint: number): void {
     const account = this.of(event);
     account.deliveredAt.push(now);
     account.mayRepeat = false;
@@ -204,7 +166,6 @@ export class Ledger {
         wasDead: wasDead && !isRead,
         isRedriven: isRedriven && (pending.length > 0 || !isRead),
         wasPassed: !isRead,
-        wasSent: false,
       });
     }
   }
@@ -225,12 +186,10 @@ export class Ledger {
   checkStored(): void {
     const { place, readsFrom, rows } = this.store;
     for (const { topicId, offset, state, record, summary } of rows.values()) {
-      const isInLog = this.options.pulled && record === null && state !== 'dead';
-      const isNamed = state === 'done' || isInLog || summary !== null;
-      promise(isNamed, `the row of ${offset} names no event`);
+      promise(state === 'done' || summary !== null, `the row of ${offset} names no event`);
       const named = this.log.at(topicId, offset);
       if (named !== undefined) this.of(named).hadRow = true;
-      if (state === 'parked' || state === 'done' || isInLog) continue;
+      if (state === 'parked' || state === 'done') continue;
       const event = record === null ? undefined : this.log.eventOf(record);
       promise(event !== undefined, `the row of ${offset} (${state}) keeps no record`);
       // A dead letter from before a seek says nothing about the event's next delivery.

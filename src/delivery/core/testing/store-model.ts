@@ -203,5 +203,6 @@ const stored = ({ subscriptionUid, topicId, offset, ...row }: ModelRow): StoredE
   attempts: row.attempts,
   due: row.due,
   pause: row.pause,
+  lease: row.lease,
   operationId: row.operationId,
 });

@@ -63,6 +63,7 @@ export class SubscriberWorld {
       partitionCount: () => this.partitions,
       maxExceptions: 100,
       saves: () => true,
+      save: () => Promise.resolve(true),
       extraAttempts,
     };
     this.subscriber = new PushSubscriber(state, services);

@@ -13,15 +13,16 @@ export type PartitionCounts = ReadonlyMap<string, number>;
 
 const ascending = (one: string, other: string): number => (one < other ? -1 : 1);
 
+const partitionsOf = (topic: string, counts: PartitionCounts): readonly TopicPartition[] =>
+  Array.from({ length: counts.get(topic) ?? 0 }, (_, partition) => ({ topic, partition }));
+
 const partitionsToShare = (
   members: readonly AssignedMember[],
   counts: PartitionCounts,
 ): readonly TopicPartition[] =>
   [...new Set(members.flatMap(({ topics }) => topics))]
     .sort(ascending)
-    .flatMap((topic) =>
-      Array.from({ length: counts.get(topic) ?? 0 }, (_, partition) => ({ topic, partition })),
-    );
+    .flatMap((topic) => partitionsOf(topic, counts));
 
 /** The members that claim to own each partition. More than one is a fault. */
 const claimsOf = (members: readonly AssignedMember[]): ReadonlyMap<string, ReadonlySet<string>> => {
@@ -105,5 +106,23 @@ export const assign = (
         [...(claims.get(keyOf(partition)) ?? [])].some((holder) => holder !== share.memberId);
       return [share.memberId, share.partitions().filter((one) => !heldByAnother(one))];
     }),
+  );
+};
+
+/** Like `assign`, but one member gets all partitions of a topic. It balances the number of topics. */
+export const assignWholeTopics: typeof assign = (members, counts) => {
+  // Partition 0 stands for its topic.
+  const assigned = assign(
+    members.map((member) => ({
+      ...member,
+      owned: member.owned.map(({ topic }) => ({ topic, partition: 0 })),
+    })),
+    new Map([...counts].map(([topic, count]) => [topic, Math.min(count, 1)])),
+  );
+  return new Map(
+    [...assigned].map(([memberId, firsts]) => [
+      memberId,
+      firsts.flatMap(({ topic }) => partitionsOf(topic, counts)),
+    ]),
   );
 };

@@ -53,7 +53,7 @@ export class GroupMember implements PartitionGroup {
   private isJoining = false;
 
   constructor(
-    { groupId, listener, topics = [] }: JoinGroupOptions,
+    { groupId, listener, topics = [], wholeTopics }: JoinGroupOptions,
     times: GroupTimes,
     private readonly requests: GroupRequests,
     cluster: Pick<Cluster, 'topics'>,
@@ -61,7 +61,7 @@ export class GroupMember implements PartitionGroup {
     const { sessionTimeoutMs, rebalanceTimeoutMs, heartbeatEveryMs, lookEveryMs } = times;
     this.sessionTimeoutMs = sessionTimeoutMs;
     this.topics = distinct(topics);
-    this.leader = new GroupLeader(cluster, () => this.rejoin.raise(), lookEveryMs);
+    this.leader = new GroupLeader(cluster, () => this.rejoin.raise(), lookEveryMs, wholeTopics);
     this.state = new MemberState(sessionTimeoutMs, () =>
       this.lose(
         new LogUnavailable(`Kafka did not respond within the session timeout of group ${groupId}.`),

@@ -43,15 +43,15 @@ export class RequestClient {
 
   /** The module's transport calls this and `stop`. */
   start(): void {
-    this.replies.start();
+    this.replies.listener.start();
   }
 
   stop(): Promise<void> {
-    return this.replies.stop();
+    return this.replies.listener.stop();
   }
 
   health(): HealthState {
-    return this.replies.health();
+    return this.replies.listener.health();
   }
 
   /**
@@ -114,9 +114,11 @@ export class RequestClient {
       headers[headerNames.signature] = signer.sign(parts);
     }
     const topic = names.of(contract);
-    const purposes = new Map<string, TopicPurpose>([[topic, 'messages']]);
+    const purposes = new Map<string, TopicPurpose>([
+      [topic, contract.broadcast ? 'broadcasts' : 'messages'],
+    ]);
     try {
-      await this.replies.listening();
+      await this.replies.listener.listening();
       await topics.ensure(purposes);
       const record = {
         key: null,

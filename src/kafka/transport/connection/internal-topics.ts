@@ -4,7 +4,7 @@ import { LogTopicExists } from '../../log/log.errors.js';
 import { InternalTopicMisshapen } from '../transport.errors.js';
 
 /** The purpose of a topic between modules, which decides its partitions and retention. */
-export type TopicPurpose = 'state' | 'messages' | 'replies' | 'dead-letters';
+export type TopicPurpose = 'state' | 'messages' | 'broadcasts' | 'replies' | 'dead-letters';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -40,16 +40,18 @@ const configsOf: Readonly<Record<TopicPurpose, Readonly<Record<string, string>>>
     'max.message.bytes': String(USUAL_BYTES),
   },
   messages: keptFor(7 * DAY_MS, USUAL_BYTES),
+  broadcasts: keptFor(HOUR_MS, USUAL_BYTES),
   // A reply may contain an event, even in base64.
   replies: keptFor(HOUR_MS, 2 * MIB),
   // Larger than the original message, because it also contains the error.
   'dead-letters': keptFor(90 * DAY_MS, 2 * MIB),
 };
 
-/** State, replies and dead letters are each read in one sequence. */
+/** State, broadcasts, replies and dead letters are each read in one sequence. */
 const partitionsOf: Readonly<Record<TopicPurpose, number>> = {
   state: 1,
   messages: 3,
+  broadcasts: 1,
   replies: 1,
   'dead-letters': 1,
 };
@@ -88,6 +90,7 @@ export class InternalTopics {
    * InternalTopicMisshapen
    */
   ensure(topics: ReadonlyMap<string, TopicPurpose>): Promise<void> {
+    if ([...topics.keys()].every((topic) => this.known.has(topic))) return Promise.resolve();
     const ensured = this.turn.then(() => this.ensureInTurn(topics));
     this.turn = ensured.catch(() => undefined);
     return ensured;

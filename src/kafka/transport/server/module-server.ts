@@ -5,9 +5,10 @@ import type { EventContract, RequestContract } from '../../contracts/contract.js
 import { allContracts } from '../../contracts/index.js';
 import type { ModuleName } from '../../contracts/module-names.js';
 import type { TopicPurpose } from '../connection/internal-topics.js';
+import { TopicListener } from '../follow/topic-listener.js';
 import { transportIdOf } from '../tokens.js';
 import type { TransportCore } from '../transport-core.js';
-import type { ConsumedRecord, Handling } from './consumed-record.js';
+import { toConsumedRecord, type ConsumedRecord, type Handling } from './consumed-record.js';
 import type { EventProcessor, EventRoute } from './event-processor.js';
 import { GroupConsumer } from './group-consumer.js';
 import { CONTRACT_EXTRA } from './handles.decorators.js';
@@ -38,8 +39,9 @@ export class ModuleServer extends Server<never, never> {
   override readonly propagatesEventHandlerErrors = true;
   override readonly transportId: symbol;
   private readonly routes = new Map<string, { contract: Route; handler: MessageHandler }>();
+  private readonly broadcasts = new Map<string, TopicListener>();
   private consumer: GroupConsumer | undefined;
-  private draining: Promise<void> | undefined;
+  private draining: Promise<unknown> | undefined;
 
   constructor(private readonly parts: ServerParts) {
     super();
@@ -59,11 +61,16 @@ export class ModuleServer extends Server<never, never> {
       throw new Error(`${module}: the handler of ${String(pattern)} has no contract`);
     }
     const topic = core.names.of(contract);
-    if (this.routes.has(topic)) {
+    if (this.routes.has(topic) || this.broadcasts.has(topic)) {
       throw new Error(`${module} has two handlers of ${contract.name}. Remove one.`);
     }
     super.addHandler(pattern, handler, isEventHandler, extras);
-    this.routes.set(topic, { contract, handler });
+    if (contract.kind === 'request' && contract.broadcast) {
+      const listener = new TopicListener(core, topic, 'broadcasts', (record) => {
+        void this.parts.requests.process({ contract, handler }, toConsumedRecord(record));
+      });
+      this.broadcasts.set(topic, listener);
+    } else this.routes.set(topic, { contract, handler });
   }
 
   /**
@@ -73,6 +80,7 @@ export class ModuleServer extends Server<never, never> {
    */
   async listen(callback: (error?: unknown) => void): Promise<void> {
     this.parts.startSending();
+    for (const listener of this.broadcasts.values()) listener.start();
     if (this.routes.size > 0) {
       this.consumer = this.createConsumer();
       this.consumer.start();
@@ -86,12 +94,16 @@ export class ModuleServer extends Server<never, never> {
     return this.parts.closeAll();
   }
 
-  drain(): Promise<void> {
-    this.draining ??= this.consumer?.stop() ?? Promise.resolve();
-    return this.draining;
+  async drain(): Promise<void> {
+    this.draining ??= Promise.all(
+      [this.consumer, ...this.broadcasts.values()].map(async (reader) => reader?.stop()),
+    );
+    await this.draining;
   }
 
   health(): HealthState {
+    const failing = [...this.broadcasts.values()].find((listener) => !listener.health().ok);
+    if (failing !== undefined) return failing.health();
     if (this.routes.size === 0) return { ok: true };
     return this.consumer?.health() ?? { ok: false, detail: 'Not started.' };
   }
@@ -122,8 +134,10 @@ export class ModuleServer extends Server<never, never> {
       log: core.log,
       groupId: core.names.group(module),
       topics,
-      concurrencyOf: (topic) =>
-        this.routes.get(topic)?.contract.kind === 'request' ? REQUESTS_AT_ONCE : 1,
+      concurrencyOf: (topic) => {
+        const contract = this.routes.get(topic)?.contract;
+        return contract?.kind === 'request' ? (contract.concurrency ?? REQUESTS_AT_ONCE) : 1;
+      },
       handle: (record, handling) => this.dispatch(record, handling),
       handleUnreadable: (record, { signal }) => this.giveUp(record, signal),
       prepare: () => {

@@ -7,12 +7,15 @@ import { headerNames } from '../wire/header-names.js';
 import { recordHeaders } from '../wire/headers.js';
 import { toErrorOnWire } from '../wire/wire-error.js';
 import { backOffMs } from './back-off.js';
+import { JsonReply } from './special-replies.js';
 
 /** Where to send a request's reply. */
 export interface ReplyAddress {
   readonly topic: string;
   readonly partition?: number;
   readonly correlationId: string;
+  /** Whether the receiver joins a reply that takes several records. */
+  readonly joinsParts?: boolean;
 }
 
 /** The result of a request, or its error. */
@@ -32,6 +35,7 @@ export function replyAddressOf(
 }
 
 const LONGEST_TRY_MS = 10_000;
+const PART_BYTES = 512 * 1024;
 
 /** The log has already retried these errors several times. */
 const isFinal = (error: unknown): boolean =>
@@ -53,10 +57,11 @@ export class ReplySender {
     const { topic, partition } = address;
     const until = Math.min(deadline, Date.now() + LONGEST_TRY_MS);
     const partitionBy = Buffer.from(address.correlationId);
-    const record = { key: null, partition, partitionBy, ...encode(address, outcome) };
+    const whole = { key: null, partition, partitionBy, ...encode(address, outcome) };
+    const records = address.joinsParts ? partsOf(whole) : [whole];
     for (let failures = 1; ; failures += 1) {
       try {
-        await this.sender.send([{ topic, records: [record] }]);
+        await this.sender.send([{ topic, records }]);
         return;
       } catch (error) {
         const waitMs = backOffMs(failures);
@@ -70,6 +75,17 @@ export class ReplySender {
   }
 }
 
+function partsOf(whole: OutgoingRecord): readonly OutgoingRecord[] {
+  const { value, headers } = whole;
+  if (value === null || value.length <= PART_BYTES) return [whole];
+  const count = Math.ceil(value.length / PART_BYTES);
+  return Array.from({ length: count }, (_, index) => ({
+    ...whole,
+    value: value.subarray(index * PART_BYTES, (index + 1) * PART_BYTES),
+    headers: [...headers, ...recordHeaders({ [headerNames.part]: `${index}/${count}` })],
+  }));
+}
+
 function encode(
   address: ReplyAddress,
   outcome: ReplyContent,
@@ -79,7 +95,8 @@ function encode(
     [headerNames.disposed]: 'true',
   };
   if ('result' in outcome) {
-    const value = Buffer.from(JSON.stringify(outcome.result ?? null));
+    const { result = null } = outcome;
+    const value = Buffer.from(result instanceof JsonReply ? result.text : JSON.stringify(result));
     return { headers: recordHeaders(headers), value };
   }
   headers[headerNames.error] = JSON.stringify(toErrorOnWire(outcome.error));

@@ -18,6 +18,7 @@ import { DEFAULT_PATIENCE_MS, deadlineOf, remainingMs } from './deadline.js';
 import { invokeHandler } from './invoke-handler.js';
 import { MessageContext } from './message-context.js';
 import { replyAddressOf, type ReplyContent, type ReplySender } from './reply-sender.js';
+import { JsonReply, NO_REPLY } from './special-replies.js';
 
 /** A request's contract and its handler. */
 export interface RequestRoute {
@@ -42,10 +43,14 @@ export class RequestProcessor {
     const address = replyAddressOf(record.headers);
     const outcome = await this.outcomeOf(route, record);
     if ('error' in outcome) this.report(route.contract.name, outcome.error);
-    if (address === undefined) return;
+    if (address === undefined || ('result' in outcome && outcome.result === NO_REPLY)) return;
     // A "too late" error may be late as well. Other replies are useless after the deadline.
     const deadline = Math.max(replyUntil(record), Date.now() + 1_000);
-    await this.replies.reply(address, outcome, deadline);
+    await this.replies.reply(
+      { ...address, joinsParts: route.contract.broadcast },
+      outcome,
+      deadline,
+    );
   }
 
   private async outcomeOf(route: RequestRoute, record: ConsumedRecord): Promise<ReplyContent> {
@@ -99,8 +104,10 @@ export class RequestProcessor {
 }
 
 function assertReply(contract: RequestContract<unknown, unknown>, reply: unknown): void {
+  if (reply === NO_REPLY) return;
+  const value: unknown = reply instanceof JsonReply ? JSON.parse(reply.text) : reply;
   try {
-    assertFits(contract.name, contract.replySchema, reply ?? null);
+    assertFits(contract.name, contract.replySchema, value ?? null);
   } catch (cause) {
     if (!(cause instanceof ContractViolated)) throw cause;
     throw new ReplyInvalid(`The reply to ${contract.name} is invalid.`, cause.details, { cause });

@@ -14,6 +14,8 @@ export const headerNames = {
   error: 'kafka_nest-err',
   /** In a reply: marks the last one. */
   disposed: 'kafka_nest-is-disposed',
+  /** In a reply that takes several records: `0/3` is the first of three. */
+  part: 'millrace-part',
   /** Unix milliseconds after which a request must not be executed. */
   deadline: 'millrace-deadline',
   /** `Bearer mr_…`, for public commands. */

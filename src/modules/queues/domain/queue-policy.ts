@@ -1,5 +1,8 @@
 import type { PullPolicy } from '../../../delivery/engine/ports.js';
-import type { QueueSettings } from '../../../kafka/contracts/queue-settings.js';
+import type { CloudEvent } from '../../../events/cloud-event.js';
+import type { LeaseReport } from '../../../kafka/contracts/lease-shapes.js';
+import { queueLimits, type QueueSettings } from '../../../kafka/contracts/queue-settings.js';
+import type { ReportRequest } from '../../../kafka/contracts/queues.contracts.js';
 
 /** How workers receive the messages of a queue with these settings. */
 export function queuePolicy(settings: QueueSettings): PullPolicy {
@@ -14,7 +17,26 @@ export function queuePolicy(settings: QueueSettings): PullPolicy {
       jitter: 0,
     },
     leaseMs: settings.leaseSeconds * 1_000,
-    delayMs: settings.delaySeconds * 1_000,
+    delayMsOf: (event) => (ownDelaySeconds(event) ?? settings.delaySeconds) * 1_000,
     maxOutstanding: settings.maxOutstanding,
   };
+}
+
+/** Undefined: the event has no extension `delayseconds`, or its value is no number of seconds. */
+function ownDelaySeconds({ extensions }: CloudEvent): number | undefined {
+  const text = String(extensions['delayseconds']);
+  if (!/^\d+(\.\d+)?$/.test(text)) return undefined;
+  return Math.min(Number(text), queueLimits.delaySeconds.maximum);
+}
+
+/** Converts a time that a worker may have left out. */
+export const millisecondsOf = (seconds: number | null | undefined): number | null =>
+  seconds == null ? null : seconds * 1_000;
+
+/** What a worker's request says about each of its leases. */
+export function reportOf({ verb, delaySeconds, leaseSeconds, reason }: ReportRequest): LeaseReport {
+  if (verb === 'nack') return { verb, delayMs: millisecondsOf(delaySeconds) };
+  if (verb === 'extend') return { verb, leaseMs: millisecondsOf(leaseSeconds) };
+  if (verb === 'reject') return { verb, reason: reason ?? 'The worker rejected the message.' };
+  return { verb };
 }

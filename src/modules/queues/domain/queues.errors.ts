@@ -56,9 +56,9 @@ export class ResultsNotSaved extends errorClass('QUEUES.RESULTS_NOT_SAVED', 'una
   }
 }
 
-/** The process that owns the message's partition does not respond, or another one takes over. */
+/** The process that owns the queue does not respond, or another one takes over. */
 export class OwnerUnavailable extends errorClass('QUEUES.OWNER_UNAVAILABLE', 'unavailable') {
-  constructor() {
-    super('No process can answer for this message at present. Try again.');
+  constructor(options?: ErrorOptions) {
+    super('No process serves this queue at present. Try again.', {}, options);
   }
 }

@@ -1,35 +1,54 @@
-import type { LeaseName } from '../../../delivery/engine/leases.js';
-import { ReceiptInvalid } from './queues.errors.js';
+import { createHmac, createSecretKey, timingSafeEqual, type KeyObject } from 'node:crypto';
 
-const VERSION = '1';
-const FORMAT = /^1~([0-9a-f-]{36})~([\w#-]{1,100})~((?:[0-9a-z]{1,11}\.){5}[0-9a-z]{1,11})$/;
+import type { LeaseName } from '../../../kafka/contracts/lease-shapes.js';
+
+/** 132 bits in base64url. */
+const SIGNATURE_LENGTH = 22;
+const FORMAT = /^[!-~]{30,512}$/;
 
 /**
- * Encodes the name of a lease: version, subscription, topic id, then partition, offset, seek, owner
- * epoch, number and delivery count in base 36. It needs no signature, because its holder may receive
- * all messages of the queue anyway.
+ * Converts between the names of leases and receipts. A receipt is signed with HMAC-SHA256 for its
+ * queue, so a worker cannot finish an offset that it has never received.
  */
-export function encodeReceipt(subscriptionUid: string, name: LeaseName): string {
-  const { topicId, partition, offset, seek, ownerEpoch, number, deliveryCount } = name;
-  const numbers = [partition, offset, seek, ownerEpoch, number, deliveryCount];
-  const text = numbers.map((each) => each.toString(36)).join('.');
-  return `${VERSION}~${subscriptionUid}~${topicId}~${text}`;
-}
+export class Receipts {
+  private readonly key: KeyObject;
 
-/** Parses the text of `encodeReceipt`. @throws ReceiptInvalid for other text, or another queue's */
-export function decodeReceipt(subscriptionUid: string, receipt: string): LeaseName {
-  const [, uid, topicId, text] = FORMAT.exec(receipt) ?? [];
-  if (uid !== subscriptionUid || topicId === undefined || text === undefined)
-    throw new ReceiptInvalid();
-  const numbers = text.split('.').map((each) => Number.parseInt(each, 36));
-  if (!numbers.every(Number.isSafeInteger)) throw new ReceiptInvalid();
-  const [partition, offset, seek, ownerEpoch, number, deliveryCount] = numbers as [
-    number,
-    number,
-    number,
-    number,
-    number,
-    number,
-  ];
-  return { topicId, partition, offset, seek, ownerEpoch, number, deliveryCount };
+  /** @param installationKey the same in all processes */
+  constructor(installationKey: Buffer) {
+    this.key = createSecretKey(
+      createHmac('sha256', installationKey).update('millrace.receipt.v1').digest(),
+    );
+  }
+
+  write(queueUid: string, name: LeaseName): string {
+    const { incarnation, partition, offset, seek, ownerEpoch, number, mark } = name;
+    const topicId = name.topicId === incarnation ? '' : name.topicId;
+    const text = `${incarnation}~${topicId}~${mark}~${partition}~${offset}~${seek}~${ownerEpoch}~${number}~`;
+    return text + this.sign(queueUid, text);
+  }
+
+  /** @returns undefined for any text that `write` has not returned for this queue */
+  read(queueUid: string, receipt: string): LeaseName | undefined {
+    if (!FORMAT.test(receipt)) return undefined;
+    const text = receipt.slice(0, -SIGNATURE_LENGTH);
+    const signature = Buffer.from(receipt.slice(-SIGNATURE_LENGTH));
+    if (!timingSafeEqual(signature, Buffer.from(this.sign(queueUid, text)))) return undefined;
+    const [incarnation = '', topicId, mark = '', ...numbers] = text.split('~');
+    const [partition = 0, offset = 0, seek = 0, ownerEpoch = 0, number = 0] = numbers.map(Number);
+    return {
+      incarnation,
+      topicId: topicId || incarnation,
+      partition,
+      offset,
+      seek,
+      ownerEpoch,
+      number,
+      mark,
+    };
+  }
+
+  private sign(queueUid: string, text: string): string {
+    const hmac = createHmac('sha256', this.key).update(`${queueUid}~${text}`);
+    return hmac.digest('base64url').slice(0, SIGNATURE_LENGTH);
+  }
 }

@@ -1,28 +1,24 @@
-import { ApiProperty, ApiPropertyOptional } from '@nestjs/swagger';
+import { ApiProperty } from '@nestjs/swagger';
 import { Type } from 'class-transformer';
-import { ArrayMaxSize, ArrayMinSize, IsArray, IsString, MaxLength } from 'class-validator';
+import { ArrayMaxSize, ArrayMinSize, IsArray, IsString } from 'class-validator';
 
 import { OptionalInteger, OptionalText } from '../../../common/http/fields.js';
-import { queueLimits } from '../../../kafka/contracts/queue-settings.js';
+import { queueLimits, receiveDefaults } from '../../../kafka/contracts/queue-settings.js';
 
-const MAX_MESSAGES = 1_000;
-const MAX_RECEIPT = 256;
-const MAX_REASON = 1_000;
-const { leaseSeconds, delaySeconds } = queueLimits;
+const { leaseSeconds, delaySeconds, messages, waitSeconds, reasonLength } = queueLimits;
 
 /** Body of POST /v1/queues/{id}/receive. */
 export class ReceiveBody {
-  @OptionalInteger({ type: 'integer', minimum: 1, maximum: MAX_MESSAGES, default: 10 })
-  readonly max: number = 10;
+  @OptionalInteger({ type: 'integer', ...messages, default: receiveDefaults.max })
+  readonly max?: number;
 
   @OptionalInteger({
     type: 'integer',
-    minimum: 0,
-    maximum: 20,
-    default: 1,
+    ...waitSeconds,
+    default: receiveDefaults.waitSeconds,
     description: 'How long to wait for the first message.',
   })
-  readonly waitSeconds: number = 1;
+  readonly waitSeconds?: number;
 
   @OptionalInteger({
     type: 'integer',
@@ -34,12 +30,11 @@ export class ReceiveBody {
 
 /** Body of POST /v1/queues/{id}/ack and /release. */
 export class ReceiptsBody {
-  @ApiProperty({ type: [String], minItems: 1, maxItems: MAX_MESSAGES })
+  @ApiProperty({ type: [String], minItems: 1, maxItems: messages.maximum })
   @IsArray()
   @ArrayMinSize(1)
-  @ArrayMaxSize(MAX_MESSAGES)
+  @ArrayMaxSize(messages.maximum)
   @IsString({ each: true })
-  @MaxLength(MAX_RECEIPT, { each: true })
   readonly receipts!: string[];
 }
 
@@ -65,13 +60,12 @@ export class ExtendBody extends ReceiptsBody {
 
 /** Body of POST /v1/queues/{id}/reject. */
 export class RejectBody extends ReceiptsBody {
-  @OptionalText(MAX_REASON, { description: 'Shown with the dead letters.' })
+  @OptionalText(reasonLength, { description: 'Shown with the dead letters.' })
   readonly reason?: string;
 }
 
 /** Query of GET /v1/queues/{id}/peek. */
 export class PeekQuery {
-  @ApiPropertyOptional()
   @Type(() => Number)
   @OptionalInteger({ type: 'integer', minimum: 1, maximum: 100, default: 10 })
   readonly limit: number = 10;

@@ -7,14 +7,21 @@ import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
 import type { MillraceError } from '../../../common/errors/millrace-error.js';
 import { PROBLEM_JSON, problemOf } from '../../../common/http/problem.js';
-import type { LeaseReport } from '../../../delivery/engine/leases.js';
+import { objectSchema } from '../../../common/openapi/object-schema.js';
 import type { SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
-import { encodeReceipt } from '../domain/receipt.js';
+import {
+  queueStatsFields,
+  type QueueStats,
+  type ReportRequest,
+} from '../../../kafka/contracts/queues.contracts.js';
+import { MAX_RESPONSE_BYTES } from '../domain/message-text.js';
+import { QueueDirectory } from '../queue-directory.js';
+import { reportReply } from '../report-reply.js';
+import { CountMessages } from '../use-cases/count-messages.js';
 import { PeekMessages } from '../use-cases/peek-messages.js';
 import { PurgeQueue } from '../use-cases/purge-queue.js';
 import { ReceiveMessages, type Received } from '../use-cases/receive-messages.js';
 import { ReportResults } from '../use-cases/report-results.js';
-import { eventText, messageText } from './message-text.js';
 import {
   ExtendBody,
   NackBody,
@@ -33,6 +40,8 @@ const JSON_TYPE = 'application/json; charset=utf-8';
 @Controller('queues/:id')
 export class QueuesController {
   constructor(
+    private readonly directory: QueueDirectory,
+    private readonly countMessages: CountMessages,
     private readonly receiveMessages: ReceiveMessages,
     private readonly reportResults: ReportResults,
     private readonly peekMessages: PeekMessages,
@@ -51,20 +60,15 @@ export class QueuesController {
   ): Promise<void> {
     const gone = new AbortController();
     let received: Received | undefined;
+    if (reply.raw.destroyed) gone.abort();
     reply.raw.once('close', () => {
+      if (reply.raw.writableFinished) return;
       gone.abort();
-      // The worker has not got them, so this was no delivery.
-      if (received !== undefined && !reply.raw.writableFinished) {
-        void this.release(principal, id, received);
-      }
+      void received?.undo();
     });
-    received = await this.receiveMessages.execute(principal, id, body, gone.signal);
-    if (gone.signal.aborted) await this.release(principal, id, received);
-    const { queue, messages } = received;
-    const list = messages.map((message) => messageText(queue, message)).join(',');
-    const status =
-      messages.length > 0 || queue.status === 'active' ? '' : `,"status":"${queue.status}"`;
-    await reply.type(JSON_TYPE).send(`{"messages":[${list}]${status}}`);
+    const worker = { gone: gone.signal, maxBytes: MAX_RESPONSE_BYTES };
+    received = await this.receiveMessages.execute(principal, id, body, worker);
+    void reply.type(JSON_TYPE).send(received.text);
   }
 
   @Post('ack')
@@ -74,10 +78,10 @@ export class QueuesController {
   ack(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Body() { receipts }: ReceiptsBody,
+    @Body() body: ReceiptsBody,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    return this.report(reply, principal, id, receipts, { verb: 'ack' });
+    return this.report(reply, principal, id, { ...body, verb: 'ack' });
   }
 
   @Post('nack')
@@ -87,24 +91,23 @@ export class QueuesController {
   nack(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Body() { receipts, delaySeconds }: NackBody,
+    @Body() body: NackBody,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    const delayMs = delaySeconds === undefined ? null : delaySeconds * 1_000;
-    return this.report(reply, principal, id, receipts, { verb: 'nack', delayMs });
+    return this.report(reply, principal, id, { ...body, verb: 'nack' });
   }
 
   @Post('release')
   @HttpCode(200)
   @RequireScope('consume')
   @ApiResponse(reportedResults)
-  returnUntouched(
+  release(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Body() { receipts }: ReceiptsBody,
+    @Body() body: ReceiptsBody,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    return this.report(reply, principal, id, receipts, { verb: 'release' });
+    return this.report(reply, principal, id, { ...body, verb: 'release' });
   }
 
   @Post('extend')
@@ -114,11 +117,10 @@ export class QueuesController {
   extend(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Body() { receipts, leaseSeconds }: ExtendBody,
+    @Body() body: ExtendBody,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    const leaseMs = leaseSeconds === undefined ? null : leaseSeconds * 1_000;
-    return this.report(reply, principal, id, receipts, { verb: 'extend', leaseMs });
+    return this.report(reply, principal, id, { ...body, verb: 'extend' });
   }
 
   @Post('reject')
@@ -128,10 +130,10 @@ export class QueuesController {
   reject(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Body() { receipts, reason = 'The worker rejected the message.' }: RejectBody,
+    @Body() body: RejectBody,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    return this.report(reply, principal, id, receipts, { verb: 'reject', reason });
+    return this.report(reply, principal, id, { ...body, verb: 'reject' });
   }
 
   @Get('peek')
@@ -143,11 +145,19 @@ export class QueuesController {
     @Query() { limit }: PeekQuery,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    const gone = new AbortController();
-    reply.raw.once('close', () => gone.abort());
-    const { queue, messages } = await this.peekMessages.execute(principal, id, limit, gone.signal);
-    const list = messages.map((message) => eventText(queue, message.event, message)).join(',');
-    await reply.type(JSON_TYPE).send(`{"messages":[${list}]}`);
+    const text = await this.peekMessages.execute(principal, id, limit);
+    void reply.type(JSON_TYPE).send(text);
+  }
+
+  @Get('stats')
+  @RequireScope('consume')
+  @ApiResponse({ status: 200, schema: objectSchema(queueStatsFields) })
+  async stats(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+  ): Promise<QueueStats> {
+    const { uid } = await this.directory.require(principal, id);
+    return this.countMessages.execute({ subscriptionUid: uid });
   }
 
   @Post('purge')
@@ -157,24 +167,14 @@ export class QueuesController {
     return this.purgeQueue.execute(principal, id);
   }
 
-  private async release(
-    principal: Principal,
-    id: string,
-    { queue, messages }: Received,
-  ): Promise<void> {
-    const receipts = messages.map(({ name }) => encodeReceipt(queue.uid, name));
-    await this.reportResults.execute(principal, id, receipts, { verb: 'release' });
-  }
-
   private async report(
     reply: FastifyReply,
     principal: Principal,
     id: string,
-    receipts: readonly string[],
-    report: LeaseReport,
+    request: ReportRequest,
   ): Promise<void> {
-    const errors = await this.reportResults.execute(principal, id, receipts, report);
-    await sendResults(reply, errors);
+    const errors = await this.reportResults.execute(principal, id, request);
+    void sendResults(reply, errors);
   }
 }
 
@@ -183,9 +183,7 @@ function sendResults(
   reply: FastifyReply,
   errors: readonly (MillraceError | undefined)[],
 ): FastifyReply {
-  const results = errors.map((error, index) =>
-    error === undefined ? { index, ok: true } : { index, problem: problemOf(error).body },
-  );
+  const { results } = reportReply(errors);
   const [first] = errors;
   if (first === undefined || errors.includes(undefined)) return reply.send({ results });
   const { status, headers, body } = problemOf(first, reply.request.id);

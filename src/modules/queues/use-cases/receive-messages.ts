@@ -1,61 +1,94 @@
-import { Injectable } from '@nestjs/common';
+import { Injectable, Logger } from '@nestjs/common';
 
 import type { Principal } from '../../../auth/principal.js';
-import type { LeasedEvent } from '../../../delivery/engine/leases.js';
-import { PullDelivery } from '../../../delivery/pull-delivery.js';
+import { receiveDefaults } from '../../../kafka/contracts/queue-settings.js';
+import type { ReceiveRequest } from '../../../kafka/contracts/queues.contracts.js';
 import type { SubscriptionState } from '../../../kafka/contracts/subscriptions.contracts.js';
-import { QueueBroken, QueueNotFound, ResultsNotSaved } from '../domain/queues.errors.js';
+import { listText } from '../domain/message-text.js';
+import { millisecondsOf } from '../domain/queue-policy.js';
+import type { LeasedMessage } from '../owners/queue-owner.js';
+import { QueueOwners } from '../owners/queue-owners.js';
 import { QueueDirectory } from '../queue-directory.js';
 
-/** Bytes of events in one response. */
-export const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
+/** A waiting poll checks its key, its queue and the queue's owner this often. */
+const CHECK_EVERY_MS = 1_000;
 
-/** What a worker asks for. */
-export interface ReceiveRequest {
-  readonly max: number;
-  readonly waitSeconds: number;
-  /** Undefined: as the queue says. */
-  readonly leaseSeconds?: number | undefined;
+/** The connection to a worker. */
+export interface Worker {
+  /** Aborts when a response can no longer reach the worker. */
+  readonly gone: AbortSignal;
+  /** Bytes of the messages in a response. The first message may be larger. */
+  readonly maxBytes: number;
 }
 
-/** Messages for a worker, and their queue as it is after the poll. */
+/** The response for a worker. */
 export interface Received {
-  readonly queue: SubscriptionState;
-  readonly messages: readonly LeasedEvent[];
+  /** JSON. */
+  readonly text: string;
+  /** Returns the messages uncounted, because the worker did not get them. Never rejects. */
+  readonly undo: () => Promise<void>;
 }
 
 /** Leases messages to a worker. Waits for the first one. */
 @Injectable()
 export class ReceiveMessages {
+  private readonly logger = new Logger(ReceiveMessages.name);
+
   constructor(
     private readonly directory: QueueDirectory,
-    private readonly delivery: PullDelivery,
+    private readonly owners: QueueOwners,
   ) {}
 
-  /**
-   * @param signal aborted if the worker has gone: then it gets nothing, and nothing counts
-   * @throws QueueNotFound, QueueBroken, ResultsNotSaved while nothing could be acknowledged
-   */
+  /** @throws QueueNotFound, QueueBroken, KeyInvalid, OwnerUnavailable, ResultsNotSaved */
   async execute(
     principal: Principal,
     id: string,
-    { max, waitSeconds, leaseSeconds }: ReceiveRequest,
-    signal: AbortSignal,
+    request: ReceiveRequest,
+    worker: Worker,
   ): Promise<Received> {
-    const { uid } = await this.directory.require(principal, id);
-    if (!this.delivery.saves) throw new ResultsNotSaved();
-    const demand = {
-      maxEvents: max,
-      maxBytes: MAX_RESPONSE_BYTES,
-      waitMs: waitSeconds * 1_000,
-      leaseMs: leaseSeconds === undefined ? null : leaseSeconds * 1_000,
-    };
-    const messages = await this.delivery.receive(uid, demand, signal);
-    const queue = this.directory.get(uid);
-    if (queue === undefined) throw new QueueNotFound(id);
-    if (messages.length > 0) return { queue, messages };
-    if (queue.status === 'broken') throw new QueueBroken(id, queue.reason);
-    if (!this.delivery.saves) throw new ResultsNotSaved();
-    return { queue, messages };
+    const queue = await this.directory.require(principal, id);
+    let messages = await this.poll(principal, queue, request, worker);
+    if (worker.gone.aborted) {
+      await this.release(queue, messages);
+      messages = [];
+    }
+    const texts = messages.map(({ text }) => text);
+    const { status } = texts.length > 0 ? queue : this.directory.requireStill(principal, queue);
+    return { text: listText(texts, status), undo: () => this.release(queue, messages) };
+  }
+
+  private async poll(
+    principal: Principal,
+    queue: SubscriptionState,
+    { max, waitSeconds, leaseSeconds }: ReceiveRequest,
+    { gone, maxBytes }: Worker,
+  ): Promise<readonly LeasedMessage[]> {
+    const until = performance.now() + (waitSeconds ?? receiveDefaults.waitSeconds) * 1_000;
+    const maxEvents = max ?? receiveDefaults.max;
+    const leaseMs = millisecondsOf(leaseSeconds);
+    for (;;) {
+      const messages = await this.owners.with(queue.uid, (owner) => {
+        this.directory.requireStill(principal, queue);
+        const waitMs = Math.min(Math.max(0, until - performance.now()), CHECK_EVERY_MS);
+        return owner.receive({ maxEvents, maxBytes, leaseMs, waitMs }, gone);
+      });
+      const isOver = gone.aborted || this.owners.isEnding || performance.now() >= until;
+      if (messages.length > 0 || isOver) return messages;
+      // A deleted queue has no owner to wait for.
+      this.directory.requireStill(principal, queue);
+    }
+  }
+
+  private async release(
+    { uid, id }: SubscriptionState,
+    messages: readonly LeasedMessage[],
+  ): Promise<void> {
+    if (messages.length === 0) return;
+    const leases = messages.map(({ lease }) => lease);
+    try {
+      await this.owners.with(uid, (owner) => owner.report(leases, { verb: 'release' }));
+    } catch (error) {
+      this.logger.warn(`${id}: unsent messages return when their leases end: ${String(error)}`);
+    }
   }
 }

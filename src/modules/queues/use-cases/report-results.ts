@@ -1,78 +1,85 @@
 import { Injectable } from '@nestjs/common';
 
 import type { Principal } from '../../../auth/principal.js';
-import { MillraceError } from '../../../common/errors/millrace-error.js';
-import type { LeaseReport, ReportResult } from '../../../delivery/engine/leases.js';
-import { PullDelivery, type NamedReport } from '../../../delivery/pull-delivery.js';
+import type { MillraceError } from '../../../common/errors/millrace-error.js';
+import type {
+  LeaseName,
+  LeaseReport,
+  ReportResult,
+} from '../../../kafka/contracts/lease-shapes.js';
+import type { ReportRequest } from '../../../kafka/contracts/queues.contracts.js';
+import { reportOf } from '../domain/queue-policy.js';
 import {
   LeasedAgain,
   LeaseEnded,
   MessageDead,
   OwnerUnavailable,
+  ReceiptInvalid,
   ReceiptOutdated,
   ResultsNotSaved,
 } from '../domain/queues.errors.js';
-import { decodeReceipt } from '../domain/receipt.js';
+import { Receipts } from '../domain/receipt.js';
+import { QueueOwners } from '../owners/queue-owners.js';
 import { QueueDirectory } from '../queue-directory.js';
+
+const errors: Readonly<Record<Exclude<ReportResult, 'done'>, new () => MillraceError>> = {
+  dead: MessageDead,
+  ended: LeaseEnded,
+  'leased-again': LeasedAgain,
+  outdated: ReceiptOutdated,
+  'not-saved': ResultsNotSaved,
+  elsewhere: OwnerUnavailable,
+};
 
 /** Applies what a worker says about messages that it has received. */
 @Injectable()
 export class ReportResults {
   constructor(
     private readonly directory: QueueDirectory,
-    private readonly delivery: PullDelivery,
+    private readonly owners: QueueOwners,
+    private readonly receipts: Receipts,
   ) {}
 
   /**
    * @returns for each receipt, in the same order, why the report does not count; undefined: it does,
    *   and that is saved
-   * @throws QueueNotFound, QueueBroken
+   * @throws QueueNotFound, QueueBroken, DatabaseUnavailable
    */
   async execute(
     principal: Principal,
     id: string,
-    receipts: readonly string[],
-    report: LeaseReport,
+    request: ReportRequest,
   ): Promise<readonly (MillraceError | undefined)[]> {
     const { uid } = await this.directory.require(principal, id);
-    const read = receipts.map((receipt) => readReport(uid, receipt, report));
-    const valid = read.filter((each): each is NamedReport => !(each instanceof MillraceError));
-    const results = (await this.delivery.report(uid, valid))[Symbol.iterator]();
-    return read.map((each) =>
-      each instanceof MillraceError ? each : errorOf(results.next().value ?? 'elsewhere'),
-    );
+    const leases = request.receipts.map((receipt) => this.receipts.read(uid, receipt));
+    const valid = leases.filter((lease) => lease !== undefined);
+    const results = await this.report(uid, valid, reportOf(request));
+    return leases.map((lease) => {
+      if (lease === undefined) return new ReceiptInvalid();
+      const result = results.get(lease) ?? 'elsewhere';
+      return result === 'done' ? undefined : new errors[result]();
+    });
   }
-}
 
-function readReport(
-  uid: string,
-  receipt: string,
-  report: LeaseReport,
-): NamedReport | MillraceError {
-  try {
-    return { name: decodeReceipt(uid, receipt), report };
-  } catch (error) {
-    if (error instanceof MillraceError) return error;
-    throw error;
-  }
-}
-
-function errorOf(result: ReportResult): MillraceError | undefined {
-  switch (result) {
-    case 'done':
-    case 'settled':
-      return undefined;
-    case 'dead':
-      return new MessageDead();
-    case 'ended':
-      return new LeaseEnded();
-    case 'leased-again':
-      return new LeasedAgain();
-    case 'outdated':
-      return new ReceiptOutdated();
-    case 'not-saved':
-      return new ResultsNotSaved();
-    case 'elsewhere':
-      return new OwnerUnavailable();
+  /** Follows the queue to its next owner. Leases that no owner has answered for have no result. */
+  private async report(
+    uid: string,
+    leases: readonly LeaseName[],
+    report: LeaseReport,
+  ): Promise<ReadonlyMap<LeaseName, ReportResult>> {
+    const results = new Map<LeaseName, ReportResult>();
+    if (leases.length === 0) return results;
+    try {
+      await this.owners.with(uid, async (owner) => {
+        const open = leases.filter((lease) => !results.has(lease));
+        for (const [index, result] of (await owner.report(open, report)).entries()) {
+          if (result !== 'elsewhere') results.set(open[index]!, result);
+        }
+        if (results.size < leases.length) throw new OwnerUnavailable();
+      });
+    } catch (error) {
+      if (!(error instanceof OwnerUnavailable)) throw error;
+    }
+    return results;
   }
 }

@@ -1,5 +1,6 @@
 import { objectSchema } from '../../../common/openapi/object-schema.js';
 import type { BehindReason, GapReason } from '../../../kafka/contracts/delivery-shapes.js';
+import { queueStatsFields } from '../../../kafka/contracts/queues.contracts.js';
 
 const integer = { type: 'integer' as const };
 
@@ -119,7 +120,9 @@ const webhookStats = objectSchema(
 );
 
 /** A subscription's progress per partition. */
-export const statsSchema = { oneOf: [streamStats, webhookStats] };
+export const statsSchema = {
+  oneOf: [streamStats, objectSchema(queueStatsFields, 'For kind `queue`.'), webhookStats],
+};
 
 /** Where a seek moves the subscription. */
 export const seekSchema = objectSchema({

@@ -13,7 +13,7 @@ import {
   type StreamStats,
 } from '../../../kafka/contracts/streams.contracts.js';
 import type { SubscriptionKind } from '../../../kafka/contracts/subscriptions.contracts.js';
-import { queueRequests } from '../../../kafka/contracts/queues.contracts.js';
+import { queueRequests, type QueueStats } from '../../../kafka/contracts/queues.contracts.js';
 import { testWebhook, webhookRequests } from '../../../kafka/contracts/webhooks.contracts.js';
 import { InjectRequestClient } from '../../../kafka/transport/client/inject-request-client.decorator.js';
 import type {
@@ -23,7 +23,7 @@ import type {
 import { UnsupportedByKind } from '../domain/subscription.errors.js';
 
 /** A subscription's progress, in the format of its kind. */
-export type SubscriptionStats = StreamStats | DeliveryStats;
+export type SubscriptionStats = StreamStats | QueueStats | DeliveryStats;
 
 /** The requests that modules handle about their subscriptions. */
 interface KindRequests extends Omit<DeliveryRequests, 'stats'> {

@@ -1,0 +1,87 @@
+import * as fc from 'fast-check';
+
+import { cases } from '../../../test/support/property-cases.js';
+import type { LeaseReport } from '../../kafka/contracts/lease-shapes.js';
+import { QueueRun, type RunOptions } from './testing/queue-run.js';
+
+type Step = Exclude<keyof QueueRun, 'world' | 'model'>;
+type Command = fc.AsyncCommand<object, QueueRun>;
+
+/** A step with random arguments, as often as its weight says. */
+function command<Name extends Step>(
+  weight: number,
+  name: Name,
+  args: fc.Arbitrary<Parameters<QueueRun[Name]>>,
+): fc.Arbitrary<Command>[] {
+  const one = args.map((given): Command => ({
+    check: () => true,
+    run: (_, run) => Reflect.apply(run[name], run, given),
+    toString: () => `${name}${JSON.stringify(given)}`,
+  }));
+  return Array.from({ length: weight }, () => one);
+}
+
+const age = fc.oneof(fc.nat(2), fc.nat(12));
+const event = fc.record({
+  key: fc.constantFrom('k', 'l', undefined),
+  type: fc.constantFrom('a', 'b'),
+  delayMs: fc.constantFrom(0, 0, 0, 2_000),
+  bytes: fc.constantFrom(100, 100, 4_000),
+});
+const report = fc.constantFrom<LeaseReport[]>(
+  { verb: 'release' },
+  { verb: 'nack', delayMs: 0 },
+  { verb: 'nack', delayMs: 2_000 },
+  { verb: 'extend', leaseMs: 5_000 },
+  { verb: 'reject', reason: 'no' },
+);
+const commands = [
+  ...command(5, 'publish', fc.tuple(fc.array(event, { minLength: 1, maxLength: 5 }))),
+  ...command(8, 'receive', fc.tuple(fc.integer({ min: 1, max: 5 }))),
+  ...command(5, 'report', fc.tuple(age, fc.constant({ verb: 'ack' }))),
+  ...command(5, 'report', fc.tuple(age, report)),
+  ...command(
+    2,
+    'ackSlowly',
+    fc.tuple(age, fc.constantFrom('stored', 'failed', 'lost'), fc.boolean()),
+  ),
+  ...command(
+    4,
+    'wait',
+    fc.tuple(fc.constantFrom(600, 1_100, 3_000, 11_000), fc.option(age, { freq: 2 })),
+  ),
+  ...command(2, 'crash', fc.tuple()),
+  ...command(1, 'handOver', fc.tuple()),
+  ...command(1, 'ackAtFormerOwner', fc.tuple(age)),
+  ...command(1, 'seek', fc.tuple(fc.nat(50))),
+  ...command(1, 'changeFilter', fc.tuple(fc.constantFrom(null, 'a', 'b'))),
+  ...command(1, 'learnFilter', fc.tuple()),
+];
+
+async function play(options: RunOptions, script: (run: QueueRun) => Promise<void>): Promise<void> {
+  const run = new QueueRun(options);
+  await run.world.takeOver();
+  try {
+    await script(run);
+    await run.drain();
+  } finally {
+    await run.world.kill();
+  }
+}
+
+describe('a queue', () => {
+  it('answers like a plain queue in memory, over crashes, hand-overs, seeks and new filters', async () => {
+    const options = fc.record({
+      ordered: fc.boolean(),
+      maxOutstanding: fc.constantFrom(1_000, 1_000, 1, 3),
+    });
+    const scripts = fc.commands(commands, { maxCommands: 60, size: 'max' });
+    const property = fc.asyncProperty(options, scripts, (chosen, script) =>
+      play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),
+    );
+    const numRuns = Number(process.env['RUNS'] ?? cases(300));
+    await expect(
+      fc.assert(property, { numRuns, includeErrorInReport: true }),
+    ).resolves.toBeUndefined();
+  });
+});

@@ -1,0 +1,68 @@
+/** Data types about leases, which the processes of a module send each other. These are no contracts. */
+
+/** Names one lease. A worker's receipt contains it. */
+export interface LeaseName {
+  /** Kafka's id of the topic at the time of the lease. */
+  readonly incarnation: string;
+  /** The id that the offset belongs to. It differs for a dead letter from before a seek or a loss. */
+  readonly topicId: string;
+  readonly partition: number;
+  readonly offset: number;
+  /** Number of the newest seek before the lease. */
+  readonly seek: number;
+  readonly ownerEpoch: number;
+  /** Rises with each lease of one owner epoch and seek. */
+  readonly number: number;
+  /** The end of the message id. In a truncated log, the offset may name another event. */
+  readonly mark: string;
+}
+
+/** The unfinished messages of a queue that its owner has read. */
+export interface MessageCounts {
+  /** They wait for a worker. */
+  readonly ready: number;
+  readonly leased: number;
+  /** They wait for a time. */
+  readonly delayed: number;
+  /** They wait for an earlier message of their key. */
+  readonly blocked: number;
+}
+
+/** What the owner of a queue knows about it. */
+export interface Census extends MessageCounts {
+  /** The first offset that is not judged yet, by partition. */
+  readonly unreadFrom: Readonly<Record<number, number>>;
+  /** Kafka's timestamp of the oldest counted message; null: there is none. */
+  readonly oldestAt: number | null;
+}
+
+/** A worker's request for events. */
+export interface Demand {
+  readonly maxEvents: number;
+  readonly maxBytes: number;
+  /** How long to wait for the first event. */
+  readonly waitMs: number;
+  /** Null: as the subscription says. */
+  readonly leaseMs: number | null;
+}
+
+/**
+ * What a worker says about a leased event. `ack`: it is finished. `nack`: deliver it again, after a
+ * pause (null: as the subscription says). `release`: deliver it again, and do not count this
+ * delivery. `extend`: the lease lasts `leaseMs` from now on (null: as the
+ * subscription says). `reject`: it becomes a dead letter.
+ */
+export type LeaseReport =
+  | { readonly verb: 'ack' | 'release' }
+  | { readonly verb: 'nack'; readonly delayMs: number | null }
+  | { readonly verb: 'extend'; readonly leaseMs: number | null }
+  | { readonly verb: 'reject'; readonly reason: string };
+
+/**
+ * Whether a report counts. `done`: it does, and that is saved. `dead`: it is a
+ * dead letter. `ended`: the lease has ended. `leased-again`: another worker has the event. `outdated`: a
+ * seek, or a new topic of the same name, came after the lease. `elsewhere`: this process does not
+ * own the partition. `not-saved`: the result cannot be saved now, but may count.
+ */
+export type ReportResult =
+  'done' | 'dead' | 'ended' | 'leased-again' | 'outdated' | 'elsewhere' | 'not-saved';

@@ -1,0 +1,43 @@
+import type { LeasedEvent } from '../../../delivery/engine/lane-leases.js';
+import type { DeliverableEvent } from '../../../delivery/engine/ports.js';
+import { envelopeOf } from '../../../events/event-envelope.js';
+import { headersNamed } from '../../../events/record-headers.js';
+import type {
+  SubscriptionState,
+  SubscriptionStatus,
+} from '../../../kafka/contracts/subscriptions.contracts.js';
+
+/** Bytes of the messages in one response, which leaves room for the rest of 4 MiB. */
+export const MAX_RESPONSE_BYTES = 4 * 1024 * 1024 - 2_048;
+
+/** A leased message as JSON text. The payload keeps its exact bytes. */
+export function messageText(
+  queue: SubscriptionState,
+  { name, event, endsAt, deliveryCount }: LeasedEvent,
+  receipt: string,
+): string {
+  const until = new Date(endsAt).toISOString();
+  const lease = `"receipt":"${receipt}","deliveryCount":${deliveryCount},"leaseExpiresAt":"${until}",`;
+  return eventText(queue, event, name, lease);
+}
+
+/** A message as JSON text. @param members further members, with a comma at the end */
+export function eventText(
+  { topic, recordHeaders = [] }: SubscriptionState,
+  deliverable: DeliverableEvent,
+  { partition, offset }: { readonly partition: number; readonly offset: number },
+  members = '',
+): string {
+  const headers = headersNamed(deliverable, recordHeaders);
+  const { event, messageId } = deliverable;
+  return envelopeOf(event, { topic, partition, offset, headers, messageId }, members);
+}
+
+/** A list of messages as JSON text. An empty one names the status of a queue that is not active. */
+export function listText(
+  messages: readonly string[],
+  status: SubscriptionStatus = 'active',
+): string {
+  const why = messages.length > 0 || status === 'active' ? '' : `,"status":"${status}"`;
+  return `{"messages":[${messages.join(',')}]${why}}`;
+}

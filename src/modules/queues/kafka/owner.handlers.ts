@@ -1,0 +1,36 @@
+import { Controller } from '@nestjs/common';
+import { Payload } from '@nestjs/microservices';
+
+import { callOwner, type OwnerRequest } from '../../../kafka/contracts/queues.contracts.js';
+import { HandlesRequest } from '../../../kafka/transport/server/handles.decorators.js';
+import { NO_REPLY } from '../../../kafka/transport/server/special-replies.js';
+import { OwnerUnavailable } from '../domain/queues.errors.js';
+import { QueueOwners } from '../owners/queue-owners.js';
+
+/** Serves other processes whose workers use the queues of this one. */
+@Controller()
+export class OwnerHandlers {
+  constructor(private readonly owners: QueueOwners) {}
+
+  @HandlesRequest(callOwner)
+  async call(@Payload() { subscriptionUid, processId, call }: OwnerRequest): Promise<unknown> {
+    const owner = this.owners.local(subscriptionUid);
+    const isMeant = processId === null ? owner !== undefined : processId === this.owners.processId;
+    if (!isMeant) return NO_REPLY;
+    if (owner === undefined) throw new OwnerUnavailable();
+    switch (call.name) {
+      case 'find':
+        return this.owners.processId;
+      case 'watch':
+        return owner.watch();
+      case 'receive':
+        return owner.receive(call.demand);
+      case 'report':
+        return owner.report(call.leases, call.report);
+      case 'peek':
+        return owner.peek(call.limit);
+      case 'census':
+        return owner.census();
+    }
+  }
+}

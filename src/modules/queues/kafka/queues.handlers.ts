@@ -1,0 +1,56 @@
+import { Controller } from '@nestjs/common';
+import { Ctx, Payload } from '@nestjs/microservices';
+
+import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
+import type { Principal } from '../../../auth/principal.js';
+import { RequireScope } from '../../../auth/require-scope.decorator.js';
+import {
+  receiveMessages,
+  reportResults,
+  type ReceiveRequest,
+  type ReportReply,
+  type ReportRequest,
+} from '../../../kafka/contracts/queues.contracts.js';
+import { HandlesRequest } from '../../../kafka/transport/server/handles.decorators.js';
+import { MessageContext } from '../../../kafka/transport/server/message-context.js';
+import { JsonReply } from '../../../kafka/transport/server/special-replies.js';
+import { reportReply } from '../report-reply.js';
+import { ReceiveMessages } from '../use-cases/receive-messages.js';
+import { ReportResults } from '../use-cases/report-results.js';
+
+/** A reply is one record, and Kafka's default limit is 1 MiB. */
+const MAX_REPLY_BYTES = 1_000_000;
+/** A poll ends this long before the command's deadline, so that its reply arrives in time. */
+const TIME_TO_REPLY_MS = 250;
+const LONGEST_POLL_MS = 30_000;
+
+/** The commands of workers that use Kafka instead of REST. */
+@Controller()
+export class QueuesHandlers {
+  constructor(
+    private readonly receiving: ReceiveMessages,
+    private readonly reporting: ReportResults,
+  ) {}
+
+  @HandlesRequest(receiveMessages)
+  @RequireScope('consume')
+  async receive(
+    @CurrentPrincipal() principal: Principal,
+    @Payload() command: ReceiveRequest & { readonly id: string },
+    @Ctx() { deadline = Infinity }: MessageContext,
+  ): Promise<JsonReply> {
+    const leftMs = Math.min(deadline - Date.now() - TIME_TO_REPLY_MS, LONGEST_POLL_MS);
+    const worker = { gone: AbortSignal.timeout(Math.max(0, leftMs)), maxBytes: MAX_REPLY_BYTES };
+    const { text } = await this.receiving.execute(principal, command.id, command, worker);
+    return new JsonReply(text);
+  }
+
+  @HandlesRequest(reportResults)
+  @RequireScope('consume')
+  async report(
+    @CurrentPrincipal() principal: Principal,
+    @Payload() command: ReportRequest & { readonly id: string },
+  ): Promise<ReportReply> {
+    return reportReply(await this.reporting.execute(principal, command.id, command));
+  }
+}

@@ -1,0 +1,28 @@
+import type {
+  Census,
+  Demand,
+  LeaseName,
+  LeaseReport,
+  ReportResult,
+} from '../../../kafka/contracts/lease-shapes.js';
+
+/** A message for a worker. */
+export interface LeasedMessage {
+  readonly lease: LeaseName;
+  /** The message as JSON. */
+  readonly text: string;
+}
+
+/**
+ * The process that has a queue's messages and leases in memory: this one or another.
+ * Every method throws OwnerUnavailable if that process does not respond, or has lost the queue.
+ */
+export interface QueueOwner {
+  /** Leases messages. May return none before the demand's time is over. @throws ResultsNotSaved */
+  receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedMessage[]>;
+  /** @returns a result for each lease, in the same order */
+  report(leases: readonly LeaseName[], report: LeaseReport): Promise<readonly ReportResult[]>;
+  /** Messages that wait for a worker, as JSON. */
+  peek(limit: number): Promise<readonly string[]>;
+  census(): Promise<Census>;
+}

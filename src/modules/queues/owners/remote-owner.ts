@@ -1,0 +1,78 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { WaitingLine } from '../../../common/waiting-line.js';
+import type {
+  Census,
+  Demand,
+  LeaseName,
+  LeaseReport,
+  ReportResult,
+} from '../../../kafka/contracts/lease-shapes.js';
+import type { OwnerCall } from '../../../kafka/contracts/queues.contracts.js';
+import type { LeasedMessage, QueueOwner } from './queue-owner.js';
+
+/**
+ * Another process as the owner of a queue. Polls wait in this process, so the owner leases nothing to
+ * a process that has died. One request for all of them asks the owner when there are messages.
+ */
+export class RemoteOwner implements QueueOwner {
+  private readonly polls = new WaitingLine<null, { readonly error?: unknown }>();
+  private watches = false;
+
+  /** @param send sends a call to the owner, and returns its reply */
+  constructor(private readonly send: <Reply>(call: OwnerCall) => Promise<Reply>) {}
+
+  async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedMessage[]> {
+    if (!this.watches || demand.waitMs === 0) {
+      const messages = await this.take(demand);
+      if (messages.length > 0 || demand.waitMs === 0) return messages;
+    }
+    const turn = this.polls.wait(null, demand.waitMs, signal);
+    if (!this.watches) void this.watch();
+    const woken = await turn;
+    if (woken?.error !== undefined) throw woken.error;
+    return woken === undefined ? [] : this.take(demand);
+  }
+
+  report(leases: readonly LeaseName[], report: LeaseReport): Promise<readonly ReportResult[]> {
+    return this.send({ name: 'report', leases, report });
+  }
+
+  peek(limit: number): Promise<readonly string[]> {
+    return this.send({ name: 'peek', limit });
+  }
+
+  census(): Promise<Census> {
+    return this.send({ name: 'census' });
+  }
+
+  private async take(demand: Demand): Promise<readonly LeasedMessage[]> {
+    const messages = await this.send<LeasedMessage[]>({
+      name: 'receive',
+      demand: { ...demand, waitMs: 0 },
+    });
+    // One message wakes few polls, and a backlog soon wakes all.
+    if (messages.length === demand.maxEvents) this.wake(2);
+    return messages;
+  }
+
+  private async watch(): Promise<void> {
+    this.watches = true;
+    try {
+      while (this.polls.size > 0) {
+        if (await this.send<boolean>({ name: 'watch' })) this.wake(1);
+        // The woken poll asks first, or the owner would announce the same message again.
+        await nextTurn();
+      }
+    } catch (error) {
+      this.polls.serve(() => ({ error }));
+    } finally {
+      this.watches = false;
+    }
+  }
+
+  private wake(count: number): void {
+    let left = count;
+    this.polls.serve(() => (left-- > 0 ? {} : undefined));
+  }
+}

@@ -1,0 +1,49 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import { CLOCK, type Clock } from '../../../common/clock.js';
+import { ProgressQueries } from '../../../delivery/persistence/progress-queries.js';
+import { SubscriptionDirectory } from '../../../delivery/subscription-directory.js';
+import { SubscriptionProgress } from '../../../delivery/subscription-progress.js';
+import type { AboutSubscription } from '../../../kafka/contracts/delivery-requests.js';
+import type { Census } from '../../../kafka/contracts/lease-shapes.js';
+import type { QueueStats } from '../../../kafka/contracts/queues.contracts.js';
+import { QueueOwners } from '../owners/queue-owners.js';
+
+const WITHOUT_TOPIC: Census = {
+  ready: 0,
+  leased: 0,
+  delayed: 0,
+  blocked: 0,
+  unreadFrom: {},
+  oldestAt: null,
+};
+
+/** Returns a queue's stats. It counts the messages anew each time. */
+@Injectable()
+export class CountMessages {
+  constructor(
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly directory: SubscriptionDirectory,
+    private readonly progress: SubscriptionProgress,
+    private readonly rows: ProgressQueries,
+    private readonly owners: QueueOwners,
+  ) {}
+
+  /** @throws SubscriptionUnknown, OwnerUnavailable, LogUnavailable, DatabaseUnavailable */
+  async execute({ subscriptionUid }: AboutSubscription): Promise<QueueStats> {
+    const queue = await this.directory.require(subscriptionUid);
+    const partitions = queue.status === 'broken' ? [] : await this.progress.of(queue);
+    const { unreadFrom, oldestAt, ...counts } =
+      partitions.length === 0
+        ? WITHOUT_TOPIC
+        : await this.owners.with(subscriptionUid, (owner) => owner.census());
+    const { deadLetters } = await this.rows.exceptions(subscriptionUid);
+    let unread = 0;
+    for (const { partition, floorOffset, endOffset } of partitions) {
+      unread += Math.max(0, endOffset - (unreadFrom[partition] ?? floorOffset));
+    }
+    const ageMs = oldestAt === null ? 0 : Math.max(0, this.clock.now().getTime() - oldestAt);
+    const backlog = counts.ready + unread + counts.leased;
+    return { ...counts, unread, backlog, deadLetters, oldestAgeSeconds: Math.floor(ageMs / 1_000) };
+  }
+}

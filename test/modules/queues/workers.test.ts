@@ -1,0 +1,231 @@
+import { EventData } from '../../../src/events/event-data.js';
+import type { QueueSettings } from '../../../src/kafka/contracts/queue-settings.js';
+import {
+  receiveMessages,
+  reportResults,
+  type QueueMessage,
+} from '../../../src/kafka/contracts/queues.contracts.js';
+import { subscriptionsState } from '../../../src/kafka/contracts/subscriptions.contracts.js';
+import { eventually } from '../../support/eventually.js';
+import { ForeignProgram } from '../../support/foreign-program.js';
+import { testBed, type TestBed } from '../../support/module-app.js';
+import { idsOf, QueuesApp, type Queue } from './queues-app.js';
+
+let bed: TestBed;
+let owner: QueuesApp;
+let other: QueuesApp;
+let topic: string;
+
+const know = (queue: Queue): Queue => other.know(owner.know(queue));
+const create = async (settings?: Partial<QueueSettings>) =>
+  other.know(await owner.createQueue(topic, settings));
+
+beforeAll(async () => {
+  bed = await testBed();
+  owner = await QueuesApp.start(bed);
+  topic = (await owner.createTopic({ partitions: 3 })).name;
+  const first = await owner.createQueue(topic);
+  await eventually(() => owner.owns(first), Boolean);
+  other = await QueuesApp.start(bed);
+  other.know(first);
+});
+afterAll(async () => {
+  await Promise.all([owner.stop(), other.stop()]);
+  await bed.database.drop();
+});
+
+describe.each([
+  ['the owner of its queue', () => owner],
+  ['another process', () => other],
+])('a worker that calls %s', (_, app) => {
+  it('shares the messages of all partitions with other waiting workers', async () => {
+    const queue = await create();
+    const polls = Array.from({ length: 13 }, () => app().receive(queue, 2));
+    const ids = [...'abcdefghijklmnopqrstuvwxyz'];
+    await owner.publish(queue, ids, { partitionkey: undefined });
+    const messages = (await Promise.all(polls)).flat();
+    expect(idsOf(messages).toSorted()).toEqual(ids);
+    expect(new Set(messages.map(({ partition }) => partition)).size).toBe(3);
+    expect(other.owns(queue)).toBe(false);
+    for (const each of [other, owner])
+      expect(await each.report(queue, 'ack', messages)).toEqual(ids.map(() => 'ok'));
+    await app().counts(queue, { backlog: 0, oldestAgeSeconds: 0 });
+  });
+
+  it('gets at most 4 MiB, and the rest uncounted', async () => {
+    const queue = await create();
+    const data = '"'.repeat(400_000);
+    await owner.publish(queue, 'abcdefg', {
+      datacontenttype: 'application/json',
+      data: EventData.json(data),
+    });
+    await eventually(
+      () => app().counts(queue, {}),
+      ({ ready }) => ready >= 6,
+    );
+    const first = await app().poll(queue);
+    expect(Buffer.byteLength(JSON.stringify({ messages: first }))).toBeLessThan(4 * 1024 * 1024);
+    const all = [...first, ...(await app().receive(queue, 7 - first.length))];
+    expect(idsOf(all).toSorted()).toEqual([...'abcdefg']);
+    expect(all.every((each) => each.event['data'] === data && each.deliveryCount === 1)).toBe(true);
+    expect(await app().report(queue, 'reject', all.slice(0, 1))).toEqual(['ok']);
+    await app().counts(queue, { deadLetters: 1, leased: 6 });
+  });
+
+  it('gets no message after it has gone', async () => {
+    const queue = await create();
+    const leaving = new AbortController();
+    const closed = new Promise((resolve) => {
+      app()
+        .app.getHttpServer()
+        .once('request', (request, response) => {
+          request.once('end', () => leaving.abort());
+          response.once('close', resolve);
+        });
+    });
+    const poll = fetch(app().client.installation.url('POST', `/v1/queues/${queue.id}/receive`), {
+      method: 'POST',
+      headers: { authorization: `Bearer ${bed.adminKey}`, 'content-type': 'application/json' },
+      body: '{"waitSeconds":20}',
+      signal: leaving.signal,
+    });
+    await Promise.allSettled([poll, closed]);
+    await owner.publish(queue, 'a');
+    expect(await app().receive(queue, 1)).toMatchObject([{ deliveryCount: 1 }]);
+  });
+
+  it('can peek, count and acknowledge while its queue is paused, but gets no messages', async () => {
+    const queue = await create({ ordering: 'key' });
+    await owner.publish(queue, 'abc');
+    await owner.publish(queue, 'd', { partitionkey: 'l', extensions: { delayseconds: 3_600 } });
+    const first = await app().receive(queue, 1);
+    know({ ...queue, status: 'paused' });
+    await app().counts(queue, { leased: 1, blocked: 2, delayed: 1, ready: 0, unread: 0 });
+    expect(await app().report(queue, 'ack', first)).toEqual(['ok']);
+    await app().counts(queue, { leased: 0, ready: 1, backlog: 1 });
+    const { body } = await app().ask<{ messages: QueueMessage[] }>(queue, 'peek');
+    expect(idsOf(body.messages)).toEqual(['b']);
+    expect((await app().ask(queue, 'receive', { waitSeconds: 0 })).body).toEqual({
+      messages: [],
+      status: 'paused',
+    });
+    const waiting = app().receive(queue, 1);
+    know(queue);
+    expect(await waiting).toMatchObject([{ event: { id: 'b' }, deliveryCount: 1 }]);
+  });
+});
+
+describe('a queue', () => {
+  it('holds back a message for its own delay, or for that of the queue', async () => {
+    const queue = await create({ delaySeconds: 3_600 });
+    const before = Date.now();
+    await owner.publish(queue, 'a', { extensions: { delayseconds: 'soon' } });
+    await owner.publish(queue, 'b', { extensions: { delayseconds: 1 } });
+    expect(idsOf(await owner.receive(queue, 1))).toEqual(['b']);
+    expect(Date.now() - before).toBeGreaterThanOrEqual(1_000);
+    expect((await owner.counts(queue, { delayed: 1 })).oldestAgeSeconds).toBeGreaterThan(0);
+  });
+
+  it('returns only the message whose lease has ended, and then backs off', async () => {
+    const queue = await create({ backoffSeconds: [0, 3_600] });
+    await owner.publish(queue, 'ab');
+    const [a] = await owner.receive(queue, 2);
+    await owner.report(queue, 'extend', [a!], { leaseSeconds: 1 });
+    const again = await owner.receive(queue, 1, { max: 10 });
+    expect(again).toMatchObject([{ messageId: a!.messageId, deliveryCount: 2 }]);
+    expect(await owner.report(queue, 'ack', [a!])).toEqual(['QUEUES.LEASED_AGAIN']);
+    await owner.report(queue, 'nack', again);
+    await owner.counts(queue, { delayed: 1, leased: 1 });
+  });
+
+  it('does not add the length of a pause to a message that was returned during it', async () => {
+    const queue = await create();
+    await owner.publish(queue, 'a');
+    const first = await owner.receive(queue, 1);
+    know({ ...queue, status: 'paused', since: new Date(Date.now() - 3_600_000).toISOString() });
+    await owner.report(queue, 'nack', first);
+    know(queue);
+    expect(await owner.receive(queue, 1)).toMatchObject([{ deliveryCount: 2 }]);
+  });
+
+  it('gives only returned messages beyond maxOutstanding, which dead letters do not use up', async () => {
+    const queue = await create({ maxOutstanding: 2 });
+    await owner.publish(queue, 'abc');
+    const [a, b] = await owner.receive(queue, 2, { max: 10 });
+    await owner.report(queue, 'nack', [a!], { delaySeconds: 3_600 });
+    await owner.report(queue, 'nack', [b!]);
+    const returned = await owner.receive(queue, 1, { max: 10 });
+    expect(idsOf(returned)).toEqual(['b']);
+    await owner.report(queue, 'reject', returned);
+    expect(idsOf(await owner.receive(queue, 1))).toEqual(['c']);
+  });
+
+  it('gives a new message before thousands of returned ones', async () => {
+    const queue = await create();
+    await owner.publish(
+      queue,
+      Array.from({ length: 2_000 }, (_, index) => String(index)),
+    );
+    const halves = [await owner.receive(queue, 1_000), await owner.receive(queue, 1_000)];
+    for (const half of halves) await owner.report(queue, 'nack', half);
+    await owner.publish(queue, ['new']);
+    await owner.counts(queue, { ready: 2_001 });
+    expect(idsOf(await owner.receive(queue, 1_000))).toContain('new');
+  });
+
+  it('keeps to maxPerSecond over all processes', async () => {
+    const before = performance.now();
+    const queue = await create({ maxPerSecond: 10 });
+    await owner.publish(queue, 'abcdefghijkl');
+    await Promise.all([owner.receive(queue, 6), other.receive(queue, 6)]);
+    expect(performance.now() - before).toBeGreaterThanOrEqual(1_200);
+  });
+
+  it('rejects every cut or changed receipt, and those of other queues', async () => {
+    const [queue, foreign] = [await create(), await create()];
+    await owner.publish(queue, 'a');
+    const [{ receipt }] = (await owner.receive(queue, 1)) as [QueueMessage];
+    const wrong = [...receipt].flatMap((letter, at) => [
+      { receipt: receipt.slice(0, at) },
+      { receipt: [...receipt].with(at, letter === '1' ? '2' : '1').join('') },
+    ]);
+    expect(await owner.report(foreign, 'ack', [{ receipt }])).toEqual(['QUEUES.RECEIPT_INVALID']);
+    expect(await owner.report(queue, 'ack', [...wrong, { receipt }])).toEqual([
+      ...wrong.map(() => 'QUEUES.RECEIPT_INVALID'),
+      'ok',
+    ]);
+  });
+
+  it('ends a waiting poll when its key is revoked, or the queue is deleted', async () => {
+    const queue = await create();
+    const { key, revoke } = owner.createKey({});
+    const [revoked, deleted] = [key, undefined].map((each) =>
+      owner.ask(queue, 'receive', { waitSeconds: 20 }, each),
+    );
+    await owner.counts(queue, {});
+    revoke();
+    expect((await revoked)?.status).toBe(401);
+    owner.apply(subscriptionsState, queue.uid, null);
+    expect((await deleted)?.status).toBe(404);
+  });
+
+  it('serves a worker that has nothing but a Kafka client', async () => {
+    const queue = await create();
+    const { id } = queue;
+    const program = await ForeignProgram.start(owner.client.installation);
+    try {
+      await owner.publish(queue, 'a');
+      const { value } = await program.command(receiveMessages, { id, waitSeconds: 20 });
+      expect(idsOf(value!.messages)).toEqual(['a']);
+      const receipts = [value!.messages[0]!.receipt, 'none'];
+      expect(
+        (await program.command(reportResults, { id, verb: 'ack', receipts })).value,
+      ).toMatchObject({
+        results: [{ ok: true }, { problem: { code: 'QUEUES.RECEIPT_INVALID' } }],
+      });
+      await owner.counts(queue, { backlog: 0 });
+    } finally {
+      await program.stop();
+    }
+  });
+});
