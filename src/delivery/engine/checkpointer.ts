@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import { nameOf, type CheckpointStore } from '../core/checkpoint.js';
 import type { DeliveryLog } from './ports.js';
 import type { OwnedCheckpoint, PartitionOwner } from './partition-owner.js';
@@ -79,6 +81,8 @@ export class Checkpointer {
   }
 
   private async writeNext(): Promise<boolean> {
+    // Requests that arrive together share the write.
+    await nextTurn();
     while (this.running !== undefined) await this.running;
     this.next = undefined;
     return this.run();
