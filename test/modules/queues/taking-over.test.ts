@@ -61,6 +61,7 @@ describe('the next owner of a queue', () => {
     await restart(async () => {
       const admin = new Kafka({ brokers: [bed.broker], logLevel: logLevel.NOTHING }).admin();
       await admin.connect();
+      await admin.fetchTopicOffsets(queue.topic);
       await admin.deleteTopicRecords({
         topic: queue.topic,
         partitions: [{ partition: 0, offset: '2' }],

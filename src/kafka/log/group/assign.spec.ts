@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import { assign, type AssignedMember, type PartitionCounts } from './assign.js';
+import { assign, assignWholeTopics, type AssignedMember, type PartitionCounts } from './assign.js';
 import { keyOf, partitionSet, without } from './partition-set.js';
 
 const TOPICS = ['a', 'b', 'c', 'd'];
@@ -172,5 +172,36 @@ describe('assigning partitions', () => {
   it('ignores topics that do not exist', () => {
     const member = { memberId: 'x', topics: ['a', 'missing'], owned: [] };
     expect(assign([member], new Map([['a', 1]])).get('x')).toHaveLength(1);
+  });
+});
+
+describe('assigning whole topics', () => {
+  it('never splits a topic, takes no partition from its owner, and soon assigns all', () => {
+    fc.assert(
+      fc.property(group, ({ existing, members: first }) => {
+        let members = first;
+        for (let round = 0; round < 5; round += 1) {
+          const given = assignWholeTopics(members, existing);
+          for (const [id, partitions] of given) {
+            const others = members
+              .filter(({ memberId }) => memberId !== id)
+              .flatMap(({ owned }) => owned);
+            for (const { topic } of partitions) {
+              expect(partitions.filter((one) => one.topic === topic)).toHaveLength(
+                existing.get(topic)!,
+              );
+              expect(others.some((one) => one.topic === topic)).toBe(false);
+            }
+          }
+          members = members.map((member) => ({ ...member, owned: given.get(member.memberId)! }));
+        }
+        const wanted = allPartitions(existing).filter(({ topic }) =>
+          members.some(({ topics }) => topics.includes(topic)),
+        );
+        expect(members.flatMap(({ owned }) => owned.map(keyOf)).sort()).toEqual(
+          wanted.map(keyOf).sort(),
+        );
+      }),
+    );
   });
 });

@@ -28,7 +28,7 @@ export class ReplyInbox {
   /** The reply with this correlation id. Rejects with `timedOut()` at the deadline (Unix ms). */
   expect(correlationId: string, deadline: number, timedOut: () => Error): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(timedOut()), deadline - Date.now());
+      const timer = setTimeout(() => reject(timedOut()), deadline - Date.now()).unref();
       this.expected.set(correlationId, { resolve, reject, timer, parts: [] });
     });
   }
