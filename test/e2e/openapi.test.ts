@@ -55,6 +55,7 @@ const ROUTES = [
   'POST /v1/queues/{id}/reject',
   'POST /v1/queues/{id}/purge',
   'GET /v1/queues/{id}/peek',
+  'GET /v1/queues/{id}/stats',
   'POST GET /v1/keys',
   'GET DELETE /v1/keys/{id}',
 ];

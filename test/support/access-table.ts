@@ -148,6 +148,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'POST /v1/queues/{id}/reject': report,
   'POST /v1/queues/{id}/purge': { scope: consume, limit: 'subscription' },
   'GET /v1/queues/{id}/peek': { scope: consume, limit: 'subscription' },
+  'GET /v1/queues/{id}/stats': { scope: consume, limit: 'subscription' },
 
   'GET /v1/keys': { scope: admin, limit: 'none' },
   'POST /v1/keys': { scope: admin, limit: 'none' },
@@ -172,6 +173,16 @@ export const commands: Readonly<Record<string, Access<unknown>>> = {
       topic,
       events: [{ specversion: '1.0', id: '1', source: '/access', type: 'asked' }],
     }),
+  },
+  'queues.messages.receive.v1': {
+    scope: consume,
+    limit: 'subscription',
+    request: ({ queue: id }) => ({ id, max: 1, waitSeconds: 0 }),
+  },
+  'queues.messages.report.v1': {
+    scope: consume,
+    limit: 'subscription',
+    request: ({ queue: id }) => ({ id, verb: 'ack', receipts: ['none'] }),
   },
   'streams.cursor.commit.v1': {
     scope: consume,

@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import { nameOf, type CheckpointStore } from '../core/checkpoint.js';
 import type { DeliveryLog } from './ports.js';
 import type { OwnedCheckpoint, PartitionOwner } from './partition-owner.js';
@@ -79,6 +81,8 @@ export class Checkpointer {
   }
 
   private async writeNext(): Promise<boolean> {
+    // Requests that arrive together share the write.
+    await nextTurn();
     while (this.running !== undefined) await this.running;
     this.next = undefined;
     return this.run();
@@ -127,10 +131,11 @@ export class Checkpointer {
         if (next !== undefined) taken.set(owner, next);
         else if (owner.isIdle) this.changed.delete(owner);
       }
-      if (taken.size === 0) return true;
-      this.writtenAt = performance.now();
-      const fenced = await this.store.write([...taken.values()].map((each) => each.checkpoint));
-      this.settle(taken, new Set(fenced.map(nameOf)));
+      if (taken.size > 0) {
+        this.writtenAt = performance.now();
+        const fenced = await this.store.write([...taken.values()].map((each) => each.checkpoint));
+        this.settle(taken, new Set(fenced.map(nameOf)));
+      }
       this.pauseMs = EVERY_MS;
       return true;
     } catch (error) {

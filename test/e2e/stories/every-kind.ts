@@ -33,7 +33,7 @@ export function everyKindStory(millrace: () => MillraceClient): void {
     const deleteAll = async (): Promise<void> => {
       for (const subscribed of open.splice(0)) {
         await millrace().must('DELETE', subscribed.path);
-        await subscribed.close?.();
+        await subscribed.close();
       }
     };
     beforeEach(async () => {

@@ -15,8 +15,8 @@ export interface Consumer {
   step?(): Promise<unknown>;
   /** Whether the module that delivers knows of a pause. May take events. */
   isPaused(): Promise<boolean>;
-  /** Call it after the subscription was deleted. */
-  close?(): Promise<unknown>;
+  /** Call it after the deletion. Waits until the id no longer leads to the deleted subscription. */
+  close(): Promise<unknown>;
 }
 
 /** @param create creates the subscription, with the settings of its kind */
@@ -44,8 +44,6 @@ const stream: OpenConsumer = async (millrace, id, create) => {
     if (status === 200) taken.push(String(envelopes([{ data }])[0]!.event['data']));
     return paused;
   };
-  // Waits for the end of the connection. Until then,
-  // a new connection could still find the deleted stream.
   const close = () =>
     eventually(
       () => connection.next(),
@@ -64,7 +62,12 @@ const queue: OpenConsumer = async (millrace, id, create) => {
     taken.push(...labelsOf(messages));
     return status === 'paused';
   };
-  return { taken, step, isPaused: step };
+  const close = () =>
+    eventually(
+      () => worker.post('ack', { receipts: ['none'] }),
+      ({ status }) => status === 404,
+    );
+  return { taken, step, isPaused: step, close };
 };
 
 const webhook: OpenConsumer = async (millrace, id, create) => {
