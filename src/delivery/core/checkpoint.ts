@@ -1,4 +1,7 @@
-/** What the engine stores, and reads back when it claims a partition. Times are Unix ms. */
+/**
+ * What the engine stores, and reads back when it claims a partition. Times are Unix ms. Long because
+ * it is the whole interface of the store, with the types of its methods.
+ */
 import type {
   AttemptFault,
   BehindReason,

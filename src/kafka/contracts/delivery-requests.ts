@@ -91,6 +91,8 @@ export interface DeadLetterPage {
 }
 
 const string = { type: 'string' } as const;
+const array = { type: 'array' } as const;
+const object = { type: 'object' } as const;
 const nullableString = { type: ['string', 'null'] } as const;
 
 const page = { limit: { type: 'integer', minimum: 1 }, after: nullableString };
@@ -117,7 +119,7 @@ export const gapsRequest = (owner: ModuleName, kind: string) =>
     access: 'internal',
     description: `Events that were gone before a ${kind} subscription read them.`,
     schema: aboutSubscription(page),
-    replySchema: replyWith({ gaps: { type: 'array' }, next: nullableString }),
+    replySchema: replyWith({ gaps: array, next: nullableString }),
   });
 
 /** The request to move a subscription. Modules without the delivery engine handle it too. */
@@ -134,7 +136,7 @@ export const seekRequest = (owner: ModuleName, kind: string) =>
       filterRevision: position,
       dryRun: { type: 'boolean' },
     }),
-    replySchema: replyWith({ partitions: { type: 'array' } }),
+    replySchema: replyWith({ partitions: array }),
     timeoutMs: OPERATION_TIMEOUT_MS,
   });
 
@@ -151,7 +153,7 @@ export const operationRequest = (owner: ModuleName, kind: string) =>
       additionalProperties: false,
       properties: { operationId: string },
     },
-    replySchema: { type: 'object' },
+    replySchema: object,
   });
 
 /**
@@ -185,7 +187,7 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       name,
       `${description}, as an operation.`,
       aboutSubscription({ operationId: string, ...more }),
-      { type: 'object' },
+      object,
       OPERATION_TIMEOUT_MS,
     );
   return {
@@ -193,11 +195,7 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       'stats.get',
       `Progress of a ${kind} subscription, and the number of its exceptions.`,
       aboutSubscription(),
-      replyWith({
-        partitions: { type: 'array' },
-        exceptions: { type: 'object' },
-        maxExceptions: { type: 'integer' },
-      }),
+      replyWith({ partitions: array, exceptions: object, maxExceptions: { type: 'integer' } }),
     ),
     gaps: gapsRequest(owner, kind),
     seek: seekRequest(owner, kind),
@@ -205,27 +203,19 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       'waiting.list',
       `Events that wait for delivery to a ${kind} subscription, and why.`,
       aboutSubscription(page),
-      replyWith({
-        waiting: { type: 'array' },
-        partitions: { type: 'array' },
-        next: nullableString,
-      }),
+      replyWith({ waiting: array, partitions: array, next: nullableString }),
     ),
     deadLetters: request<PageRequest, DeadLetterPage>(
       'dead-letters.list',
       `Dead letters of a ${kind} subscription, oldest first.`,
       aboutSubscription(page),
-      replyWith({ deadLetters: { type: 'array' }, next: nullableString }),
+      replyWith({ deadLetters: array, next: nullableString }),
     ),
     deadLetter: request<DeadLetterRequest, DeadLetterWithEvent>(
       'dead-letter.get',
       `One dead letter of a ${kind} subscription with its event.`,
       aboutSubscription({ id: string }),
-      replyWith({
-        deadLetter: { type: 'object' },
-        event: { type: 'object' },
-        headers: { type: 'array' },
-      }),
+      replyWith({ deadLetter: object, event: object, headers: array }),
     ),
     deleteDeadLetter: request<DeadLetterRequest, { readonly deleted: true }>(
       'dead-letter.delete',
