@@ -17,8 +17,8 @@ export async function cpuDuring(platform, seconds) {
   return { application, broker };
 }
 
-/** Resident megabytes of the application. */
-export async function residentMegabytes({ pid }) {
+/** Resident megabytes of the application: now, or with `VmHWM` the most since its start. */
+export async function residentMegabytes({ pid }, field = 'VmRSS') {
   const status = await readFile(`/proc/${pid}/status`, 'utf8');
-  return Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1024;
+  return Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]) / 1024;
 }

@@ -85,6 +85,11 @@ export class Bench {
     return this.#publisher.call('run', order);
   }
 
+  /** Ends the running `publish` early. */
+  stopPublishing() {
+    return this.#publisher.call('stop');
+  }
+
   /** Signs and posts `count` events without Millrace. */
   async #signAndPost(count) {
     const name = `bare-${(serial += 1)}`;

@@ -10,6 +10,8 @@ import { dataOf, eventType } from './events.mjs';
 
 const AGAIN_MS = 50;
 
+let stopped = false;
+
 /** What was published, by number. */
 class Published {
   constructor(capacity) {
@@ -66,9 +68,11 @@ async function publishAll(order) {
   const last = Math.min(count, capacity, perSecond === undefined ? Infinity : perSecond * seconds);
   const published = new Published(capacity);
   const startedAt = monotonicMs();
+  stopped = false;
   const work = async (first) => {
     for (let number = first; number < last; number += publishers) {
       await turnOf(number, order, startedAt);
+      if (stopped) return;
       if (perSecond === undefined && monotonicMs() - startedAt > seconds * 1000) return;
       await store(pool, order, number, published);
     }
@@ -78,4 +82,9 @@ async function publishAll(order) {
   return { startedAt, ...published };
 }
 
-answerCalls({ run: publishAll });
+answerCalls({
+  run: publishAll,
+  stop: () => {
+    stopped = true;
+  },
+});

@@ -4,12 +4,13 @@
  * kept in the user's cache folder. KAFKA_VERSION chooses the version.
  */
 import { execFile, spawn } from 'node:child_process';
-import { access, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer, connect } from 'node:net';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Kafka, logLevel } from 'kafkajs';
+import { mavenJars } from './cached-tools.mjs';
 
 const run = promisify(execFile);
 /** Of Apache Kafka. */
@@ -28,38 +29,13 @@ export const canCompileJava = () =>
     () => false,
   );
 
-const dependency = (groupId, artifactId, ofVersion) =>
-  `<dependency><groupId>${groupId}</groupId><artifactId>${artifactId}</artifactId><version>${ofVersion}</version></dependency>`;
-
 /** Folder with Kafka's jars; fetched once per version. */
-export async function kafkaJars() {
-  const cache = join(
-    process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'),
-    'millrace-tests',
-    `kafka-${version}`,
-  );
-  const libs = join(cache, 'libs');
-  const complete = join(cache, 'complete');
-  if (
-    await access(complete).then(
-      () => true,
-      () => false,
-    )
-  )
-    return libs;
-  await mkdir(cache, { recursive: true });
-  await writeFile(
-    join(cache, 'pom.xml'),
-    `<project><modelVersion>4.0.0</modelVersion>
-<groupId>local</groupId><artifactId>kafka-jars</artifactId><version>1</version><packaging>pom</packaging>
-<dependencies>${dependency('org.apache.kafka', 'kafka_2.13', version)}${dependency('org.apache.kafka', 'kafka-tools', version)}${dependency('org.slf4j', 'slf4j-simple', '1.7.36')}</dependencies>
-</project>`,
-  );
-  const goal = ['-B', '-q', 'dependency:copy-dependencies', '-DincludeScope=runtime'];
-  await run('mvn', [...goal, `-DoutputDirectory=${libs}`], { cwd: cache });
-  await writeFile(complete, version);
-  return libs;
-}
+export const kafkaJars = () =>
+  mavenJars(`kafka-${version}`, [
+    `org.apache.kafka:kafka_2.13:${version}`,
+    `org.apache.kafka:kafka-tools:${version}`,
+    'org.slf4j:slf4j-simple:1.7.36',
+  ]);
 
 /** Ports that were free a moment ago. */
 async function freePorts(count) {

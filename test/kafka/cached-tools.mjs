@@ -1,5 +1,5 @@
 /**
- * Tools of other people's that the tests of foreign clients run, installed once into the user's cache
+ * Tools of other people's that tests and benchmarks run, installed once into the user's cache
  * folder: no dependencies of the project.
  */
 import { execFile } from 'node:child_process';
@@ -49,12 +49,36 @@ const environmentWith = (requirement) =>
     await run(join(folder, 'bin/pip'), ['install', '--quiet', requirement]);
   });
 
-/** The folder of `node_modules` with `openapi-typescript` and `tsc`. */
-export const typescriptGenerator = () =>
-  once(TYPESCRIPT[0], async (folder) => {
+/** A folder whose `node_modules` has these packages, each given as `name@version`. */
+export const npmPackages = (...packages) =>
+  once(packages[0], async (folder) => {
     await writeFile(join(folder, 'package.json'), '{"private":true}\n');
-    await run('npm', ['install', '--no-audit', '--no-fund', ...TYPESCRIPT], { cwd: folder });
+    await run('npm', ['install', '--no-audit', '--no-fund', ...packages], { cwd: folder });
   });
+
+function mavenDependency(artifact) {
+  const [group, name, version] = artifact.split(':');
+  return `<dependency><groupId>${group}</groupId><artifactId>${name}</artifactId><version>${version}</version></dependency>`;
+}
+
+/** A folder with the jars of these artifacts (`group:name:version`) and of their dependencies. */
+export async function mavenJars(name, artifacts) {
+  const made = await once(name, async (folder) => {
+    await writeFile(
+      join(folder, 'pom.xml'),
+      `<project><modelVersion>4.0.0</modelVersion>
+<groupId>local</groupId><artifactId>jars</artifactId><version>1</version><packaging>pom</packaging>
+<dependencies>${artifacts.map(mavenDependency).join('')}</dependencies>
+</project>`,
+    );
+    const goal = ['-B', '-q', 'dependency:copy-dependencies', '-DincludeScope=runtime'];
+    await run('mvn', [...goal, `-DoutputDirectory=${join(folder, 'libs')}`], { cwd: folder });
+  });
+  return join(made, 'libs');
+}
+
+/** The folder of `node_modules` with `openapi-typescript` and `tsc`. */
+export const typescriptGenerator = () => npmPackages(...TYPESCRIPT);
 
 /** A virtual environment with `openapi-python-client`. */
 export const pythonGenerator = () => environmentWith(PYTHON_GENERATOR);

@@ -1,0 +1,43 @@
+import { join } from 'node:path';
+import { Worker } from '../support/worker.mjs';
+import { systems } from './systems/index.mjs';
+
+/** The messages of a first measurement, when the system's rate is not known yet. */
+const FIRST_COUNT = 2_000;
+
+/** A running system, and the process of its load. */
+export class Contender {
+  load = new Worker(join(import.meta.dirname, 'load.mjs'));
+  /** The last rate of each shape of load. */
+  #rates = new Map();
+
+  constructor(name, server) {
+    this.name = name;
+    this.server = server;
+  }
+
+  /** Rejects with the reason if the system cannot run here. */
+  static async start(name) {
+    return new Contender(name, await systems[name].start());
+  }
+
+  /** Creates a queue for `count` messages. */
+  open(count) {
+    return this.load.call('open', { name: this.name, target: this.server.target, count });
+  }
+
+  /** Passes `messages` through a new queue, or as many as take about `seconds`. */
+  async measure(shape, { messages, seconds }) {
+    const rate = shape.perSecond ?? this.#rates.get(shape);
+    await this.open(Math.min(messages, rate ? Math.ceil(rate * seconds) : FIRST_COUNT));
+    const figures = await this.load.call('flow', { ...shape, pid: this.server.platform?.pid });
+    await this.load.call('remove');
+    this.#rates.set(shape, figures.perSecond);
+    return figures;
+  }
+
+  stop() {
+    this.load.stop();
+    return this.server.stop();
+  }
+}
