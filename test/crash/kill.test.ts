@@ -3,6 +3,7 @@ import { checkDelivery } from './checker/check-delivery.js';
 import { Load } from './support/load.js';
 import { LiveReader, readAll } from './support/read-all.js';
 import { createLoadTopic, RealMillrace, type Part } from './support/real-millrace.js';
+import { faultsOfQueues } from './support/workers.js';
 
 const KEYS = 16;
 const EVENTS_BETWEEN = 150;
@@ -38,6 +39,14 @@ describe('kill -9 under load', () => {
     },
     240_000,
   );
+
+  it('loses no message of a queue, returns no acknowledged one, and keeps the order', async () => {
+    const faults = await faultsOfQueues(millrace, 'jobs', async () => {
+      await millrace.kill('everything');
+      await millrace.start();
+    });
+    expect(faults).toEqual([]);
+  });
 
   it('leaves a Millrace that stops with exit code 0', async () => {
     expect(await millrace.stop()).toBe(0);

@@ -97,14 +97,14 @@ export class RealMillrace {
     this.child!.kill('SIGCONT');
   }
 
-  /** Stops the application like Ctrl-C. @returns the exit code */
-  async stop(): Promise<number | null> {
+  /** Stops the application, by default like Ctrl-C. @returns the exit code */
+  async stop(signal: NodeJS.Signals = 'SIGINT'): Promise<number | null> {
     const child = this.child!;
     const ended = new Promise<number | null>((resolve) => {
       child.once('exit', resolve);
     });
     this.address = undefined;
-    child.kill('SIGINT');
+    child.kill(signal);
     return ended;
   }
 

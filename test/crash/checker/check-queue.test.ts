@@ -1,0 +1,56 @@
+import { checkQueue, type Ack, type Message, type Received } from './check-queue.js';
+
+const first: Message = { messageId: 'first', key: 'a', partition: 0, offset: 0 };
+const second: Message = { ...first, messageId: 'second', offset: 1 };
+const copy: Message = { ...first, offset: 2 };
+const foreign: Message = { ...first, messageId: 'foreign', key: 'b', offset: 3 };
+
+type Step = Received | Ack;
+const got = (message: Message, askedAt: number, cameAt = askedAt + 1): Step => ({
+  ...message,
+  askedAt,
+  cameAt,
+});
+const ack = (message: Message, sentAt: number, okAt?: number): Step => ({
+  ...message,
+  sentAt,
+  okAt,
+});
+const done = (message: Message, at: number) => [got(message, at), ack(message, at + 2, at + 3)];
+const both = [...done(first, 10), ...done(second, 20)];
+
+/** The kinds of the faults, if `first` and `second` were published. */
+function faultsOf(steps: readonly Step[], ordered = true) {
+  const received = steps.filter((step) => 'askedAt' in step);
+  const acks = steps.filter((step) => 'sentAt' in step);
+  return checkQueue([first, second], { ordered, received, acks }).map((text) => text.split(':')[0]);
+}
+
+describe('the checker of queues', () => {
+  it.each<[string, Step[]]>([
+    ['messages that are finished in order', both],
+    ['a repeat after an ack without a response', [got(first, 0), ack(first, 2), ...both]],
+    ['a repeat that was on its way during the ack', [...both, got(first, 11, 30)]],
+    ['a next message that overtakes the ok', [got(first, 0), ack(first, 2, 9), ...done(second, 3)]],
+    ['an event that was stored twice', [...both, ...done(copy, 30)]],
+  ])('accepts %s', (_, steps) => {
+    expect(faultsOf(steps)).toEqual([]);
+  });
+
+  it.each<[string, string, Step[]]>([
+    ['never came', 'lost', done(first, 0)],
+    ['did not return after its lease', 'lost', [...done(first, 0), got(second, 5)]],
+    ['never got its ok', 'lost', [...done(first, 0), got(second, 5), ack(second, 7)]],
+    ['came after its ok', 'came back', [...both, ...done(second, 30)]],
+    ['nobody sent', 'never published', [...both, ...done(foreign, 0)]],
+    ['overtook its key', 'order', [got(second, 0), ...both]],
+    ['came while its key was leased', 'order', [got(second, 10), ...both]],
+    ['followed an unsaved ack', 'order', [got(first, 0), ack(first, 2), got(second, 3), ...both]],
+  ])('reports a message that %s as "%s"', (_, fault, steps) => {
+    expect(faultsOf(steps)).toEqual([fault]);
+  });
+
+  it('accepts any order if the queue promises none', () => {
+    expect(faultsOf([...done(second, 0), ...done(first, 10)], false)).toEqual([]);
+  });
+});

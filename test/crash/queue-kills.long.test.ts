@@ -1,0 +1,68 @@
+import { moduleNames } from '../../src/kafka/contracts/module-names.js';
+import { freshDatabase, type TestDatabase } from '../support/fresh-database.js';
+import { RealMillrace } from './support/real-millrace.js';
+import { faultsOfQueues } from './support/workers.js';
+
+describe('queues in one process', () => {
+  let millrace: RealMillrace;
+
+  beforeAll(async () => {
+    millrace = await RealMillrace.create();
+  });
+  afterAll(() => millrace.remove());
+
+  it('keep their promises through kill -9 of each part', async () => {
+    const faults = await faultsOfQueues(millrace, 'parts', async (flow) => {
+      for (const part of ['broker', 'postgres'] as const) {
+        await millrace.kill(part);
+        await flow();
+      }
+      await millrace.kill('application');
+      await millrace.start();
+    });
+    expect(faults).toEqual([]);
+  });
+});
+
+describe('queues in two processes of their own', () => {
+  let database: TestDatabase;
+  let others: RealMillrace;
+  let pair: RealMillrace[];
+
+  const start = (modules: string) =>
+    RealMillrace.create(undefined, {
+      MILLRACE_MODULES: modules,
+      DATABASE_URL: database.url,
+      KAFKA_BROKERS: process.env['MILLRACE_TEST_KAFKA']!,
+      MILLRACE_KAFKA_PREFIX: `millrace.${database.name}.`,
+      MILLRACE_ENCRYPTION_KEY: Buffer.alloc(32, 7).toString('base64'),
+    });
+
+  beforeAll(async () => {
+    database = await freshDatabase();
+    const rest = moduleNames.filter((name) => name !== 'queues').join(',');
+    [others, ...pair] = await Promise.all([start(rest), start('queues'), start('queues')]);
+  });
+  afterAll(async () => {
+    await Promise.all([others, ...pair].map((each) => each.remove()));
+    await database.drop();
+  });
+
+  // Each in turn, so that the topic's owner is among them.
+  it.each(['SIGKILL', 'SIGTERM'] as const)(
+    'keep their promises when each process gets %s',
+    async (signal) => {
+      const endEach = async (flow: () => Promise<unknown>) => {
+        for (const each of pair) {
+          expect(await each.stop(signal)).toBe(signal === 'SIGTERM' ? 0 : null);
+          await flow();
+          await each.start();
+          await flow();
+        }
+      };
+      const topic = `${signal.toLowerCase()}-${database.name}`;
+      expect(await faultsOfQueues(others, topic, endEach, pair)).toEqual([]);
+    },
+    300_000,
+  );
+});

@@ -1,0 +1,144 @@
+import type { QueueSettings } from '../../../src/kafka/contracts/queue-settings.js';
+import { checkQueue, type Ack, type Message, type Received } from '../checker/check-queue.js';
+import type { Target } from './load.js';
+import { call } from './rest.js';
+
+/** A message that a worker has. */
+export interface Leased extends Message {
+  readonly receipt: string;
+  readonly deliveryCount: number;
+  readonly leaseExpiresAt: string;
+}
+
+interface Answer {
+  readonly status: number;
+  readonly messages?: readonly (Omit<Leased, 'key'> & { event: { partitionkey: string } })[];
+  readonly results?: readonly { readonly ok?: true; readonly problem?: { status: number } }[];
+}
+
+/** Stands for the status if the process is down, or ends during the request. */
+const NO_RESPONSE = 0;
+
+/** Whether a request with this status may have had no effect, and must be sent again. */
+export const isUndecided = (status: number): boolean => status === NO_RESPONSE || status === 503;
+
+/** The REST routes of a queue. Records every response for the checker. */
+export class WatchedQueue {
+  /** Results `ok` of acks so far. */
+  finished = 0;
+  private readonly received: Received[] = [];
+  private readonly acks: Ack[] = [];
+  /** Responses that no crash or outage excuses. */
+  private readonly unexpected = new Set<string>();
+  private time = 0;
+
+  private constructor(
+    readonly id: string,
+    private readonly ordered: boolean,
+  ) {}
+
+  /** Creates a queue whose messages, unless told otherwise, never become dead letters. */
+  static async create(
+    target: Target,
+    topic: string,
+    settings: Partial<QueueSettings> = {},
+  ): Promise<WatchedQueue> {
+    const queue = {
+      ordering: 'none',
+      leaseSeconds: 2,
+      maxDeliveries: 1_000,
+      backoffSeconds: [0],
+      ...settings,
+    };
+    const id = `${topic}-ordering-${queue.ordering}`;
+    await call(target, 'POST', '/v1/subscriptions', {
+      id,
+      topic,
+      kind: 'queue',
+      start: 'earliest',
+      queue,
+    });
+    return new WatchedQueue(id, queue.ordering === 'key');
+  }
+
+  /** Waits up to a second for messages. */
+  async receive(target: Target, max: number): Promise<{ status: number; messages: Leased[] }> {
+    const askedAt = this.tick();
+    const answer = await this.post(target, 'receive', { max, waitSeconds: 1 });
+    const cameAt = this.tick();
+    const messages = (answer.messages ?? []).map(({ event, ...rest }) => ({
+      ...rest,
+      key: event.partitionkey,
+    }));
+    this.received.push(...messages.map((message) => ({ ...message, askedAt, cameAt })));
+    this.allow([200], answer.status, answer);
+    return { status: answer.status, messages };
+  }
+
+  /** Sends one request. @returns a status for each message: 200 for `ok` */
+  async report(
+    target: Target,
+    verb: 'ack' | 'nack',
+    messages: readonly Leased[],
+  ): Promise<number[]> {
+    const sentAt = this.tick();
+    const answer = await this.post(target, verb, {
+      receipts: messages.map(({ receipt }) => receipt),
+    });
+    const cameAt = this.tick();
+    return messages.map((message, index) => {
+      const { ok, problem } = answer.results?.[index] ?? {};
+      const status = problem?.status ?? answer.status;
+      // 409: the lease has ended, and the message comes again.
+      this.allow([200, 409], status, problem ?? answer);
+      if (verb === 'ack') this.acks.push({ ...message, sentAt, okAt: ok && cameAt });
+      if (verb === 'ack' && ok) this.finished += 1;
+      return status;
+    });
+  }
+
+  /** The messages that may still come; undefined while Millrace cannot say. */
+  async backlog({ url, adminKey }: Target): Promise<number | undefined> {
+    const headers = { authorization: `Bearer ${adminKey}` };
+    const response = await fetch(`${url}/v1/queues/${this.id}/stats`, { headers });
+    const stats = (await response.json()) as { backlog?: number };
+    this.allow([200], response.status, stats);
+    return stats.backlog;
+  }
+
+  /** The faults so far. Messages that are not finished yet count as lost. */
+  faults(published: readonly Message[]): string[] {
+    const { id, ordered, received, acks, unexpected } = this;
+    const faults = [...unexpected, ...checkQueue(published, { ordered, received, acks })];
+    return faults.map((fault) => `${id}: ${fault}`);
+  }
+
+  toString(): string {
+    return `${this.id}: ${this.received.length} deliveries, ${this.acks.length} acks, ${this.finished} ok`;
+  }
+
+  private tick(): number {
+    return (this.time += 1);
+  }
+
+  private allow(statuses: readonly number[], status: number, body: object): void {
+    if (statuses.includes(status) || isUndecided(status)) return;
+    this.unexpected.add(`unexpected: ${JSON.stringify(body)}`);
+  }
+
+  private async post({ url, adminKey }: Target, verb: string, body: object): Promise<Answer> {
+    try {
+      const response = await fetch(`${url}/v1/queues/${this.id}/${verb}`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${adminKey}`, 'content-type': 'application/json' },
+        body: JSON.stringify(body),
+      });
+      return { ...((await response.json()) as object), status: response.status };
+    } catch (error) {
+      // By name, because Jest has other error classes than `fetch`.
+      if ((error as Error).name !== 'TypeError')
+        this.unexpected.add(`unexpected: ${String(error)}`);
+      return { status: NO_RESPONSE };
+    }
+  }
+}

@@ -1,0 +1,131 @@
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { eventually } from '../../support/eventually.js';
+import { nameOf, type Message } from '../checker/check-queue.js';
+import { Load, type Target } from './load.js';
+import { call } from './rest.js';
+import { isUndecided, WatchedQueue, type Leased } from './watched-queue.js';
+
+const WORKERS = 4;
+const AGAIN_MS = 50;
+const ACKS_BETWEEN = 100;
+
+/**
+ * The workers of a queue, which continue through crashes. They nack some messages and abandon
+ * others the first time. With several processes, they report to another one than they received from.
+ */
+export class Workers {
+  private readonly seen = new Set<string>();
+  private readonly running: Promise<void>[];
+  private state: 'unreliable' | 'reliable' | 'stopped' = 'unreliable';
+
+  constructor(
+    private readonly queue: WatchedQueue,
+    private readonly targets: readonly Target[],
+  ) {
+    this.running = Array.from({ length: WORKERS }, (_, index) => this.work(index));
+  }
+
+  /** Resolves when more messages were finished. */
+  async flow(): Promise<void> {
+    const goal = this.queue.finished + ACKS_BETWEEN;
+    await eventually(
+      () => this.queue.finished,
+      (finished) => finished > goal,
+    );
+  }
+
+  /**
+   * Acknowledges everything, until no message can come any more. Rejects with the first lost
+   * messages if there are any. @returns the other faults
+   */
+  async drain(published: readonly Message[]): Promise<string[]> {
+    this.state = 'reliable';
+    const lost = () => this.queue.faults(published).filter((fault) => fault.includes(': lost'));
+    await eventually(
+      async () => ({
+        backlog: await this.queue.backlog(this.target(0)),
+        lost: lost().slice(0, 10),
+      }),
+      (left) => left.backlog === 0 && left.lost.length === 0,
+    );
+    await this.stop();
+    process.stdout.write(`${String(this.queue)} of ${published.length} events\n`);
+    return this.queue.faults(published);
+  }
+
+  /** Waits for running requests. */
+  async stop(): Promise<void> {
+    this.state = 'stopped';
+    await Promise.all(this.running);
+  }
+
+  private target(turn: number): Target {
+    return this.targets[turn % this.targets.length]!;
+  }
+
+  private async work(firstTurn: number): Promise<void> {
+    for (let turn = firstTurn; this.state !== 'stopped'; turn += 1) {
+      const { status, messages } = await this.queue.receive(this.target(turn), 10);
+      if (status !== 200) await pause(AGAIN_MS);
+      const verbs = messages.map((message) => this.decide(message));
+      for (const verb of ['ack', 'nack'] as const) {
+        await this.report(
+          verb,
+          messages.filter((_, index) => verbs[index] === verb),
+          turn + 1,
+        );
+      }
+    }
+  }
+
+  private decide(message: Leased): 'ack' | 'nack' | 'abandon' {
+    if (this.state !== 'unreliable' || this.seen.has(nameOf(message))) return 'ack';
+    const { size } = this.seen.add(nameOf(message));
+    if (size % 30 === 0) return 'abandon';
+    return size % 7 === 0 ? 'nack' : 'ack';
+  }
+
+  /** Repeats the report until each message has a result. */
+  private async report(verb: 'ack' | 'nack', messages: Leased[], turn: number): Promise<void> {
+    if (messages.length === 0 || this.state === 'stopped') return;
+    const statuses = await this.queue.report(this.target(turn), verb, messages);
+    const open = messages.filter((_, index) => isUndecided(statuses[index]!));
+    if (open.length > 0) await pause(AGAIN_MS);
+    await this.report(verb, open, turn + 1);
+  }
+}
+
+/**
+ * Runs `disturb` while a new topic is published to, and workers empty two queues of it: one with
+ * ordering and one without.
+ * @param disturb gets a function that resolves when both queues have finished more messages
+ * @param targets the processes that workers use
+ * @returns the faults
+ */
+export async function faultsOfQueues(
+  millrace: Target,
+  topic: string,
+  disturb: (flow: () => Promise<unknown>) => Promise<void>,
+  targets: readonly Target[] = [millrace],
+): Promise<string[]> {
+  await call(millrace, 'PUT', `/v1/topics/${topic}`, { partitions: 4 });
+  const queues = [
+    await WatchedQueue.create(millrace, topic, { ordering: 'key' }),
+    await WatchedQueue.create(millrace, topic, { ordering: 'none' }),
+  ];
+  const teams = queues.map((queue) => new Workers(queue, targets));
+  const load = new Load(millrace, { topic, keys: 24, batch: 2, pauseMs: 400 });
+  const flow = () => Promise.all(teams.map((team) => team.flow()));
+  try {
+    await flow();
+    await disturb(flow);
+    await flow();
+    const published = await load.stop();
+    return (await Promise.all(teams.map((team) => team.drain(published)))).flat();
+  } finally {
+    // Not awaited: publishers wait for a Millrace that is down, which would hide the test's error.
+    void load.stop();
+    await Promise.all(teams.map((team) => team.stop()));
+  }
+}
