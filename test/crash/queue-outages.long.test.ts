@@ -11,9 +11,9 @@ import { faultsOfQueues, Workers } from './support/workers.js';
 const LEASE_SECONDS = 10;
 
 const answerBeforeCommit: Plant = {
-  file: 'delivery/pull-delivery.js',
-  text: 'await this.engine?.save()',
-  becomes: '(void this.engine?.save(), true)',
+  file: 'delivery/engine/pull-subscriber.js',
+  text: 'await this.services.save()',
+  becomes: '(void this.services.save(), true)',
 };
 
 let millrace: RealMillrace;
