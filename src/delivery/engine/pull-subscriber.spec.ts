@@ -69,7 +69,48 @@ async function play(options: RunOptions, script: (run: QueueRun) => Promise<void
   }
 }
 
+const PLAIN = { key: 'k', type: 'a', delayMs: 0, bytes: 100 };
+
+/** Interleavings that random scripts seldom reach: promise, whether it is ordered, script. */
+const RARE: [string, boolean, (run: QueueRun) => Promise<void>][] = [
+  [
+    'stores an ack although the row of its lease could not be written',
+    false,
+    async (run) => {
+      await run.publish([PLAIN, PLAIN]);
+      await run.receive(2);
+      await run.wait(0, null);
+      await run.wait(1_100, 0);
+    },
+  ],
+  [
+    "gives a key's next message only after the commit",
+    true,
+    async (run) => {
+      await run.publish([PLAIN, PLAIN]);
+      await run.receive(1);
+      await run.ackSlowly(0, 'stored', false);
+    },
+  ],
+  [
+    'delivers what an outdated filter has passed over, and nothing twice',
+    false,
+    async (run) => {
+      await run.changeFilter('a');
+      await run.learnFilter();
+      await run.changeFilter(null);
+      await run.publish([{ ...PLAIN, type: 'b' }, PLAIN]);
+      await run.receive(1);
+      await run.report(0, { verb: 'ack' });
+    },
+  ],
+];
+
 describe('a queue', () => {
+  it.each(RARE)('%s', async (_, ordered, script) => {
+    await expect(play({ ordered, maxOutstanding: 1_000 }, script)).resolves.toBeUndefined();
+  });
+
   it('answers like a plain queue in memory, over crashes, hand-overs, seeks and new filters', async () => {
     const options = fc.record({
       ordered: fc.boolean(),

@@ -91,13 +91,13 @@ export class QueueRun {
     world.owner.subscriber.pump();
     this.model.expire(world.now);
     await turn();
-    if (ackAge !== null) {
+    if (ackAge === null || this.model.receipts.length === 0) await world.owner.save();
+    else {
       world.store.outcome = 'failed';
       await world.owner.save();
       world.store.outcome = 'stored';
       await this.report(ackAge, ACK);
     }
-    await world.owner.save();
     this.savedAt = world.now;
   }
 
