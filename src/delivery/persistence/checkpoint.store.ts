@@ -21,10 +21,10 @@ import { countAll, countOf } from './exception-counts.js';
 import { endExceptions, shiftRetries } from './exception-ends.js';
 import { exceptionsOf, hasRequests, takeExceptions, takeRedriven } from './exception-rows.js';
 import { storeExceptions } from './exception-writes.js';
-import { raiseEpochs, storeFloors, type StoredBefore } from './floors.js';
+import { raiseEpochs, type StoredBefore } from './floors.js';
 import { joinGaps } from './gaps.js';
 import { keptRecords } from './kept-records.js';
-import { lanesOf, storeLanes } from './lanes.js';
+import { lanesOf, storeFloorsAndLanes } from './lanes.js';
 import { stepOperations } from './operation-steps.js';
 import { retireLost } from './retire.js';
 import { moveLane, requestedSeeks } from './seeks.js';
@@ -50,13 +50,13 @@ export class PostgresCheckpointStore implements CheckpointStore {
   }
 
   /**
-   * Uses one transaction, or one statement if only floors moved. Shifts apply to rows that were
+   * Uses one transaction, or one statement if only floors and lanes moved. Shifts apply to rows that were
    * stored before. Writing the same checkpoint again changes nothing.
    */
   async write(checkpoints: readonly PartitionCheckpoint[]): Promise<readonly PartitionName[]> {
     if (checkpoints.length === 0) return [];
-    const stored = checkpoints.every(movesOnlyTheFloor)
-      ? await storeFloors(this.dataSource.manager, checkpoints)
+    const stored = checkpoints.every(movesOnlyPlaces)
+      ? await storeFloorsAndLanes(this.dataSource.manager, checkpoints)
       : await this.dataSource.transaction((manager) => writeAll(manager, checkpoints));
     return checkpoints
       .filter((checkpoint) => !stored.has(nameOf(checkpoint)))
@@ -127,10 +127,9 @@ export class PostgresCheckpointStore implements CheckpointStore {
   }
 }
 
-const movesOnlyTheFloor = (checkpoint: PartitionCheckpoint): boolean =>
+const movesOnlyPlaces = (checkpoint: PartitionCheckpoint): boolean =>
   checkpoint.retire === null &&
   [
-    checkpoint.lanes,
     checkpoint.writes,
     checkpoint.ends,
     checkpoint.shifts,
@@ -144,13 +143,12 @@ async function writeAll(
   checkpoints: readonly PartitionCheckpoint[],
 ): Promise<StoredBefore> {
   await keepSubscriptions(manager);
-  const stored = await storeFloors(manager, checkpoints);
+  const stored = await storeFloorsAndLanes(manager, checkpoints);
   const held = checkpoints.flatMap((checkpoint) => {
     const before = stored.get(nameOf(checkpoint));
     return before === undefined ? [] : [onlyUncounted(checkpoint, before)];
   });
   await retireLost(manager, held);
-  await storeLanes(manager, held);
   await joinGaps(manager, held);
   await shiftRetries(manager, held);
   await storeExceptions(manager, held);

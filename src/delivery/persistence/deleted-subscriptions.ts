@@ -2,7 +2,7 @@ import type { EntityManager } from 'typeorm';
 
 /**
  * Condition of every INSERT of rows `w (subscription_uid, …)`: it excludes deleted subscriptions.
- * The transaction must call `keepSubscriptions` in an earlier statement.
+ * The transaction must call `keepSubscriptions` in an earlier statement, or use KEEP_SUBSCRIPTIONS.
  */
 export const OF_KNOWN_SUBSCRIPTION = `NOT EXISTS (
   SELECT 1 FROM deleted_subscriptions d WHERE d.uid = w.subscription_uid)`;
@@ -15,6 +15,12 @@ export const OF_KNOWN_SUBSCRIPTION = `NOT EXISTS (
 export async function keepSubscriptions(manager: EntityManager): Promise<void> {
   await manager.query(`LOCK TABLE deleted_subscriptions IN ROW SHARE MODE`);
 }
+
+/**
+ * `keepSubscriptions` as a part of a statement. Postgres takes the table's lock while it parses the
+ * statement, and the snapshot after that. So the statement sees a deletion that it has waited for.
+ */
+export const KEEP_SUBSCRIPTIONS = `SELECT FROM deleted_subscriptions WHERE false FOR SHARE`;
 
 /**
  * Remembers a deleted subscription for a day, far longer than any process needs to learn of it. It

@@ -15,42 +15,55 @@ export const namesOf = (partitions: readonly PartitionName[]): unknown[][] =>
 /** The sequence of each partition's previous checkpoint, by `nameOf`. */
 export type StoredBefore = ReadonlyMap<string, number>;
 
+/** SQL, and the values of its parameters from $1 on. */
+export interface Statement {
+  readonly sql: string;
+  readonly parameters: readonly unknown[];
+}
+
 /**
  * Stores the floors of partitions whose owner epoch is current, and locks their rows until the
  * transaction ends. All callers lock them in the same order. A late checkpoint, which arrives after
  * a newer one of its owner, changes nothing.
+ * @param also further WITH queries, with a comma before each; `owned` has the stored partitions
  * @returns by `nameOf` the stored partitions, with the sequence of their previous checkpoint
  */
 export async function storeFloors(
   manager: EntityManager,
   checkpoints: readonly PartitionCheckpoint[],
+  also: Statement = { sql: '', parameters: [] },
 ): Promise<StoredBefore> {
+  const arrays = ['text', 'int', 'bigint', 'text', 'bigint', 'int', 'bigint'].map(
+    (type, index) => `$${also.parameters.length + index + 1}::${type}[]`,
+  );
   const [rows] = await manager.query<[(PartitionName & { readonly before: string })[], number]>(
     `WITH owned AS (
        SELECT topic, partition, c.topic_id, c.floor, c.leader_epoch, c.sequence,
          f.sequence AS before
        FROM partition_floors f
-         JOIN unnest($1::text[], $2::int[], $3::bigint[], $4::text[], $5::bigint[], $6::int[],
-             $7::bigint[])
+         JOIN unnest(${arrays.join()})
            AS c (topic, partition, owner_epoch, topic_id, floor, leader_epoch, sequence)
            USING (topic, partition)
        WHERE f.owner_epoch = c.owner_epoch AND f.sequence < c.sequence
        ORDER BY topic, partition FOR NO KEY UPDATE OF f
-     )
+     ) ${also.sql}
      UPDATE partition_floors f SET topic_id = o.topic_id, floor = o.floor,
        leader_epoch = o.leader_epoch, sequence = o.sequence, updated_at = clock_timestamp()
      FROM owned o WHERE f.topic = o.topic AND f.partition = o.partition
      RETURNING f.topic, f.partition, o.before`,
-    columnsOf(
-      checkpoints,
-      'topic',
-      'partition',
-      'ownerEpoch',
-      'topicId',
-      'floor',
-      'leaderEpoch',
-      'sequence',
-    ),
+    [
+      ...also.parameters,
+      ...columnsOf(
+        checkpoints,
+        'topic',
+        'partition',
+        'ownerEpoch',
+        'topicId',
+        'floor',
+        'leaderEpoch',
+        'sequence',
+      ),
+    ],
   );
   return new Map(rows.map((row) => [nameOf(row), Number(row.before)]));
 }

@@ -2,24 +2,47 @@ import type { EntityManager } from 'typeorm';
 
 import { columnsOf } from '../../database/columns-of.js';
 import type { LaneRow, PartitionCheckpoint, PartitionName } from '../core/checkpoint.js';
-import { OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
-import { namesOf } from './floors.js';
+import { KEEP_SUBSCRIPTIONS, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
+import { namesOf, storeFloors, type Statement, type StoredBefore } from './floors.js';
 import { lastOfEach } from './last-of-each.js';
 
-/** Stores the lanes of all partitions together. */
+type PartitionLanes = Pick<PartitionCheckpoint, 'topic' | 'partition' | 'ownerEpoch' | 'lanes'>;
+
+/** Stores the lanes of partitions whose floors the transaction has locked. */
 export async function storeLanes(
   manager: EntityManager,
-  checkpoints: readonly Pick<PartitionCheckpoint, 'topic' | 'partition' | 'ownerEpoch' | 'lanes'>[],
+  checkpoints: readonly PartitionLanes[],
 ): Promise<void> {
+  const { sql, parameters } = upsertOf(checkpoints, 'true');
+  await manager.query(sql, [...parameters]);
+}
+
+/** Like `storeFloors`, with the lanes in the same statement. So an ack waits for one round trip. */
+export function storeFloorsAndLanes(
+  manager: EntityManager,
+  checkpoints: readonly PartitionCheckpoint[],
+): Promise<StoredBefore> {
+  if (checkpoints.every(({ lanes }) => lanes.length === 0))
+    return storeFloors(manager, checkpoints);
+  const { sql, parameters } = upsertOf(
+    checkpoints,
+    '(topic, partition) IN (SELECT topic, partition FROM owned)',
+  );
+  return storeFloors(manager, checkpoints, {
+    sql: `, kept AS (${KEEP_SUBSCRIPTIONS}), moved AS (${sql})`,
+    parameters,
+  });
+}
+
+function upsertOf(checkpoints: readonly PartitionLanes[], condition: string): Statement {
   const lanes = lastOfEach(
     checkpoints.flatMap(({ topic, partition, ownerEpoch, lanes: rows }) =>
       rows.map((row) => ({ ...row, topic, partition, ownerEpoch })),
     ),
     ({ subscriptionUid, partition }) => `${subscriptionUid}/${partition}`,
   );
-  if (lanes.length === 0) return;
-  await manager.query(
-    `INSERT INTO lanes
+  return {
+    sql: `INSERT INTO lanes
        (subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
          settled_until, unsettled, settled_by, seek, put_at)
      SELECT subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
@@ -28,14 +51,14 @@ export async function storeLanes(
          $7::int[], $8::bigint[], $9::text[], $10::bigint[], $11::bigint[], $12::bigint[])
        AS w (subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
          settled_until, unsettled, settled_by, seek, put_at)
-     WHERE ${OF_KNOWN_SUBSCRIPTION}
+     WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
      ON CONFLICT (subscription_uid, partition) DO UPDATE
      SET topic = excluded.topic, from_offset = excluded.from_offset, reason = excluded.reason,
        halted_at = excluded.halted_at, filter_revision = excluded.filter_revision,
        settled_until = excluded.settled_until, unsettled = excluded.unsettled,
        settled_by = excluded.settled_by, seek = excluded.seek, put_at = excluded.put_at,
        updated_at = clock_timestamp()`,
-    [
+    parameters: [
       ...columnsOf(lanes, 'topic', 'partition', 'subscriptionUid', 'fromOffset', 'reason'),
       lanes.map(({ haltedAt }) => (haltedAt === null ? null : new Date(haltedAt))),
       lanes.map(({ filterRevision }) => filterRevision),
@@ -46,7 +69,7 @@ export async function storeLanes(
       lanes.map(({ seek }) => seek),
       lanes.map(({ putAt }) => putAt),
     ],
-  );
+  };
 }
 
 /** A lane and its partition. */

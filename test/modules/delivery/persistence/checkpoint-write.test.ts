@@ -338,6 +338,8 @@ describe('a checkpoint', () => {
     try {
       await write({ floor: 1 });
       expect(sent.splice(0)).toEqual(['WITH owned']);
+      await write({ floor: 1, lanes: [lane(uid)] });
+      expect(sent.splice(0)).toEqual(['WITH owned']);
       await write({ floor: 2, writes: [retry(uid, 5), retry(uid, 6)] });
       expect(sent).toEqual([
         'START TRANSACTION',

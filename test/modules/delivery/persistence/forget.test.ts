@@ -65,7 +65,7 @@ describe('a deleted subscription', () => {
       );
     await write(uid);
     await begin();
-    return { uid, partition: partition!, write, begin };
+    return { uid, partition: partition!, ownerEpoch, write, begin };
   }
 
   const forgetIt = (uid: string) =>
@@ -133,6 +133,21 @@ describe('a deleted subscription', () => {
     await runner.release();
     await Promise.all([writing, forgetting]);
     expect(await asked).toBeUndefined();
+    expect(await rowsOf(uid)).toEqual([0, 0, 0, 0]);
+  });
+
+  it('gets no new lane by a single statement that has waited for the deletion', async () => {
+    const { uid, partition, ownerEpoch } = await subscription();
+    let writing;
+    await schema.dataSource.transaction(async (manager) => {
+      await forget(manager, uid);
+      writing = store.write([checkpoint(partition, ownerEpoch, { lanes: [lane(uid)] })]);
+      await eventually(
+        () => waitingSessions(schema.dataSource),
+        (count) => count === 1,
+      );
+    });
+    expect(await writing).toEqual([]);
     expect(await rowsOf(uid)).toEqual([0, 0, 0, 0]);
   });
 
