@@ -1,4 +1,4 @@
-import type { AttemptFault } from '../../kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, EventSummary } from '../../kafka/contracts/delivery-shapes.js';
 import type { ExceptionName, KeptRecord, LeaseId } from './checkpoint.js';
 import type { Keyed } from './key-table.js';
 import type { RetryPause } from './retry-schedule.js';
@@ -67,6 +67,10 @@ export class Delivery implements Keyed {
   held = false;
   /** The lease under which a worker has it; null: none has. */
   lease: LeaseId | null = null;
+  /** Acks of leases before this one do not count; null: all do. */
+  lastLease: LeaseId | null = null;
+  /** For its first row, if the record has left memory before that. */
+  summary: EventSummary | null = null;
   /** Maintained by DeliveryList: the list that it is in, and its neighbours there. */
   list: object | undefined;
   earlier: Delivery | undefined;

@@ -1,6 +1,8 @@
 /** Limits the exceptions that a subscription's lanes may store in this process. Pure. */
 export class ExceptionBudget {
   private readonly shares = new Set<ExceptionShare>();
+  /** Rows that parked events must leave free, so that one stuck key cannot stop all others. */
+  reserved = 0;
 
   constructor(public maximum: number) {}
 
@@ -35,6 +37,12 @@ export class ExceptionShare {
   /** Whether all lanes together have reached the limit. */
   get exhausted(): boolean {
     return this.budget.exhausted;
+  }
+
+  /** Whether there is room for an event that waits behind its key. */
+  get mayPark(): boolean {
+    const { held, reserved, maximum } = this.budget;
+    return held + reserved < maximum;
   }
 
   release(): void {

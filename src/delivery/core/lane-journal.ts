@@ -237,7 +237,7 @@ export class LaneJournal {
       pause: delivery.pause,
       lease: delivery.lease ?? undefined,
       record: isStored ? record : null,
-      summary: state === 'dead' || (record !== null && keepsRecords) ? summarise(delivery) : null,
+      summary: state === 'dead' || record !== null ? summarise(delivery) : delivery.summary,
       error: delivery.error,
       operationId: delivery.operationId,
     };

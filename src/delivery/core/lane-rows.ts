@@ -32,8 +32,8 @@ export class LaneRows {
 
   /** Stores a delivery that waits behind one with a row, if there is room. */
   park(delivery: Delivery): void {
-    if (this.has(delivery) || !this.hasAllBefore(delivery)) return;
-    if (!this.full) this.keep(delivery);
+    if (this.has(delivery) || !this.budget.mayPark) return;
+    if (this.hasAllBefore(delivery)) this.keep(delivery);
   }
 
   /** Writes the row of an event again whose former delivery is over. */

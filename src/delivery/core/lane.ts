@@ -536,11 +536,15 @@ export class Lane {
     delivery.held = true;
   }
 
+  protected isOrdered(redriven: boolean): boolean {
+    return redriven || this.options.ordered();
+  }
+
   private revive(stored: StoredException, readAt: number): Delivery {
     const { topicId, offset, operationId, orderKey } = stored;
     const redriven = stored.state === 'redrive' || operationId !== null;
     const recordKey = orderKey?.toString('latin1') ?? null;
-    const ordered = redriven || this.options.ordered();
+    const ordered = this.isOrdered(redriven);
     const former = topicId !== this.options.topicId;
     const delivery = new Delivery({ topicId, offset, recordKey, ordered, readAt, former });
     delivery.row = 'stored';

@@ -1,3 +1,4 @@
+/** Long because it lists every rule in which a queue's lane differs from a webhook's. */
 import type { AttemptFault } from '../../kafka/contracts/delivery-shapes.js';
 import type { LeaseId, StoredException } from './checkpoint.js';
 import { Delivery } from './delivery.js';
@@ -10,6 +11,9 @@ import { postpone } from './retry-schedule.js';
 const SMALL_BYTES = 2_048;
 /** Every ack causes a checkpoint, and a review looks at all events in memory. */
 const REVIEW_EVERY_MS = 50;
+
+/** Later than every lease. */
+const REDRIVEN: LeaseId = { seek: 0, ownerEpoch: Infinity, number: 0 };
 
 /** What a message waits for: a worker, a worker's result, a time, or an earlier one of its key. */
 export type Standing = 'ready' | 'leased' | 'delayed' | 'blocked';
@@ -61,8 +65,8 @@ export class LeasingLane extends Lane {
   /** The unfinished deliveries, in any order. */
   *standings(now: number): IterableIterator<readonly [Delivery, Standing]> {
     for (const delivery of this.deliveries) {
-      const { state, due, pause, isUrgent } = delivery;
-      const isDue = isUrgent || (due ?? 0) <= (pause === null ? now : this.retryClock(now));
+      const { state, due, pause } = delivery;
+      const isDue = (due ?? 0) <= (pause === null ? now : this.retryClock(now));
       if (state === 'in-flight') yield [delivery, 'leased'];
       else if (state === 'queued') yield [delivery, 'blocked'];
       else if (state === 'ready') yield [delivery, 'ready'];
@@ -88,10 +92,11 @@ export class LeasingLane extends Lane {
   /** Starts or extends the lease of a taken delivery. @param until Unix milliseconds */
   lease(delivery: Delivery, id: LeaseId, until: number): void {
     delivery.lease = id;
+    delivery.lastLease = id;
     delivery.pause = null;
     delivery.due = until;
     this.leases.set(delivery, until);
-    if (delivery.bytes > SMALL_BYTES) this.queue.unload(delivery);
+    this.unloadLarge(delivery);
     if (this.rows.has(delivery)) this.rows.keep(delivery);
   }
 
@@ -168,7 +173,7 @@ export class LeasingLane extends Lane {
   override offer(offer: Offer, readAt: number): void {
     super.offer(offer, readAt);
     const delayed = offer.due == null ? undefined : this.deliveries.at(offer.offset);
-    if (delayed?.state === 'retrying' && this.mayUnload(delayed)) this.queue.unload(delayed);
+    if (delayed?.state === 'retrying') this.unloadLarge(delayed);
   }
 
   /** A stored lease continues, unless a seek came after it. */
@@ -179,11 +184,22 @@ export class LeasingLane extends Lane {
     super.restore(stored, readAt);
     const delivery = this.find(stored);
     const { lease, due, state } = stored;
+    if (state === 'redrive' && delivery?.lease === null) delivery.lastLease = REDRIVEN;
     if (lease === undefined || state !== 'retry' || delivery?.state !== 'retrying') return;
     if (lease.seek !== this.seek) return this.queue.wait(delivery, 0);
     this.queue.withdraw(delivery);
     delivery.lease = lease;
+    delivery.lastLease = lease;
     this.leases.set(delivery, due ?? 0);
+  }
+
+  /** Ends a delay or a pause. A lease goes on, and its worker may still choose a pause. */
+  override retryNow(place: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
+    const delivery = this.find(place);
+    if (delivery?.asked?.operationId === operationId) return;
+    if (delivery?.state === 'in-flight') return this.journal.retryFailed(place, operationId);
+    if (delivery?.due != null) delivery.due = 0;
+    super.retryNow(place, operationId);
   }
 
   override review(readBefore: number, liveOffset: number): void {
@@ -201,6 +217,10 @@ export class LeasingLane extends Lane {
       this.journal.end(delivery);
       this.skip.add(delivery.offset);
     }
+  }
+
+  protected override isOrdered(): boolean {
+    return this.options.ordered();
   }
 
   protected override freeKey(delivery: Delivery): void {
@@ -225,6 +245,12 @@ export class LeasingLane extends Lane {
       this.queue.wait(delivery, (delivery.due ?? 0) + byMs);
       this.rows.keep(delivery);
     }
+  }
+
+  private unloadLarge(delivery: Delivery): void {
+    if (delivery.bytes <= SMALL_BYTES) return;
+    delivery.summary ??= this.options.summarise(delivery);
+    this.queue.unload(delivery);
   }
 
   /** This clock stands still while the subscription is paused. */

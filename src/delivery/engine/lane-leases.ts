@@ -160,7 +160,7 @@ export class LaneLeases {
     }
     if (delivery.state === 'settling') return 'done';
     if (delivery.state === 'dying' || this.doomed.has(delivery)) return 'dead';
-    if (delivery.lease !== null && compare(delivery.lease, name) > 0) return 'leased-again';
+    if (delivery.lastLease && compare(delivery.lastLease, name) > 0) return 'leased-again';
     this.lane.seize(delivery);
     this.lane.delivered(delivery);
     return 'done';

@@ -16,7 +16,9 @@ export async function censusOf(
   for (const leases of lanes) {
     const { place } = leases.lane;
     const { name, liveOffset } = leases.owned.owner;
-    unreadFrom[name.partition] = place.followsLive ? liveOffset : place.nextOffset;
+    unreadFrom[name.partition] = place.followsLive
+      ? liveOffset
+      : Math.max(place.nextOffset, place.fromOffset ?? 0);
     let first: Delivery | undefined;
     for (const [delivery, standing] of leases.lane.standings(now)) {
       counts[standing] += 1;

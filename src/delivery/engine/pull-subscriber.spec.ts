@@ -74,6 +74,15 @@ const PLAIN = { key: 'k', type: 'a', delayMs: 0, bytes: 100 };
 /** Interleavings that random scripts seldom reach: promise, whether it is ordered, script. */
 const RARE: [string, boolean, (run: QueueRun) => Promise<void>][] = [
   [
+    'counts a delay from now on if the timestamp lies in the future',
+    false,
+    async (run) => {
+      const publishing = run.publish([{ ...PLAIN, delayMs: 2_000 }]);
+      Object.assign(run.world.records[0]!, { timestamp: run.world.now * 1_000 });
+      await publishing;
+    },
+  ],
+  [
     'stores an ack although the row of its lease could not be written',
     false,
     async (run) => {

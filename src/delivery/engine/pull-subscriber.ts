@@ -90,8 +90,10 @@ export class PullSubscriber extends Subscriber {
 
   override firstDue(event: DeliverableEvent): number | null {
     const delayMs = this.policy.delayMsOf(event.event);
-    const due = event.timestamp + delayMs;
-    return delayMs > 0 && due > this.now ? due : null;
+    if (delayMs === 0) return null;
+    // A producer's timestamp may lie in any future.
+    const due = Math.min(event.timestamp, this.now) + delayMs;
+    return due > this.now ? due : null;
   }
 
   override createLane(options: LaneOptions): LeasingLane {
@@ -110,7 +112,10 @@ export class PullSubscriber extends Subscriber {
   }
 
   override update(state: SubscriptionState): void {
+    const { ordered } = this;
     this.usePolicyOf(state);
+    // Waiting events are read again under the new order.
+    if (ordered !== this.ordered) for (const owned of this.lanes) owned.goBehind('full');
     super.update(state);
   }
 
@@ -201,6 +206,7 @@ export class PullSubscriber extends Subscriber {
   private usePolicyOf(state: SubscriptionState): void {
     this.policy = this.services.policies.policyOf(state);
     this.budget.maximum = this.policy.maxOutstanding + this.services.maxExceptions;
+    this.budget.reserved = this.policy.maxOutstanding;
   }
 
   private readFor(waitMs: number): void {

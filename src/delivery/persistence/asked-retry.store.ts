@@ -51,7 +51,7 @@ async function askForEvents(
   const rows = await manager.query<unknown[]>(
     `WITH waiting AS (
        SELECT * FROM exceptions
-       WHERE subscription_uid = $1 AND state IN ('retry', 'parked', 'redrive')
+       WHERE subscription_uid = $1 AND state IN ('retry', 'parked', 'redrive') AND lease IS NULL
      ), chosen AS (
        SELECT * FROM waiting WHERE id = ANY ($3::bigint[])
      )

@@ -6,7 +6,7 @@ import { NOT_TO_BE_TAKEN } from './exception-rows.js';
 
 /** Reduces a row to the information that its event is settled. */
 export const SETTLED = `state = 'done', order_key = NULL, due = NULL, waits_since = NULL,
-  not_before = NULL, record_key = NULL, record_value = NULL, record_headers = NULL,
+  lease = NULL, not_before = NULL, record_key = NULL, record_value = NULL, record_headers = NULL,
   record_timestamp = NULL, summary = NULL, error = NULL, operation_id = NULL, taken = true, dead_at = NULL, updated_at = clock_timestamp()`;
 
 type PlacedEnd = ExceptionEnd & PartitionName;

@@ -76,8 +76,8 @@ const LIST = `
     ORDER BY partition, order_key, "offset"
   )
   SELECT p.id AS "rowId", p.subscription_uid AS "subscriptionUid", p.topic, p.topic_id AS "topicId",
-    p.partition, p."offset", p.state, p.attempts, p.due, p.waits_since, p.not_before, p.summary, p.error,
-    h.summary AS "waitsFor"
+    p.partition, p."offset", p.state, p.attempts, p.waits_since, p.not_before, p.summary, p.error,
+    CASE WHEN p.lease IS NULL THEN p.due END AS due, h.summary AS "waitsFor"
   FROM page p LEFT JOIN heads h
     ON p.state = 'parked' AND h.partition = p.partition AND h.order_key = p.order_key
   ORDER BY p.partition, p."offset", p.id`;

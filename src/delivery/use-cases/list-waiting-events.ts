@@ -53,9 +53,12 @@ export class ListWaitingEvents {
     { state, attempts, due, pause }: StoredWaiting,
   ): string | null {
     if (subscription.status !== 'active') return null;
-    if (state !== 'retry' || attempts === 0 || due === null) return null;
-    const { schedule } = this.policies.policyOf(subscription);
-    const at = pause === null ? due : dueUnder(schedule, attempts, { ...pause, due });
+    if (state !== 'retry' || due === null) return null;
+    const policy = this.policies.policyOf(subscription);
+    // Where workers ask for events, the stored time is final.
+    if ('leaseMs' in policy) return new Date(due).toISOString();
+    if (attempts === 0) return null;
+    const at = pause === null ? due : dueUnder(policy.schedule, attempts, { ...pause, due });
     return new Date(at).toISOString();
   }
 }

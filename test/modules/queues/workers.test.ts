@@ -1,3 +1,8 @@
+/** Long because all its cases share two processes, whose start takes longer than the cases. */
+import { newOperationId } from '../../../src/delivery/operation-id.js';
+import { ListWaitingEvents } from '../../../src/delivery/use-cases/list-waiting-events.js';
+import { RetryEvents } from '../../../src/delivery/use-cases/retry-events.js';
+import { StartRedrive } from '../../../src/delivery/use-cases/start-redrive.js';
 import { EventData } from '../../../src/events/event-data.js';
 import type { QueueSettings } from '../../../src/kafka/contracts/queue-settings.js';
 import {
@@ -19,6 +24,10 @@ let topic: string;
 const know = (queue: Queue): Queue => other.know(owner.know(queue));
 const create = async (settings?: Partial<QueueSettings>) =>
   other.know(await owner.createQueue(topic, settings));
+const operationOn = ({ uid }: Queue) => ({
+  subscriptionUid: uid,
+  operationId: newOperationId('queue'),
+});
 
 beforeAll(async () => {
   bed = await testBed();
@@ -135,6 +144,7 @@ describe('a queue', () => {
     expect(again).toMatchObject([{ messageId: a!.messageId, deliveryCount: 2 }]);
     expect(await owner.report(queue, 'ack', [a!])).toEqual(['QUEUES.LEASED_AGAIN']);
     await owner.report(queue, 'nack', again);
+    expect(await owner.report(queue, 'ack', [a!])).toEqual(['QUEUES.LEASED_AGAIN']);
     await owner.counts(queue, { delayed: 1, leased: 1 });
   });
 
@@ -171,6 +181,58 @@ describe('a queue', () => {
     await owner.publish(queue, ['new']);
     await owner.counts(queue, { ready: 2_001 });
     expect(idsOf(await owner.receive(queue, 1_000))).toContain('new');
+  });
+
+  it('serves other keys while a stuck key blocks more messages than it may store', async () => {
+    const queue = await create({ ordering: 'key', maxOutstanding: 5 });
+    await owner.publish(
+      queue,
+      Array.from({ length: 10_100 }, (_, index) => String(index)),
+    );
+    await owner.receive(queue, 1);
+    await owner.counts(queue, { blocked: 10_099, unread: 0 });
+    await owner.publish(queue, 'a', { partitionkey: 'other' });
+    expect(idsOf(await owner.receive(queue, 1))).toEqual(['a']);
+    for (const app of [owner, other]) app.apply(subscriptionsState, queue.uid, null);
+  });
+
+  it('applies a new ordering to messages that it has read', async () => {
+    const queue = await create();
+    await owner.publish(queue, 'abc');
+    await owner.counts(queue, { ready: 3 });
+    know({ ...queue, settings: { ...queue.settings, ordering: 'key' } });
+    expect(idsOf(await owner.receive(queue, 1, { max: 10 }))).toEqual(['a']);
+  });
+
+  it('gives redriven messages of one key together, and lets no old receipt finish them', async () => {
+    const queue = await create();
+    await owner.publish(queue, 'ab');
+    const first = await owner.receive(queue, 2);
+    await owner.report(queue, 'reject', first);
+    await owner.app.get(StartRedrive).execute({ ...operationOn(queue), ids: null, filter: null });
+    await owner.counts(queue, { ready: 2 });
+    expect(await owner.report(queue, 'ack', first)).toEqual(first.map(() => 'QUEUES.LEASED_AGAIN'));
+    expect(await owner.report(queue, 'ack', await owner.receive(queue, 2))).toEqual(['ok', 'ok']);
+  });
+
+  it('lists waiting messages, and ends delays but no leases on request', async () => {
+    const queue = await create();
+    await owner.publish(queue, 'a');
+    await owner.publish(queue, 'b', { extensions: { delayseconds: 3_600 } });
+    const leased = await owner.receive(queue, 1);
+    const list = () =>
+      owner.app
+        .get(ListWaitingEvents)
+        .execute({ subscriptionUid: queue.uid, limit: 9, after: null });
+    const { waiting } = await eventually(list, (page) => page.waiting.length === 2);
+    expect(waiting).toMatchObject([{ nextAttemptAt: null }, { nextAttemptAt: expect.any(String) }]);
+    const retry = await owner.app
+      .get(RetryEvents)
+      .execute({ ...operationOn(queue), messageIds: null });
+    expect(retry.total).toBe(1);
+    expect(idsOf(await owner.receive(queue, 1))).toEqual(['b']);
+    await owner.report(queue, 'nack', leased, { delaySeconds: 3_600 });
+    await owner.counts(queue, { delayed: 1, ready: 0 });
   });
 
   it('keeps to maxPerSecond over all processes', async () => {

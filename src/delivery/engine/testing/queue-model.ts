@@ -70,7 +70,10 @@ export class QueueModel {
   ): void {
     const message = this.messages[leased.name.offset]!;
     const expected = this.expected(leased, message, report);
-    const isAny = message.fate === 'unsure' && expected !== 'outdated';
+    // The owner may have forgotten a later lease that has ended.
+    const newest = this.receipts.findLast(({ name }) => name.offset === leased.name.offset);
+    const isOvertaken = message.fate === 'open' && newest !== leased && result === 'leased-again';
+    const isAny = (message.fate === 'unsure' || isOvertaken) && expected !== 'outdated';
     promise(
       result === expected || isAny,
       `${report.verb} of ${leased.name.offset}: ${result}, not ${expected}`,
