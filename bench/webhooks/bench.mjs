@@ -73,6 +73,10 @@ export class Bench {
     return this.#receiver.call('close', { name });
   }
 
+  clear(name) {
+    return this.#receiver.call('clear', { name });
+  }
+
   report(name) {
     return this.#receiver.call('report', { name });
   }

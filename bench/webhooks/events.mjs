@@ -2,6 +2,9 @@
 
 export const eventType = 'order.created';
 
+/** One of many types, for subscriptions with filters. */
+export const typeOf = (index) => `${eventType}.${index}`;
+
 const items = Array.from({ length: 6 }, (_, index) => `a pencil of the kind ${index}`);
 
 /** The payload of event `number`. The receiver finds the number without parsing. */

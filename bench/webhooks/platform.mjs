@@ -107,10 +107,15 @@ export class Platform {
     await ended(this.child);
   }
 
-  /** Ends it and removes what it stored. */
-  async remove() {
+  /** Ends it and keeps what it stored. */
+  async stop() {
     this.child.kill('SIGTERM');
     await ended(this.child);
+  }
+
+  /** Ends it and removes what it stored. */
+  async remove() {
+    await this.stop();
     await rm(this.dataDir, { recursive: true, force: true });
   }
 }

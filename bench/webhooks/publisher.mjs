@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Pool } from 'undici';
 import { answerCalls } from '../support/worker.mjs';
 import { monotonicMs } from '../support/monotonic.mjs';
-import { dataOf, eventType } from './events.mjs';
+import { dataOf, eventType, typeOf } from './events.mjs';
 
 const AGAIN_MS = 50;
 
@@ -22,10 +22,9 @@ class Published {
   }
 }
 
-async function publish(pool, { topic, authorization, keys, run }, number) {
-  const path =
-    `/v1/topics/${topic}/events?type=${eventType}` +
-    `&key=key-${number % keys}&id=${run}-${number}`;
+async function publish(pool, { topic, authorization, keys, types, run }, number) {
+  const type = types === undefined ? eventType : typeOf(number % types);
+  const path = `/v1/topics/${topic}/events?type=${type}&key=key-${number % keys}&id=${run}-${number}`;
   const headers = { authorization, 'content-type': 'application/json' };
   const answer = await pool.request({ method: 'POST', path, headers, body: dataOf(number) });
   const text = await answer.body.text();

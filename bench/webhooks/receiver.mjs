@@ -77,6 +77,13 @@ answerCalls({
     server.closeAllConnections();
     endpoints.delete(name);
   },
+  /** Forgets which events it has taken. */
+  clear: ({ name }) => {
+    const { endpoint } = endpoints.get(name);
+    endpoint.takenAt.fill(0);
+    endpoint.counts.fill(0);
+    endpoint.order = [];
+  },
   /** How many different events each has taken. */
   progress: ({ names }) => names.map((name) => endpoints.get(name).endpoint.order.length),
   report: ({ name }) => {

@@ -9,7 +9,7 @@ const show = (number) => {
 };
 
 /** `median (lowest to highest)`; one number where all rounds gave the same. */
-function showSpread(numbers) {
+export function showSpread(numbers) {
   const [low, high] = [Math.min(...numbers), Math.max(...numbers)].map(show);
   return low === high ? low : `${show(median(numbers))} (${low} to ${high})`;
 }

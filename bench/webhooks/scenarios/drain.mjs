@@ -8,7 +8,7 @@ const BATCH = 500;
 const MAX_IN_FLIGHT = 64;
 
 /** The backlog: stored before anybody subscribes, in batches. */
-async function fill({ platform, name }, count) {
+export async function fill({ platform, name }, count) {
   for (let first = 0; first < count; first += BATCH) {
     const events = Array.from({ length: Math.min(BATCH, count - first) }, (_, index) => ({
       specversion: '1.0',
