@@ -61,11 +61,10 @@ export async function addIdleTopics({ platform }, count) {
 }
 
 /**
- * 20 events/s to 20 webhooks, of which one hangs and two fail, and to three streams.
+ * `perSecond` events/s to 20 webhooks, of which one hangs and two fail, and to three streams.
  * @returns the resident memory afterwards
  */
-export function mixed(bench, { minutes }) {
-  const perSecond = 20;
+export function mixed(bench, { minutes, perSecond }) {
   const capacity = Math.ceil(minutes * 60 * perSecond);
   const behaviour = [{ hangMs: 3_600_000 }, { failShare: 1 }, { failShare: 1 }];
   return bench.withTopic(async (topic) => {

@@ -2,7 +2,8 @@
  * `npm run bench -- cost [load …] [--against <commit>] [--rounds 3] [--seconds 10] [--minutes 10]`:
  * what Millrace costs at moderate load and at rest: processor time and memory. Loads are rates
  * (`300`), rates beside idle topics (`300/200`), `rest`, `rest/200` and `memory`. With `--against`,
- * the build of that commit is measured in turns with the present one.
+ * the build of that commit is measured in turns with the present one. `--rate` sets the events/s of
+ * `memory`.
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -23,6 +24,7 @@ const { positionals, values } = parseArgs({
     against: { type: 'string' },
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '10' },
+    rate: { type: 'string', default: '20' },
     minutes: { type: 'string', default: '10' },
   },
 });
@@ -40,7 +42,7 @@ function parseLoad(name) {
 
 function measure(bench, load) {
   if (load === 'rest') return atRest(bench, { seconds });
-  if (load === 'memory') return mixed(bench, { minutes });
+  if (load === 'memory') return mixed(bench, { minutes, perSecond: Number(values.rate) });
   return paced(bench, { perSecond: Number(load), seconds });
 }
 

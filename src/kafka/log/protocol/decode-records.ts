@@ -8,6 +8,7 @@ import {
 import type { BatchView } from '../../wire/records/batches.js';
 import { RecordReader } from '../../wire/records/record-reader.js';
 import type { LogRecord, RecordHeader } from '../event-log.js';
+import { lastingCopy } from './lasting-copy.js';
 import type { PartitionAddress } from './partition-address.js';
 
 const empty = Buffer.alloc(0);
@@ -109,7 +110,7 @@ export class LazyRecord implements LogRecord {
 
   detach(): void {
     if (this.source.length === this.bytes) return;
-    this.source = Buffer.from(this.source.subarray(this.start, this.start + this.bytes));
+    this.source = lastingCopy(this.source.subarray(this.start, this.start + this.bytes));
     this.start = 0;
   }
 

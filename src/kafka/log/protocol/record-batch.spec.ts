@@ -64,9 +64,21 @@ describe('a record batch', () => {
     const [, last] = recordsOf(batch!);
     expect(last!.key!.buffer.byteLength).toBeGreaterThan(200_000);
     last!.detach();
-    // Node allocates small buffers from pages of 8 KiB.
+    // Small copies share pages of 8 KiB.
     expect(last!.key!.buffer.byteLength).toBeLessThanOrEqual(8_192);
     expect(last!.bytes).toBeLessThan(20);
+  });
+
+  it('keeps no other buffers in memory with detached records', () => {
+    const one = { key: null, value: Buffer.alloc(300), headers: [], partitionBy: 'any' };
+    const [batch] = intactBatches(encode(Array.from({ length: 100 }, () => one)));
+    const pages = recordsOf(batch!).map((record) => {
+      record.detach();
+      // Like the bodies of its webhooks.
+      for (let copies = 0; copies < 20; copies += 1) Buffer.from(one.value);
+      return record.value!.buffer;
+    });
+    expect(new Set(pages).size).toBeLessThanOrEqual(5);
   });
 
   it('returns all fields of a record whose stated length is too short', () => {
