@@ -159,8 +159,7 @@ export class Lane {
 
   /** Whether nothing can change without a call that offers events or changes its state. */
   get isIdle(): boolean {
-    const isWaiting = this.place.followsLive || this.halted;
-    return isWaiting && this.deliveries.size === 0 && !this.hasNews && !this.hasDone;
+    return this.deliveries.size === 0 && !this.hasNews && !this.hasDone;
   }
 
   /** How many rows the next checkpoint adds. */

@@ -28,6 +28,8 @@ export interface CatchUpLane {
   readonly subscriber: {
     /** Whether an event may be sent soon. */
     readonly readsOn: boolean;
+    /** Whether nothing needs to be read before the next call of `begin`. */
+    readonly rests: boolean;
     /** Monotonic: until when the next attempt must wait, or had to. */
     readonly waitsUntil: number;
     pump(): void;
@@ -41,28 +43,35 @@ export interface CatchUpLane {
  */
 export class CatchUp implements LoopOwner {
   private readonly wakeUp = new WakeUp();
-  private readonly loop: PartitionLoop;
+  /** Exists only while it runs, because most lanes never need one. */
+  private loop: PartitionLoop | undefined;
+  private closed = false;
 
-  constructor(private readonly owned: CatchUpLane) {
-    this.loop = new PartitionLoop(owned.owner.services.eventLog, this);
-  }
+  constructor(private readonly owned: CatchUpLane) {}
 
   /** Starts reading if the lane is behind. A running reader continues. */
   begin(): void {
+    const { lane, owner, subscriber } = this.owned;
     this.wakeUp.wake();
-    if (this.loop.isRunning || this.owned.lane.place.followsLive || this.loop.isClosed) return;
-    void this.loop.run().then(() => this.begin());
+    if (this.loop !== undefined || this.closed || lane.place.followsLive || subscriber.rests)
+      return;
+    this.loop = new PartitionLoop(owner.services.eventLog, this);
+    void this.loop.run().then(() => {
+      this.loop = undefined;
+      return this.begin();
+    });
   }
 
   /** An attempt ended: there may be room to continue, or nothing left before the live offset. */
   wake(): void {
     const { lane, owner } = this.owned;
-    if (!this.loop.isRunning || this.owned.lane.place.followsLive) return;
+    if (this.loop === undefined || this.owned.lane.place.followsLive) return;
     if (lane.place.nextOffset >= owner.liveOffset || this.mayRead()) this.wakeUp.wake();
   }
 
   close(): void {
-    this.loop.close();
+    this.closed = true;
+    this.loop?.close();
   }
 
   get next(): ReadFrom {
@@ -76,8 +85,8 @@ export class CatchUp implements LoopOwner {
     while (!signal.aborted) {
       const rejoined = this.rejoined();
       if (!rejoined && this.mayRead()) return true;
-      await this.loop.release();
-      if (rejoined) return false;
+      await this.loop?.release();
+      if (rejoined || this.owned.subscriber.rests) return false;
       await this.wakeUp.wait(LONGEST_SLEEP_MS, signal);
     }
     return false;
@@ -93,6 +102,7 @@ export class CatchUp implements LoopOwner {
     }
     const next = Math.min(Math.max(slice.nextOffset, at), owner.liveOffset);
     lane.place.passTo(next);
+    owner.laneChanged(lane.subscriptionUid);
     subscriber.pump();
   }
 
@@ -104,6 +114,7 @@ export class CatchUp implements LoopOwner {
     const to = Math.min(gap.to, owner.liveOffset);
     lane.recordGap({ ...gap, to });
     lane.place.passTo(to);
+    owner.laneChanged(lane.subscriptionUid);
     return true;
   }
 
@@ -128,6 +139,7 @@ export class CatchUp implements LoopOwner {
     const readBefore = subscriber.waitsUntil > keepsUpSince ? Infinity : keepsUpSince;
     if (!subscriber.readsOn || !lane.canRejoin(owner.liveOffset, readBefore)) return false;
     lane.rejoin(owner.liveOffset);
+    owner.laneChanged(lane.subscriptionUid);
     return true;
   }
 }

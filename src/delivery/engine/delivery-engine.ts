@@ -97,8 +97,8 @@ export class DeliveryEngine implements PartitionGroupListener {
   private retried: ReadonlySet<string> = new Set();
   /** The floors that Kafka has. */
   private readonly mirrored = new WeakMap<PartitionOwner, number>();
-  /** Where the next recount of full subscriptions starts. */
-  private recounted = 0;
+  /** Subscriptions that have reached their limit on rows, in the order of their next recounts. */
+  private readonly full = new Set<Subscriber>();
 
   constructor(private readonly options: DeliveryEngineOptions) {
     const { store, eventLog, log } = options;
@@ -294,6 +294,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       subscribers: this.topicOf(claim.name.topic),
       onLogLost: (lost) => this.claimAgain(lost),
       onChange: (changed) => this.checkpointer.add(changed),
+      onFull: (subscriber) => this.full.add(subscriber),
     });
     this.owners.set(name, owner);
     owner.start();
@@ -425,13 +426,14 @@ export class DeliveryEngine implements PartitionGroupListener {
 
   /** Subscriptions whose rows others may have added or deleted. Those at their limit take turns. */
   private toRecount(redriven: readonly StoredException[]): readonly string[] {
-    const full = [...this.subscribers.values()].flatMap(({ budget, state }) =>
-      budget.exhausted ? [state.uid] : [],
-    );
-    const begin = full.length > RECOUNTED_AT_ONCE ? this.recounted % full.length : 0;
-    const turn = [...full, ...full].slice(begin, begin + Math.min(full.length, RECOUNTED_AT_ONCE));
-    this.recounted = begin + turn.length;
-    return [...new Set([...turn, ...redriven.map(({ subscriptionUid }) => subscriptionUid)])];
+    for (const each of this.full) if (!each.budget.exhausted) this.full.delete(each);
+    const turn = [...this.full].slice(0, RECOUNTED_AT_ONCE);
+    for (const each of turn) {
+      this.full.delete(each);
+      this.full.add(each);
+    }
+    const uids = turn.map(({ state }) => state.uid);
+    return [...new Set([...uids, ...redriven.map(({ subscriptionUid }) => subscriptionUid)])];
   }
 
   private async recount(uids: readonly string[], names: readonly PartitionName[]): Promise<void> {

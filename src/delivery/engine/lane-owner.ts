@@ -27,7 +27,7 @@ export interface LaneOwner {
   /** Whether this process is certain to own the partition. */
   readonly mayDeliver: boolean;
   readonly services: LaneServices;
-  /** A lane may have changes to store. */
-  changed(): void;
+  /** A lane may have changed. Without this call, checkpoints do not look at a lane that was idle. */
+  laneChanged(subscriptionUid: string): void;
   attemptEnded(): void;
 }

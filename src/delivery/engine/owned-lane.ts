@@ -57,6 +57,12 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return this.lane.place.followsLive;
   }
 
+  /** Whether it has nothing to store or to read, and does not hold the floor. */
+  get isIdle(): boolean {
+    const { isIdle, place } = this.lane;
+    return isIdle && (place.followsLive ? place.liveBound === undefined : this.subscriber.rests);
+  }
+
   /** Sets how many rows count against the subscription's limit. @param stored as Postgres counts */
   recount(stored: number): void {
     this.budget.rows = stored + this.lane.newRows;
@@ -95,18 +101,19 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   /** A delivery has changes to store, and there may be room for others. */
   deliveryEnded(): void {
     this.owner.attemptEnded();
+    this.owner.laneChanged(this.lane.subscriptionUid);
     this.catchUp.wake();
   }
 
   /** Continues catching up if there is room, or starts it if a review has left live. */
   progressed(): void {
+    this.owner.laneChanged(this.lane.subscriptionUid);
     this.catchUp.begin();
   }
 
   goBehind(reason: BehindReason): void {
     this.lane.goBehind(reason, this.owner.liveOffset);
-    this.owner.changed();
-    this.catchUp.begin();
+    this.progressed();
   }
 
   /** Applies the subscription's present status, schedule and newest filter. */
@@ -117,8 +124,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     else this.lane.resume(since);
     this.lane.reschedule();
     this.judgeAgain();
-    this.owner.changed();
-    this.catchUp.begin();
+    this.progressed();
   }
 
   /**

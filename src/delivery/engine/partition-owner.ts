@@ -53,6 +53,8 @@ export interface PartitionServices extends LaneServices {
   readonly onLogLost: (owner: PartitionOwner) => void;
   /** The partition has changes to store, or unsettled events. Called often. */
   readonly onChange: (owner: PartitionOwner) => void;
+  /** A subscription has as many rows as it may have. Called often. */
+  readonly onFull: (subscriber: Subscriber) => void;
 }
 
 /** The stored state of a subscription in a partition. */
@@ -79,7 +81,11 @@ export interface OwnedCheckpoint {
 export class PartitionOwner implements LaneOwner, LoopOwner {
   readonly name: PartitionName;
   readonly topicId: string;
+  readonly ownerEpoch: number;
   private readonly lanes = new Map<string, OwnedLane>();
+  /** All lanes that may not be idle. Slices and checkpoints look at no others. */
+  private readonly active = new Set<OwnedLane>();
+  private readonly counts: PartitionClaim['counts'];
   private readonly live: PartitionLoop;
   private readonly backlog: Backlog;
   private readonly roomMade = new WakeUp();
@@ -96,12 +102,14 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   private endedBefore = 0;
 
   constructor(
-    private readonly claim: PartitionClaim,
+    claim: PartitionClaim,
     readonly services: PartitionServices,
   ) {
     const { reconciled } = claim;
     this.name = claim.name;
     this.topicId = claim.topicId;
+    this.ownerEpoch = claim.ownerEpoch;
+    this.counts = claim.counts;
     this.reads = reconciled.floor;
     this.backlog = new Backlog(services.backlogLimits);
     const { floor: offset, leaderEpoch, readUntil } = reconciled;
@@ -109,10 +117,6 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.live = new PartitionLoop(services.eventLog, this, taken, readUntil);
     this.storedFloor = reconciled.floor;
     this.unclaimed = storedLanesOf(claim);
-  }
-
-  get ownerEpoch(): number {
-    return this.claim.ownerEpoch;
   }
 
   get liveOffset(): number {
@@ -141,23 +145,23 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
   /** Whether there are changes that should be stored soon. */
   get hasNews(): boolean {
-    for (const { lane } of this.lanes.values()) if (lane.hasNews) return true;
+    for (const { lane } of this.active) if (lane.hasNews) return true;
     return false;
   }
   /** Whether nothing changes until the next call of `onChange`. */
   get isIdle(): boolean {
-    if (this.storedFloor !== this.reads) return false;
-    for (const { lane } of this.lanes.values()) if (!lane.isIdle) return false;
-    return true;
+    return this.storedFloor === this.reads && this.active.size === 0;
   }
 
-  changed(): void {
-    if (!this.dropped) this.services.onChange(this);
+  laneChanged(subscriptionUid: string): void {
+    const lane = this.lanes.get(subscriptionUid);
+    if (lane === undefined) return;
+    this.active.add(lane);
+    this.changed();
   }
 
   attemptEnded(): void {
     this.ended += 1;
-    this.changed();
   }
 
   /** Creates the lanes of all subscriptions and starts reading. */
@@ -176,7 +180,10 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   remove(uid: string): void {
-    this.lanes.get(uid)?.close();
+    const lane = this.lanes.get(uid);
+    if (lane === undefined) return;
+    lane.close();
+    this.active.delete(lane);
     this.lanes.delete(uid);
     this.changed();
   }
@@ -188,9 +195,9 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       const owned = this.lanes.get(one.subscriptionUid);
       if (owned !== undefined) owned.lane.restore(one, now);
       else this.keepUnclaimed(one);
+      this.laneChanged(one.subscriptionUid);
     }
     for (const { subscriptionUid } of stored) this.lanes.get(subscriptionUid)?.subscriber.pump();
-    this.changed();
   }
 
   /** Takes requested retries, except those of subscriptions that this process does not know yet. */
@@ -200,6 +207,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       const owned = this.lanes.get(one.subscriptionUid);
       if (owned === undefined) continue;
       owned.lane.retryNow(one, one.operationId);
+      this.active.add(owned);
       touched.add(owned.subscriber);
     }
     for (const subscriber of touched) subscriber.retryNow();
@@ -229,7 +237,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     };
     const kept = await store.seek({ seek, ownerEpoch: this.ownerEpoch, row });
     if (kept === undefined || this.lanes.get(subscriptionUid) !== owned) return true;
-    this.lanes.delete(subscriptionUid);
+    this.remove(subscriptionUid);
     this.addLane(owned.subscriber, row, kept);
     return false;
   }
@@ -256,14 +264,15 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       const read = ReadEvent.of(record, this.services.nameOf);
       for (const subscriber of this.services.subscribers.candidates(read)) {
         const lane = this.lanes.get(subscriber.state.uid);
-        if (lane?.followsLive !== true) continue;
-        if (lane.offer(read, readAt)) touched.add(subscriber);
+        if (lane?.followsLive !== true || !lane.offer(read, readAt)) continue;
+        this.active.add(lane);
+        touched.add(subscriber);
       }
     }
     this.reads = Math.max(this.reads, slice.nextOffset);
     this.backlog.add({ nextOffset: this.reads, records: slice.records.length, bytes });
     for (const subscriber of touched) subscriber.pump();
-    for (const lane of this.lanes.values()) if (!lane.followsLive) lane.progressed();
+    for (const lane of this.active) if (!lane.followsLive) lane.progressed();
     this.changed();
   }
 
@@ -275,7 +284,11 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       this.services.onLogLost(this);
       return true;
     }
-    for (const lane of this.lanes.values()) if (lane.followsLive) lane.lane.recordGap(gap);
+    for (const lane of this.lanes.values()) {
+      if (!lane.followsLive) continue;
+      lane.lane.recordGap(gap);
+      this.active.add(lane);
+    }
     this.reads = gap.to;
     this.changed();
     return true;
@@ -291,16 +304,19 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     if (this.dropped) return undefined;
     const { laneLimits, clock } = this.services;
     const readBefore = clock.monotonicMs() - laneLimits.settleWithinMs;
-    for (const lane of this.lanes.values()) {
+    for (const lane of this.active) {
       lane.lane.review(readBefore, this.reads);
       if (!lane.followsLive && lane.subscriber.readsOn) lane.progressed();
     }
     const floor = this.presentFloor();
-    for (const { lane } of this.lanes.values()) lane.reviewSettled(floor);
+    for (const lane of this.active) {
+      lane.lane.reviewSettled(floor);
+      if (lane.subscriber.budget.exhausted) this.services.onFull(lane.subscriber);
+      // A lane with a part in this checkpoint is not idle, so it stays until the next one.
+      if (lane.isIdle) this.active.delete(lane);
+    }
     const moved = floor !== this.storedFloor;
-    const news = [...this.lanes.values()].filter(
-      ({ lane }) => lane.hasNews || (moved && lane.hasDone),
-    );
+    const news = [...this.active].filter(({ lane }) => lane.hasNews || (moved && lane.hasDone));
     if (!moved && news.length === 0) return undefined;
     this.endedBefore += this.ended;
     this.ended = 0;
@@ -333,7 +349,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
    * starts all others after everything that they received.
    */
   separateLanes(): void {
-    for (const { lane } of this.lanes.values()) {
+    for (const { lane } of this.active) {
       lane.review(Infinity, this.reads);
       const { followsLive, lowestUnsettled } = lane.place;
       if (followsLive && lowestUnsettled !== undefined) lane.goBehind('full', this.reads);
@@ -347,6 +363,11 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.stopTaking();
     for (const lane of this.lanes.values()) lane.close();
     this.lanes.clear();
+    this.active.clear();
+  }
+
+  private changed(): void {
+    if (!this.dropped) this.services.onChange(this);
   }
 
   private keepUnclaimed(one: StoredException): void {
@@ -360,7 +381,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     exceptions: readonly StoredException[],
   ): void {
     const { uid } = subscriber.state;
-    const rows = this.claim.counts.get(uid) ?? 0;
+    const rows = this.counts.get(uid) ?? 0;
     const lane = new OwnedLane(this, subscriber, { row, rows });
     const now = this.services.clock.monotonicMs();
     const inOrder = exceptions.toSorted((one, other) => one.offset - other.offset);
@@ -368,12 +389,11 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.lanes.set(uid, lane);
     lane.start();
     subscriber.pump();
-    this.changed();
   }
 
   private presentFloor(): number {
     let floor = this.reads;
-    for (const { lane } of this.lanes.values()) {
+    for (const { lane } of this.active) {
       const bound = lane.place.liveBound;
       if (bound !== undefined && bound < floor) floor = bound;
     }

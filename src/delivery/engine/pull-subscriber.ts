@@ -95,6 +95,11 @@ export class PullSubscriber extends Subscriber {
     return !this.halted && (this.polls.length > 0 || this.polledAt > since);
   }
 
+  /** The next worker that asks wakes the lanes. */
+  override get rests(): boolean {
+    return !this.readsOn;
+  }
+
   get waitsUntil(): number {
     return this.nextOfRate(this.services.clock.monotonicMs());
   }

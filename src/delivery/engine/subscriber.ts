@@ -104,6 +104,11 @@ export abstract class Subscriber {
     return this.current.status !== 'active';
   }
 
+  /** Whether its lanes need not read before it calls their `progressed` or `subscriptionChanged`. */
+  get rests(): boolean {
+    return this.halted;
+  }
+
   matches(...judged: Parameters<SubscriptionMatcher['matches']>): boolean {
     return this.matcher.matches(...judged);
   }
