@@ -72,11 +72,11 @@ describe('a record batch', () => {
   it('keeps no other buffers in memory with detached records', () => {
     const one = { key: null, value: Buffer.alloc(300), headers: [], partitionBy: 'any' };
     const [batch] = intactBatches(encode(Array.from({ length: 100 }, () => one)));
-    const pages = recordsOf(batch!).map((record) => {
-      record.detach();
+    const pages = recordsOf(batch!).map((read) => {
+      read.detach();
       // Like the bodies of its webhooks.
       for (let copies = 0; copies < 20; copies += 1) Buffer.from(one.value);
-      return record.value!.buffer;
+      return read.value!.buffer;
     });
     expect(new Set(pages).size).toBeLessThanOrEqual(5);
   });
