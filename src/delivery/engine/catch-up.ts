@@ -69,6 +69,11 @@ export class CatchUp implements LoopOwner {
     if (lane.place.nextOffset >= owner.liveOffset || this.mayRead()) this.wakeUp.wake();
   }
 
+  /** Ignores the response to a read that is under way. */
+  restart(): void {
+    this.loop?.restart();
+  }
+
   close(): void {
     this.closed = true;
     this.loop?.close();
