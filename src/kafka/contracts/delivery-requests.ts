@@ -53,7 +53,7 @@ export interface RetryRequest extends OperationRequest {
 }
 
 /** Moves a subscription to other offsets of its topic. */
-export interface SeekRequest extends AboutSubscription {
+export interface SeekRequest extends OperationRequest {
   /** Kafka's id of the topic that the offsets belong to. */
   readonly topicId: string;
   readonly offsets: PartitionOffsets;
@@ -91,6 +91,8 @@ export interface DeadLetterPage {
 }
 
 const string = { type: 'string' } as const;
+const array = { type: 'array' } as const;
+const object = { type: 'object' } as const;
 const nullableString = { type: ['string', 'null'] } as const;
 
 const page = { limit: { type: 'integer', minimum: 1 }, after: nullableString };
@@ -106,7 +108,7 @@ const events = {
   },
 };
 
-/** Operations may read thousands of events before they reply. */
+/** Operations may read thousands of events, or wait for an owner, before they reply. */
 const OPERATION_TIMEOUT_MS = 30_000;
 
 /** The request for a page of gaps. Modules without the delivery engine handle it too. */
@@ -117,7 +119,7 @@ export const gapsRequest = (owner: ModuleName, kind: string) =>
     access: 'internal',
     description: `Events that were gone before a ${kind} subscription read them.`,
     schema: aboutSubscription(page),
-    replySchema: replyWith({ gaps: { type: 'array' }, next: nullableString }),
+    replySchema: replyWith({ gaps: array, next: nullableString }),
   });
 
 /** The request to move a subscription. Modules without the delivery engine handle it too. */
@@ -126,14 +128,32 @@ export const seekRequest = (owner: ModuleName, kind: string) =>
     name: `${owner}.seek.v1`,
     owner,
     access: 'internal',
-    description: `Moves a ${kind} subscription to other offsets of its topic.`,
+    description: `Moves a ${kind} subscription to other offsets of its topic, as an operation.`,
     schema: aboutSubscription({
+      operationId: string,
       topicId: string,
       offsets: { type: 'object', additionalProperties: position },
       filterRevision: position,
       dryRun: { type: 'boolean' },
     }),
-    replySchema: replyWith({ partitions: { type: 'array' } }),
+    replySchema: replyWith({ partitions: array }),
+    timeoutMs: OPERATION_TIMEOUT_MS,
+  });
+
+/** The request for an operation's progress. Modules without the delivery engine handle it too. */
+export const operationRequest = (owner: ModuleName, kind: string) =>
+  defineRequest<{ readonly operationId: string }, OperationState>({
+    name: `${owner}.operation.get.v1`,
+    owner,
+    access: 'internal',
+    description: `Progress of an operation on a ${kind} subscription.`,
+    schema: {
+      type: 'object',
+      required: ['operationId'],
+      additionalProperties: false,
+      properties: { operationId: string },
+    },
+    replySchema: object,
   });
 
 /**
@@ -167,7 +187,7 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       name,
       `${description}, as an operation.`,
       aboutSubscription({ operationId: string, ...more }),
-      { type: 'object' },
+      object,
       OPERATION_TIMEOUT_MS,
     );
   return {
@@ -175,11 +195,7 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       'stats.get',
       `Progress of a ${kind} subscription, and the number of its exceptions.`,
       aboutSubscription(),
-      replyWith({
-        partitions: { type: 'array' },
-        exceptions: { type: 'object' },
-        maxExceptions: { type: 'integer' },
-      }),
+      replyWith({ partitions: array, exceptions: object, maxExceptions: { type: 'integer' } }),
     ),
     gaps: gapsRequest(owner, kind),
     seek: seekRequest(owner, kind),
@@ -187,27 +203,19 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       'waiting.list',
       `Events that wait for delivery to a ${kind} subscription, and why.`,
       aboutSubscription(page),
-      replyWith({
-        waiting: { type: 'array' },
-        partitions: { type: 'array' },
-        next: nullableString,
-      }),
+      replyWith({ waiting: array, partitions: array, next: nullableString }),
     ),
     deadLetters: request<PageRequest, DeadLetterPage>(
       'dead-letters.list',
       `Dead letters of a ${kind} subscription, oldest first.`,
       aboutSubscription(page),
-      replyWith({ deadLetters: { type: 'array' }, next: nullableString }),
+      replyWith({ deadLetters: array, next: nullableString }),
     ),
     deadLetter: request<DeadLetterRequest, DeadLetterWithEvent>(
       'dead-letter.get',
       `One dead letter of a ${kind} subscription with its event.`,
       aboutSubscription({ id: string }),
-      replyWith({
-        deadLetter: { type: 'object' },
-        event: { type: 'object' },
-        headers: { type: 'array' },
-      }),
+      replyWith({ deadLetter: object, event: object, headers: array }),
     ),
     deleteDeadLetter: request<DeadLetterRequest, { readonly deleted: true }>(
       'dead-letter.delete',
@@ -230,17 +238,7 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       `Retries events that wait for a ${kind} subscription now`,
       { messageIds: { type: ['array', 'null'], items: string } },
     ),
-    operation: request<{ readonly operationId: string }, OperationState>(
-      'operation.get',
-      'Progress of a redrive, resend or retry.',
-      {
-        type: 'object',
-        required: ['operationId'],
-        additionalProperties: false,
-        properties: { operationId: string },
-      },
-      { type: 'object' },
-    ),
+    operation: operationRequest(owner, kind),
   };
 }
 

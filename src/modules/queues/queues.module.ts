@@ -4,6 +4,7 @@ import { SETTINGS, type Settings } from '../../config/settings.js';
 import { DeliveryModule } from '../../delivery/delivery.module.js';
 import { queueRequests } from '../../kafka/contracts/queues.contracts.js';
 import { Receipts } from './domain/receipt.js';
+import { PurgeController } from './http/purge.controller.js';
 import { QueuesController } from './http/queues.controller.js';
 import { OwnerHandlers } from './kafka/owner.handlers.js';
 import { QueuesHandlers } from './kafka/queues.handlers.js';
@@ -24,7 +25,7 @@ import { ReportResults } from './use-cases/report-results.js';
       kind: 'queue',
       requests: queueRequests,
       mode: { policies: QueuePolicies, stats: CountMessages },
-      controllers: [QueuesController, QueuesHandlers, OwnerHandlers],
+      controllers: [QueuesController, PurgeController, QueuesHandlers, OwnerHandlers],
       providers: [
         {
           provide: Receipts,

@@ -8,7 +8,6 @@ import { RequireScope } from '../../../auth/require-scope.decorator.js';
 import type { MillraceError } from '../../../common/errors/millrace-error.js';
 import { PROBLEM_JSON, problemOf } from '../../../common/http/problem.js';
 import { objectSchema } from '../../../common/openapi/object-schema.js';
-import type { SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
 import {
   queueStatsFields,
   type QueueStats,
@@ -19,7 +18,6 @@ import { QueueDirectory } from '../queue-directory.js';
 import { reportReply } from '../report-reply.js';
 import { CountMessages } from '../use-cases/count-messages.js';
 import { PeekMessages } from '../use-cases/peek-messages.js';
-import { PurgeQueue } from '../use-cases/purge-queue.js';
 import { ReceiveMessages, type Received } from '../use-cases/receive-messages.js';
 import { ReportResults } from '../use-cases/report-results.js';
 import {
@@ -45,7 +43,6 @@ export class QueuesController {
     private readonly receiveMessages: ReceiveMessages,
     private readonly reportResults: ReportResults,
     private readonly peekMessages: PeekMessages,
-    private readonly purgeQueue: PurgeQueue,
   ) {}
 
   @Post('receive')
@@ -158,13 +155,6 @@ export class QueuesController {
   ): Promise<QueueStats> {
     const { uid } = await this.directory.require(principal, id);
     return this.countMessages.execute({ subscriptionUid: uid });
-  }
-
-  @Post('purge')
-  @HttpCode(200)
-  @RequireScope('consume')
-  purge(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<SeekReply> {
-    return this.purgeQueue.execute(principal, id);
   }
 
   private async report(
