@@ -9,6 +9,7 @@ import {
 import type { CreateSubscriber, DeliveryEngine } from './engine/delivery-engine.js';
 import type { DeliveryTargets } from './engine/ports.js';
 import { PushSubscriber } from './engine/push-subscriber.js';
+import { ReplayPace } from './engine/replay-pace.js';
 
 /** Enough for two subscriptions at the highest limit. */
 const EXTRA_ATTEMPTS = 512;
@@ -17,6 +18,7 @@ const EXTRA_ATTEMPTS = 512;
 @Injectable()
 export class PushDelivery implements DeliveryMode {
   private readonly extraAttempts = new ExtraAttempts(EXTRA_ATTEMPTS);
+  private readonly replays = new ReplayPace();
 
   constructor(
     @Inject(DELIVERY_POLICIES) private readonly targets: DeliveryTargets,
@@ -24,8 +26,8 @@ export class PushDelivery implements DeliveryMode {
   ) {}
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
-    const { targets, listener, extraAttempts } = this;
-    return new PushSubscriber(state, { ...services, targets, listener, extraAttempts });
+    const { targets, listener, extraAttempts, replays } = this;
+    return new PushSubscriber(state, { ...services, targets, listener, extraAttempts, replays });
   };
 
   watch(engine: DeliveryEngine): void {

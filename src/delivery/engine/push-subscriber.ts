@@ -17,6 +17,7 @@ import type {
   PushPolicy,
 } from './ports.js';
 import { RecordMissing } from './record-loader.js';
+import type { ReplayPace } from './replay-pace.js';
 import {
   DOUBT_MS,
   Subscriber,
@@ -29,6 +30,7 @@ export interface PushServices extends SubscriberServices {
   readonly targets: DeliveryTargets;
   readonly listener: DeliveryListener;
   readonly extraAttempts: ExtraAttempts;
+  readonly replays: ReplayPace;
 }
 
 type Failed = Extract<AttemptOutcome, { outcome: 'failed' }>;
@@ -176,6 +178,11 @@ export class PushSubscriber extends Subscriber {
         if (!this.maySendNow(owned, delivery)) return this.takeBack(owned, delivery);
       }
       const startedAt = this.services.clock.monotonicMs();
+      if (owned.lane.place.reason === 'seek') {
+        // The wait counts as time of the attempt, so the limit does not rise because of it.
+        await this.services.replays.turn();
+        if (!this.maySendNow(owned, delivery)) return this.takeBack(owned, delivery);
+      } else this.services.replays.otherStarted();
       const outcome = await this.target.deliver(owned.eventOf(delivery), this.ended.signal);
       const tookMs = this.services.clock.monotonicMs() - startedAt;
       ended = { delivered: outcome.outcome === 'delivered', tookMs };
@@ -202,7 +209,7 @@ export class PushSubscriber extends Subscriber {
     this.extra = extra;
   }
 
-  /** While a record was loaded, another process may have taken over, or a user paused delivery. */
+  /** While an attempt waited, another process may have taken over, or a user paused delivery. */
   private maySendNow(owned: SubscriberLane, { startedAt }: Delivery): boolean {
     if (!owned.mayDeliver || this.halted || this.gone) return false;
     // Attempts that all waited for a slow database would otherwise exceed the rate together.

@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import type { LimitRange } from '../core/concurrency-limit.js';
 import { ExtraAttempts } from '../core/extra-attempts.js';
 import { SubscriberWorld } from './testing/subscriber-world.js';
@@ -46,6 +48,20 @@ describe("a subscription's concurrent attempts", () => {
     await answerRounds(world, 200, 16);
     world.fill(500);
     expect(world.open).toHaveLength(16);
+  });
+
+  it('of a replay start a few in each turn, more beside others, and none after a pause', async () => {
+    const world = start({ from: 100, to: 100 });
+    world.lane.goBehind('seek', 0);
+    world.fill(100);
+    await nextTurn();
+    expect(world.open).toHaveLength(4);
+    world.replays.otherStarted();
+    await nextTurn();
+    expect(world.open).toHaveLength(9);
+    world.subscriber.update({ ...world.subscriber.state, status: 'paused' });
+    await world.replays.turn();
+    expect([world.open.length, world.subscriber.busy]).toEqual([9, 9]);
   });
 
   it('never exceed a limit that somebody set', async () => {

@@ -9,6 +9,7 @@ import type { Delivery } from '../../core/delivery.js';
 import type { AttemptOutcome, DeliverableEvent, PushPolicy } from '../ports.js';
 import type { RecordLoader } from '../record-loader.js';
 import { PushSubscriber, type PushServices } from '../push-subscriber.js';
+import { ReplayPace } from '../replay-pace.js';
 import type { SubscriberLane } from '../subscriber.js';
 
 const record = { key: null, value: null, headers: [], timestamp: 0 };
@@ -36,7 +37,8 @@ export class SubscriberWorld {
   private policy: PushPolicy;
   private offset = 0;
   private sent = 0;
-  private readonly lane: Lane;
+  readonly lane: Lane;
+  readonly replays = new ReplayPace();
   readonly subscriber: PushSubscriber;
 
   constructor(inFlight: LimitRange, extraAttempts = new ExtraAttempts(1_000)) {
@@ -65,6 +67,7 @@ export class SubscriberWorld {
       saves: () => true,
       save: () => Promise.resolve(true),
       extraAttempts,
+      replays: this.replays,
     };
     this.subscriber = new PushSubscriber(state, services);
     this.lane = new Lane({
