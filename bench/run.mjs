@@ -7,6 +7,7 @@ const benchmarks = {
   webhooks: './webhooks/run.mjs',
   queues: './queues/run.mjs',
   cost: './cost/run.mjs',
+  subscriptions: './subscriptions/run.mjs',
   broker: './broker/run.mjs',
   'log-clients': './log-clients/run.mjs',
 };

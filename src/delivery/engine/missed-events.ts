@@ -62,7 +62,6 @@ export class MissedEvents implements LoopOwner {
     if (signal.aborted) return false;
     this.close();
     this.lane.judgeAgain(newestRevision(this.state), this.missed);
-    owner.changed();
     this.owned.progressed();
     return false;
   }
@@ -82,6 +81,7 @@ export class MissedEvents implements LoopOwner {
     if (gap === undefined) return false;
     this.offset = Math.min(gap.to, this.until);
     this.lane.recordGap({ ...gap, to: this.offset });
+    this.owned.progressed();
     return true;
   }
 

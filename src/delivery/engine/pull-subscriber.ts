@@ -83,6 +83,11 @@ export class PullSubscriber extends Subscriber {
     return this.readsUntil !== undefined;
   }
 
+  /** The next worker that asks wakes the lanes. */
+  override get rests(): boolean {
+    return !this.readsOn;
+  }
+
   /** Whether results can be saved at present. Otherwise workers get no events. */
   get saves(): boolean {
     return this.services.saves();
