@@ -70,7 +70,7 @@ describe('a record batch', () => {
   });
 
   it('keeps no other buffers in memory with detached records', () => {
-    const one = { key: null, value: Buffer.alloc(300), headers: [], partitionBy: 'any' };
+    const one = { key: null, value: Buffer.alloc(300), headers: [], partitionBy: Buffer.alloc(1) };
     const [batch] = intactBatches(encode(Array.from({ length: 100 }, () => one)));
     const pages = recordsOf(batch!).map((read) => {
       read.detach();
