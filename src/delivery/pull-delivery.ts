@@ -3,6 +3,7 @@ import { Counter } from 'prom-client';
 import { MetricsRegistry } from '../common/metrics/metrics-registry.js';
 import { defaultLaneLimits } from './core/lane.js';
 import { DELIVERY_POLICIES, type DeliveryMode } from './delivery-module.options.js';
+import { BulkPace } from './engine/bulk-pace.js';
 import {
   defaultDeliveryLimits,
   type CreateSubscriber,
@@ -34,6 +35,7 @@ export const pullLimits: DeliveryLimits = {
 @Injectable()
 export class PullDelivery implements DeliveryMode {
   readonly wholeTopics = true;
+  private readonly bulk = new BulkPace(1);
   private engine: DeliveryEngine | undefined;
   private readonly deadLetters: Counter;
 
@@ -50,9 +52,9 @@ export class PullDelivery implements DeliveryMode {
   }
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
-    const { policies, store: deadLetters } = this;
+    const { policies, bulk, store: deadLetters } = this;
     const deadLettered = (): void => this.deadLetters.inc();
-    return new PullSubscriber(state, { ...services, policies, deadLetters, deadLettered });
+    return new PullSubscriber(state, { ...services, policies, bulk, deadLetters, deadLettered });
   };
 
   watch(engine: DeliveryEngine): void {

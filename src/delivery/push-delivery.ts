@@ -9,16 +9,17 @@ import {
 import type { CreateSubscriber, DeliveryEngine } from './engine/delivery-engine.js';
 import type { DeliveryTargets } from './engine/ports.js';
 import { PushSubscriber } from './engine/push-subscriber.js';
-import { ReplayPace } from './engine/replay-pace.js';
+import { BulkPace } from './engine/bulk-pace.js';
 
 /** Enough for two subscriptions at the highest limit. */
 const EXTRA_ATTEMPTS = 512;
+const REPLAYS_PER_TURN = 4;
 
 /** Sends the events of subscriptions to their receivers. */
 @Injectable()
 export class PushDelivery implements DeliveryMode {
   private readonly extraAttempts = new ExtraAttempts(EXTRA_ATTEMPTS);
-  private readonly replays = new ReplayPace();
+  private readonly replays = new BulkPace(REPLAYS_PER_TURN);
 
   constructor(
     @Inject(DELIVERY_POLICIES) private readonly targets: DeliveryTargets,

@@ -13,6 +13,7 @@ import type { SubscriptionState } from '../../kafka/contracts/subscriptions.cont
 import type { Delivery } from '../core/delivery.js';
 import type { LaneOptions } from '../core/lane.js';
 import { LeasingLane } from '../core/leasing-lane.js';
+import type { BulkPace } from './bulk-pace.js';
 import { LaneLeases, type LeasedEvent, type Verdict } from './lane-leases.js';
 import { censusOf, readyEventsOf } from './look-at-lanes.js';
 import type { DeliverableEvent, DeliveryPolicies, PullPolicy } from './ports.js';
@@ -33,6 +34,7 @@ export interface PullServices extends SubscriberServices {
       names: readonly LeaseName[],
     ): Promise<ReadonlySet<LeaseName>>;
   };
+  readonly bulk: BulkPace;
   readonly deadLettered: () => void;
 }
 
@@ -43,6 +45,8 @@ type Taken = readonly [LaneLeases, Delivery];
 const READ_ON_MS = 10_000;
 /** A request waits this long for lanes to read events that the log already has. */
 const CATCH_UP_MS = 1_000;
+/** Responses with this many events take turns. */
+const BULK_EVENTS = 32;
 const LOOK_AGAIN_MS = 5;
 const LOAD_AGAIN_MS = 1_000;
 /** A worker that asks once a second gets nearly the whole rate. */
@@ -287,6 +291,7 @@ export class PullSubscriber extends Subscriber {
     { leaseMs, maxBytes }: Demand,
     signal?: AbortSignal,
   ): Promise<readonly LeasedEvent[]> {
+    if (taken.length >= BULK_EVENTS) await this.services.bulk.turn();
     const failed = await loadRecords(taken, maxBytes);
     const { now } = this;
     const endsAt = now + (leaseMs ?? this.policy.leaseMs);

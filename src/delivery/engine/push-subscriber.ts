@@ -17,7 +17,7 @@ import type {
   PushPolicy,
 } from './ports.js';
 import { RecordMissing } from './record-loader.js';
-import type { ReplayPace } from './replay-pace.js';
+import type { BulkPace } from './bulk-pace.js';
 import {
   DOUBT_MS,
   Subscriber,
@@ -30,7 +30,7 @@ export interface PushServices extends SubscriberServices {
   readonly targets: DeliveryTargets;
   readonly listener: DeliveryListener;
   readonly extraAttempts: ExtraAttempts;
-  readonly replays: ReplayPace;
+  readonly replays: BulkPace;
 }
 
 type Failed = Extract<AttemptOutcome, { outcome: 'failed' }>;

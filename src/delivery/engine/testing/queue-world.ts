@@ -7,6 +7,7 @@ import type { EventLog, LogRecord, PartitionReader } from '../../../kafka/log/ev
 import { recordAt } from '../../../kafka/log/testing/log-record.js';
 import { PARTITION } from '../../core/testing/store-model.js';
 import { pullLimits } from '../../pull-delivery.js';
+import { BulkPace } from '../bulk-pace.js';
 import { DeliveryEngine, type DeliveryLimits } from '../delivery-engine.js';
 import type { PullPolicy } from '../ports.js';
 import { PullSubscriber, type PullServices } from '../pull-subscriber.js';
@@ -95,6 +96,7 @@ export class QueueWorld {
     };
     const more = {
       policies: { policyOf: () => policy },
+      bulk: new BulkPace(1),
       deadLetters: this.store,
       deadLettered: ignore,
     };

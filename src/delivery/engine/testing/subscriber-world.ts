@@ -9,7 +9,7 @@ import type { Delivery } from '../../core/delivery.js';
 import type { AttemptOutcome, DeliverableEvent, PushPolicy } from '../ports.js';
 import type { RecordLoader } from '../record-loader.js';
 import { PushSubscriber, type PushServices } from '../push-subscriber.js';
-import { ReplayPace } from '../replay-pace.js';
+import { BulkPace } from '../bulk-pace.js';
 import type { SubscriberLane } from '../subscriber.js';
 
 const record = { key: null, value: null, headers: [], timestamp: 0 };
@@ -38,7 +38,7 @@ export class SubscriberWorld {
   private offset = 0;
   private sent = 0;
   readonly lane: Lane;
-  readonly replays = new ReplayPace();
+  readonly replays = new BulkPace(4);
   readonly subscriber: PushSubscriber;
 
   constructor(inFlight: LimitRange, extraAttempts = new ExtraAttempts(1_000)) {

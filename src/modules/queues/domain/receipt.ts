@@ -1,4 +1,4 @@
-import { createHmac, createSecretKey, timingSafeEqual, type KeyObject } from 'node:crypto';
+import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 
 import type { LeaseName } from '../../../kafka/contracts/lease-shapes.js';
 
@@ -7,17 +7,15 @@ const SIGNATURE_LENGTH = 22;
 const FORMAT = /^[!-~]{30,512}$/;
 
 /**
- * Converts between the names of leases and receipts. A receipt is signed with HMAC-SHA256 for its
- * queue, so a worker cannot finish an offset that it has never received.
+ * Converts between the names of leases and receipts. A receipt is signed for its queue, so a
+ * worker cannot finish an offset that it has never received.
  */
 export class Receipts {
-  private readonly key: KeyObject;
+  private readonly key: string;
 
   /** @param installationKey the same in all processes */
   constructor(installationKey: Buffer) {
-    this.key = createSecretKey(
-      createHmac('sha256', installationKey).update('millrace.receipt.v1').digest(),
-    );
+    this.key = createHmac('sha256', installationKey).update('millrace.receipt.v1').digest('hex');
   }
 
   write(queueUid: string, name: LeaseName): string {
@@ -47,8 +45,14 @@ export class Receipts {
     };
   }
 
+  /**
+   * SHA-3 of key and text is a MAC, because SHA-3 has no length extension. An HMAC needs a native
+   * object for each receipt, which took an eighth of a busy queue's time.
+   */
   private sign(queueUid: string, text: string): string {
-    const hmac = createHmac('sha256', this.key).update(`${queueUid}~${text}`);
-    return hmac.digest('base64url').slice(0, SIGNATURE_LENGTH);
+    return hash('sha3-256', `${this.key}${queueUid}~${text}`, 'base64url').slice(
+      0,
+      SIGNATURE_LENGTH,
+    );
   }
 }
