@@ -56,7 +56,7 @@ const bugs: readonly Bug[] = [
     name: 'parked events that do not wait for their key after a restart',
     plant: {
       file: 'delivery/core/lane.js',
-      text: 'const ordered = redriven || this.options.ordered();',
+      text: 'const ordered = this.isOrdered(redriven);',
       becomes: 'const ordered = false;',
     },
     fault: /^stuck-.*: order/m,
