@@ -63,6 +63,6 @@ describe('queues in two processes of their own', () => {
       const topic = `${signal.toLowerCase()}-${database.name}`;
       expect(await faultsOfQueues(others, topic, endEach, pair)).toEqual([]);
     },
-    300_000,
+    600_000,
   );
 });

@@ -41,6 +41,14 @@ export class Workers {
    */
   async drain(published: readonly Message[]): Promise<string[]> {
     this.state = 'reliable';
+    // A slow machine may have a long backlog. Only a queue that stands still is at fault.
+    for (let seen = -1; seen < this.queue.finished && this.queue.finished < published.length;) {
+      seen = this.queue.finished;
+      await eventually(
+        async () => this.queue.finished > seen || (await this.queue.backlog(this.target(0))) === 0,
+        Boolean,
+      );
+    }
     const lost = () => this.queue.faults(published).filter((fault) => fault.includes(': lost'));
     await eventually(
       async () => ({

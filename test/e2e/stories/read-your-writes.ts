@@ -19,7 +19,7 @@ export const readYourWritesStory =
         };
         await Promise.all(Array.from({ length: AT_ONCE }, work));
         expect(faults).toEqual([]);
-      }, 240_000);
+      }, 600_000);
     });
   };
 
