@@ -18,6 +18,7 @@ const domainModules: Readonly<Record<ModuleName, () => Promise<Type>>> = {
   streams: async () => (await import('./modules/streams/streams.module.js')).StreamsModule,
   queues: async () => (await import('./modules/queues/queues.module.js')).QueuesModule,
   webhooks: async () => (await import('./modules/webhooks/webhooks.module.js')).WebhooksModule,
+  batches: async () => (await import('./modules/batches/batches.module.js')).BatchesModule,
 };
 
 /** The root module: the libraries that every process needs, and the selected domain modules. */

@@ -7,6 +7,7 @@ export const moduleNames = [
   'streams',
   'queues',
   'webhooks',
+  'batches',
 ] as const;
 
 /** One of the domain modules. */
