@@ -14,6 +14,8 @@ describe('settings', () => {
       logLevel: 'info',
       kafka: { ssl: false, prefix: 'millrace.', embeddedPort: 9092 },
       webhookAllowCidrs: [],
+      filesDir: undefined,
+      filesAllowCidrs: [],
     });
     expect(settings.dataDir).toBe(`${process.cwd()}/.millrace`);
     expect(settings.databaseUrl).toBeUndefined();
@@ -98,6 +100,7 @@ describe('settings', () => {
     ['MILLRACE_ENCRYPTION_KEY', { MILLRACE_ENCRYPTION_KEY: 'abcd' }],
     ['MILLRACE_WEBHOOK_ALLOW_CIDRS', { MILLRACE_WEBHOOK_ALLOW_CIDRS: '10.0.0.0/8,10.0.0.0/33' }],
     ['MILLRACE_WEBHOOK_ALLOW_CIDRS', { MILLRACE_WEBHOOK_ALLOW_CIDRS: '10.0.0.0' }],
+    ['MILLRACE_FILES_ALLOW_CIDRS', { MILLRACE_FILES_ALLOW_CIDRS: 'minio' }],
     ['DATABASE_URL', { DATABASE_URL: 'mysql://localhost/x' }],
     ['DATABASE_URL', { DATABASE_URL: 'localhost:5432' }],
     ['KAFKA_BROKERS', { KAFKA_BROKERS: 'kafka:9092:1' }],

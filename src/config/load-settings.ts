@@ -18,6 +18,8 @@ const knownVariables = [
   'MILLRACE_ENCRYPTION_KEY',
   'MILLRACE_LOG_LEVEL',
   'MILLRACE_WEBHOOK_ALLOW_CIDRS',
+  'MILLRACE_FILES_DIR',
+  'MILLRACE_FILES_ALLOW_CIDRS',
   'MILLRACE_KAFKA_PORT',
   'MILLRACE_KAFKA_PREFIX',
 ] as const;
@@ -77,8 +79,7 @@ function isCidr(block: string): boolean {
   );
 }
 
-function loadAllowedCidrs(variables: Variables): readonly string[] {
-  const name = 'MILLRACE_WEBHOOK_ALLOW_CIDRS';
+function loadAllowedCidrs(variables: Variables, name: string): readonly string[] {
   const blocks = variables.list(name) ?? [];
   const wrong = blocks.find((block) => !isCidr(block));
   if (wrong === undefined) return blocks;
@@ -121,6 +122,7 @@ export function loadSettings(
   readonly warnings: readonly string[];
 } {
   const variables = new Variables(env);
+  const filesDir = variables.optional('MILLRACE_FILES_DIR');
   const settings: RequestedSettings = {
     http: {
       host: variables.text('MILLRACE_HTTP_HOST', '127.0.0.1'),
@@ -134,7 +136,9 @@ export function loadSettings(
     encryptionKey: loadEncryptionKey(variables),
     databaseUrl: loadDatabaseUrl(variables),
     kafka: loadKafkaSettings(variables),
-    webhookAllowCidrs: loadAllowedCidrs(variables),
+    webhookAllowCidrs: loadAllowedCidrs(variables, 'MILLRACE_WEBHOOK_ALLOW_CIDRS'),
+    filesDir: filesDir && resolve(filesDir),
+    filesAllowCidrs: loadAllowedCidrs(variables, 'MILLRACE_FILES_ALLOW_CIDRS'),
   };
   return { settings, warnings: warnOfUnknownVariables(env, knownVariables) };
 }

@@ -44,6 +44,10 @@ export interface Settings {
   readonly kafka: KafkaSettings;
   /** Private networks that webhooks may connect to, as CIDR blocks. */
   readonly webhookAllowCidrs?: readonly string[];
+  /** The absolute path below which `file:` destinations lie; undefined: they are refused. */
+  readonly filesDir?: string;
+  /** Private networks in which S3 stores may be, as CIDR blocks. */
+  readonly filesAllowCidrs?: readonly string[];
 }
 
 /**

@@ -26,7 +26,7 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     name: 'domain-is-pure',
     comment: 'Domain rules and the events library are tested without a framework or a server.',
     severity: 'error',
-    from: { path: '^src/(events|modules/.*domain)/', pathNot: SPEC },
+    from: { path: '^src/(events|files/domain|modules/.*domain)/', pathNot: SPEC },
     to: { path: FRAMEWORKS },
   },
   {
@@ -100,7 +100,7 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     severity: 'error',
     from: { path: '^src/common/' },
     to: {
-      path: '^src/(modules|auth|events|delivery|platform|database|config|kafka)/',
+      path: '^src/(modules|auth|events|files|delivery|platform|database|config|kafka)/',
     },
   },
   {
@@ -108,14 +108,14 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     comment: 'The libraries at the bottom know neither the messages nor what is built on Kafka.',
     severity: 'error',
     from: { path: '^src/(common|config|database|events)/', pathNot: SPEC },
-    to: { path: '^src/(kafka|auth|delivery|platform|api-documents)/' },
+    to: { path: '^src/(kafka|auth|files|delivery|platform|api-documents)/' },
   },
   {
     name: 'libraries-know-no-module',
     comment: 'A library serves modules; only the composition of the application names them.',
     severity: 'error',
     from: {
-      path: '^src/(common|config|database|events|delivery|auth|kafka|platform|api-documents)/',
+      path: '^src/(common|config|database|events|files|delivery|auth|kafka|platform|api-documents)/',
     },
     to: { path: '^src/(modules/|app\\.|main\\.)' },
   },

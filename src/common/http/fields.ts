@@ -1,6 +1,17 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiProperty, ApiPropertyOptional, type ApiPropertyOptions } from '@nestjs/swagger';
-import { IsInt, IsOptional, IsString, Max, MaxLength, Min } from 'class-validator';
+import { Type } from 'class-transformer';
+import {
+  IsIn,
+  IsInt,
+  IsObject,
+  IsOptional,
+  IsString,
+  Max,
+  MaxLength,
+  Min,
+  ValidateNested,
+} from 'class-validator';
 
 /**
  * Fields of bodies, queries and responses: each with its checks and its description in OpenAPI. The
@@ -34,3 +45,24 @@ export function pageViewOf<Item>(item: new (...args: never[]) => Item) {
   }
   return PageView;
 }
+
+/** An optional word from a list, or null. */
+export const OptionalChoice = (
+  words: readonly string[],
+  docs: { readonly default?: string; readonly description?: string },
+): PropertyDecorator =>
+  applyDecorators(
+    IsIn(words),
+    IsOptional(),
+    ApiPropertyOptional({ ...docs, enum: [...words], nullable: true }),
+  );
+
+/** An optional object with checked fields, or null. */
+export const OptionalObject = (type: new () => object, description: string): PropertyDecorator =>
+  applyDecorators(
+    Type(() => type),
+    ValidateNested(),
+    IsObject(),
+    IsOptional(),
+    ApiPropertyOptional({ type, nullable: true, description }),
+  );

@@ -48,3 +48,42 @@ export interface BatchSettings {
   readonly maxSeconds: number;
   readonly files: FilesSettings;
 }
+
+/** The ranges of the limits that close a batch. */
+export const batchLimits = {
+  maxEvents: { minimum: 1, maximum: 10_000_000 },
+  maxBytes: { minimum: 1_024, maximum: 256 * 1_024 * 1_024 },
+  maxSeconds: { minimum: 1, maximum: 86_400 },
+} as const;
+
+/** JSON Schema of BatchSettings. */
+export const batchSettingsSchema = {
+  type: 'object',
+  required: ['maxEvents', 'maxBytes', 'maxSeconds', 'files'],
+  properties: {
+    maxEvents: { type: 'integer', ...batchLimits.maxEvents },
+    maxBytes: { type: 'integer', ...batchLimits.maxBytes },
+    maxSeconds: { type: 'integer', ...batchLimits.maxSeconds },
+    files: {
+      type: 'object',
+      required: ['url', 'format', 'compression', 'partitionBy', 'successMarker', 's3'],
+      properties: {
+        url: { type: 'string' },
+        format: { enum: [...fileFormats] },
+        compression: { enum: [...fileCompressions] },
+        partitionBy: { enum: [...filePartitionings] },
+        successMarker: { type: 'boolean' },
+        s3: {
+          type: ['object', 'null'],
+          required: ['endpoint', 'region', 'pathStyle', 'sealedCredentials'],
+          properties: {
+            endpoint: { type: ['string', 'null'] },
+            region: { type: 'string' },
+            pathStyle: { type: 'boolean' },
+            sealedCredentials: { type: 'string' },
+          },
+        },
+      },
+    },
+  },
+} as const;

@@ -1,3 +1,4 @@
+import { batchSettingsSchema, type BatchSettings } from './batch-settings.js';
 import {
   defineEvent,
   defineRequest,
@@ -9,7 +10,7 @@ import { queueSettingsSchema, type QueueSettings } from './queue-settings.js';
 import { webhookSettingsSchema, type WebhookSettings } from './webhook-settings.js';
 
 /** How Millrace delivers a subscription's events. */
-export const subscriptionKinds = ['stream', 'queue', 'webhook'] as const;
+export const subscriptionKinds = ['stream', 'queue', 'webhook', 'batch'] as const;
 export type SubscriptionKind = (typeof subscriptionKinds)[number];
 
 /** The delivery settings of each kind; null: it has none. */
@@ -17,6 +18,7 @@ export interface SettingsByKind {
   readonly stream: null;
   readonly queue: QueueSettings;
   readonly webhook: WebhookSettings;
+  readonly batch: BatchSettings;
 }
 
 /** The schema of each kind's settings. */
@@ -24,6 +26,7 @@ const settingsSchemas: Readonly<Record<SubscriptionKind, JsonSchema>> = {
   stream: { type: 'null' },
   queue: queueSettingsSchema,
   webhook: webhookSettingsSchema,
+  batch: batchSettingsSchema,
 };
 
 /** A subscription's kind and its settings. */

@@ -4,6 +4,7 @@ import { AddressGuard } from '../../common/net/address-guard.js';
 import { Sealer } from '../../common/sealing/sealer.js';
 import { SETTINGS, type Settings } from '../../config/settings.js';
 import { DatabaseModule } from '../../database/database.module.js';
+import { FilesDefinitions } from '../../files/files-definitions.js';
 import { subscriptionsState } from '../../kafka/contracts/subscriptions.contracts.js';
 import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
 import { tableSource } from '../../kafka/transport/state/table-source.js';
@@ -16,6 +17,7 @@ import { SubscriptionActionsController } from './http/subscription-actions.contr
 import { SubscriptionViews } from './http/subscription-views.js';
 import { SubscriptionsController } from './http/subscriptions.controller.js';
 import { SubscriptionsHandlers } from './kafka/subscriptions.handlers.js';
+import { BatchDefinitions } from './kinds/batch/use-cases/batch-definitions.js';
 import { DeliveryKinds } from './kinds/delivery-kinds.js';
 import { SubscriptionSettings } from './kinds/subscription-settings.js';
 import { DeletedTopics } from './persistence/deleted-topics.js';
@@ -114,8 +116,10 @@ const fromSettings: Provider[] = [
   providers: [
     ...useCases,
     ...fromSettings,
+    BatchDefinitions,
     DeletedTopics,
     DeliveryKinds,
+    FilesDefinitions,
     LogPositions,
     SubscriptionSettings,
     SubscriptionStore,

@@ -13,7 +13,7 @@ import {
   ValidateNested,
 } from 'class-validator';
 
-import { OptionalText } from '../../../common/http/fields.js';
+import { OptionalObject, OptionalText } from '../../../common/http/fields.js';
 import { IsEntityId } from '../../../common/http/entity-id.js';
 import { PageQuery } from '../../../common/http/page-query.js';
 import {
@@ -22,6 +22,7 @@ import {
 } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { recordHeaderLimits } from '../domain/record-headers.js';
 import { startSchema } from './start.openapi.js';
+import { BatchBody } from '../kinds/batch/http/batch.bodies.js';
 import { QueueBody } from '../kinds/queue/http/queue.bodies.js';
 import { WebhookBody, WebhookPatchBody } from '../kinds/webhook/http/webhook.bodies.js';
 
@@ -52,7 +53,7 @@ class SubscriptionOptions {
     type: [String],
     nullable: true,
     description:
-      'Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream or a queue.',
+      'Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream, a queue or a file.',
     example: ['x-request-id'],
   })
   @IsOptional()
@@ -82,19 +83,14 @@ class SubscriptionDefinition extends SubscriptionOptions {
   @MaxLength(MAX_NAME)
   readonly kind!: string;
 
-  @ApiPropertyOptional({ type: QueueBody, nullable: true, description: 'For kind `queue`.' })
-  @IsOptional()
-  @IsObject()
-  @ValidateNested()
-  @Type(() => QueueBody)
+  @OptionalObject(QueueBody, 'For kind `queue`.')
   readonly queue?: QueueBody | null;
 
-  @ApiPropertyOptional({ type: WebhookBody, nullable: true, description: 'For kind `webhook`.' })
-  @IsOptional()
-  @IsObject()
-  @ValidateNested()
-  @Type(() => WebhookBody)
+  @OptionalObject(WebhookBody, 'For kind `webhook`.')
   readonly webhook?: WebhookBody | null;
+
+  @OptionalObject(BatchBody, 'For kind `batch`.')
+  readonly batch?: BatchBody | null;
 }
 
 /** Body of PUT /v1/subscriptions/{id}. */
@@ -131,15 +127,7 @@ export class PatchSubscriptionBody extends SubscriptionOptions {
   @MaxLength(MAX_NAME)
   readonly kind?: string;
 
-  @ApiPropertyOptional({
-    type: QueueBody,
-    nullable: true,
-    description: 'Merged into the present settings.',
-  })
-  @IsOptional()
-  @IsObject()
-  @ValidateNested()
-  @Type(() => QueueBody)
+  @OptionalObject(QueueBody, 'Merged into the present settings.')
   readonly queue?: QueueBody | null;
 
   @ApiPropertyOptional({ type: WebhookPatchBody, description: 'Merged into the present settings.' })
@@ -148,6 +136,9 @@ export class PatchSubscriptionBody extends SubscriptionOptions {
   @ValidateNested()
   @Type(() => WebhookPatchBody)
   readonly webhook?: WebhookPatchBody | null;
+
+  @OptionalObject(BatchBody, 'Merged into the present settings.')
+  readonly batch?: BatchBody | null;
 }
 
 /** Query of GET /v1/subscriptions. */

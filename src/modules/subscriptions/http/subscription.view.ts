@@ -14,6 +14,7 @@ import type { SettingsView } from '../kinds/settings-fields.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
 import { startSchema } from './start.openapi.js';
 import { LastFailureView } from './delivery.views.js';
+import { BatchView } from '../kinds/batch/http/batch.view.js';
 import { QueueView } from '../kinds/queue/http/queue.view.js';
 import { WebhookView } from '../kinds/webhook/http/webhook.view.js';
 
@@ -52,6 +53,9 @@ export class SubscriptionView {
   @ApiProperty({ type: WebhookView, nullable: true, description: 'Only for kind `webhook`.' })
   readonly webhook: WebhookView | null;
 
+  @ApiProperty({ type: BatchView, nullable: true, description: 'Only for kind `batch`.' })
+  readonly batch: BatchView | null;
+
   @ApiProperty({ enum: subscriptionStatuses })
   readonly status: SubscriptionStatus;
 
@@ -79,7 +83,7 @@ export class SubscriptionView {
   })
   readonly lastFailure: LastFailureView | null;
 
-  constructor(subscription: Subscription, { queue, webhook }: SettingsView) {
+  constructor(subscription: Subscription, { queue, webhook, batch }: SettingsView) {
     this.uid = subscription.uid;
     this.id = subscription.id;
     this.topic = subscription.topic;
@@ -91,6 +95,7 @@ export class SubscriptionView {
     this.recordHeaders = subscription.recordHeaders;
     this.queue = queue;
     this.webhook = webhook;
+    this.batch = batch;
     this.status = subscription.status;
     this.reason = subscription.reason;
     this.since = subscription.since.toISOString();

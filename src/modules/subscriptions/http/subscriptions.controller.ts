@@ -51,6 +51,7 @@ const inputOf = (body: PutSubscriptionBody): SubscriptionInput => ({
   recordHeaders: body.recordHeaders ?? [],
   queue: body.queue ?? null,
   webhook: body.webhook ?? null,
+  batch: body.batch ?? null,
 });
 
 /** The REST routes for subscription definitions. */

@@ -47,6 +47,7 @@ const requestsByKind: Readonly<Record<SubscriptionKind, Partial<KindRequests>>> 
   },
   queue: queueRequests,
   webhook: { ...webhookRequests, test: testWebhook },
+  batch: {},
 };
 
 /** What a kind lacks if it does not support the request. */

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
+import type { Caller } from '../../../files/files-definitions.js';
 import {
   subscriptionKinds,
   type KindAndSettings,
@@ -8,6 +9,9 @@ import {
 import type { SettingsInput, SettingsView, SettingsWish } from './settings-fields.js';
 import { UnknownKind } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
+import { showBatch } from './batch/domain/batch-definition.js';
+import { BatchUnexpected } from './batch/domain/batch.errors.js';
+import { BatchDefinitions } from './batch/use-cases/batch-definitions.js';
 import { designQueue, reviseQueue } from './queue/domain/queue-definition.js';
 import { QueueUnexpected } from './queue/domain/queue.errors.js';
 import { WebhookUnexpected } from './webhook/domain/webhook.errors.js';
@@ -16,18 +20,22 @@ import { WebhookDefinitions } from './webhook/use-cases/webhook-definitions.js';
 /** Applies the rules of each kind to its settings. The compiler requires rules for a new kind. */
 @Injectable()
 export class SubscriptionSettings {
-  constructor(private readonly webhooks: WebhookDefinitions) {}
+  constructor(
+    private readonly webhooks: WebhookDefinitions,
+    private readonly batches: BatchDefinitions,
+  ) {}
 
   /**
-   * @throws QueueUnexpected, WebhookUnexpected, QueueBackoffInvalid, and the errors of
-   *   WebhookDefinitions.create
+   * @throws QueueUnexpected, WebhookUnexpected, BatchUnexpected, QueueBackoffInvalid, and the
+   *   errors of WebhookDefinitions.create and BatchDefinitions.create
    */
   async create(
     uid: string,
     kind: SubscriptionKind,
-    { queue, webhook }: SettingsInput,
+    { queue, webhook, batch }: SettingsInput,
+    caller: Caller,
   ): Promise<KindAndSettings> {
-    requireOnlyOwn(kind, { queue, webhook });
+    requireOnlyOwn(kind, { queue, webhook, batch });
     switch (kind) {
       case 'stream':
         return { kind, settings: null };
@@ -35,19 +43,22 @@ export class SubscriptionSettings {
         return { kind, settings: designQueue(queue) };
       case 'webhook':
         return { kind, settings: await this.webhooks.create(uid, webhook) };
+      case 'batch':
+        return { kind, settings: await this.batches.create(uid, batch, caller) };
     }
   }
 
   /**
    * The subscription with the new settings, or the same object if nothing changes.
-   * @throws QueueUnexpected, WebhookUnexpected, QueueBackoffInvalid, and the errors of
-   *   WebhookDefinitions.revise
+   * @throws QueueUnexpected, WebhookUnexpected, BatchUnexpected, QueueBackoffInvalid, and the
+   *   errors of WebhookDefinitions.revise and BatchDefinitions.revise
    */
-  revise(present: Subscription, wish: SettingsWish): Subscription {
+  revise(present: Subscription, wish: SettingsWish, caller: Caller): Subscription {
     const { kind } = present;
     requireOnlyOwn(kind, {
       queue: kind === 'queue' ? null : wish.queue(null),
       webhook: kind === 'webhook' ? null : wish.webhook(null),
+      batch: kind === 'batch' ? null : wish.batch(null),
     });
     switch (present.kind) {
       case 'stream':
@@ -60,6 +71,10 @@ export class SubscriptionSettings {
         const settings = this.webhooks.revise(present.uid, present.settings, wish.webhook);
         return settings === present.settings ? present : { ...present, settings };
       }
+      case 'batch': {
+        const settings = this.batches.revise(present.uid, present.settings, wish.batch, caller);
+        return settings === present.settings ? present : { ...present, settings };
+      }
       default:
         return unknownKind(present);
     }
@@ -67,12 +82,14 @@ export class SubscriptionSettings {
 
   /**
    * Checks the new destination, unless the present settings already have it.
-   * @throws WebhookAddressForbidden, and the errors of `revise`
+   * @throws WebhookAddressForbidden, FilesAddressForbidden, and the errors of `revise`
    */
-  async requirePermitted(present: Subscription, wish: SettingsWish): Promise<void> {
-    const wanted = this.revise(present, wish);
-    if (wanted.kind !== 'webhook' || present.kind !== 'webhook') return;
-    await this.webhooks.requirePermitted(wanted.settings, present.settings);
+  async requirePermitted(present: Subscription, wish: SettingsWish, caller: Caller): Promise<void> {
+    const wanted = this.revise(present, wish, caller);
+    if (wanted.kind === 'webhook' && present.kind === 'webhook')
+      await this.webhooks.requirePermitted(wanted.settings, present.settings);
+    if (wanted.kind === 'batch' && present.kind === 'batch')
+      await this.batches.requirePermitted(wanted.settings, present.settings);
   }
 
   /** @throws SealBroken */
@@ -80,14 +97,16 @@ export class SubscriptionSettings {
     return {
       queue: kind === 'queue' ? settings : null,
       webhook: kind === 'webhook' ? this.webhooks.show(uid, settings) : null,
+      batch: kind === 'batch' ? showBatch(settings) : null,
     };
   }
 }
 
-/** @throws QueueUnexpected, WebhookUnexpected */
-function requireOnlyOwn(kind: SubscriptionKind, { queue, webhook }: SettingsInput): void {
+/** @throws QueueUnexpected, WebhookUnexpected, BatchUnexpected */
+function requireOnlyOwn(kind: SubscriptionKind, { queue, webhook, batch }: SettingsInput): void {
   if (queue !== null && kind !== 'queue') throw new QueueUnexpected(kind);
   if (webhook !== null && kind !== 'webhook') throw new WebhookUnexpected(kind);
+  if (batch !== null && kind !== 'batch') throw new BatchUnexpected(kind);
 }
 
 /** A process of a later release made it. */

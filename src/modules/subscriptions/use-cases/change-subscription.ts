@@ -61,11 +61,11 @@ export class ChangeSubscription {
   ): Promise<Subscription> {
     requireSubscription(principal, id);
     const seen = requireVisible(id, await this.store.findById(id), principal);
-    const from = await this.prepare(seen, revision);
+    const from = await this.prepare(principal, seen, revision);
     return this.writer.change(principal, id, async (tx, present, at) => {
       requireIfMatch(revision.ifMatch, present);
       requireSameIdentity(present, revision.identity);
-      const changed = this.changed(present, revision, from);
+      const changed = this.changed(principal, present, revision, from);
       requireNoneAdded(principal.tenant, present.recordHeaders, changed.recordHeaders);
       if (changed === present) return present;
       return this.writer.update(tx, changed, subscriptionUpdated, at);
@@ -74,11 +74,12 @@ export class ChangeSubscription {
 
   /** The changed subscription, or the same object if nothing changes. */
   private changed(
+    principal: Principal,
     present: Subscription,
     revision: SubscriptionRevision,
     from: PartitionOffsets,
   ): Subscription {
-    const revised = this.settings.revise(present, revision.settingsOf);
+    const revised = this.settings.revise(present, revision.settingsOf, principal);
     const filter = revision.filterOf(present);
     const filtered = changesFilter(present, filter) ? withFilter(revised, filter, from) : revised;
     const recordHeaders = requireRecordHeaders(
@@ -95,6 +96,7 @@ export class ChangeSubscription {
    * @returns the offsets from which a changed filter applies
    */
   private async prepare(
+    principal: Principal,
     seen: Subscription,
     revision: SubscriptionRevision,
   ): Promise<PartitionOffsets> {
@@ -102,7 +104,7 @@ export class ChangeSubscription {
     requireSameIdentity(seen, revision.identity);
     const filter = revision.filterOf(seen);
     compileFilter(filter);
-    await this.settings.requirePermitted(seen, revision.settingsOf);
+    await this.settings.requirePermitted(seen, revision.settingsOf, principal);
     const judgesNothing = seen.status === 'broken' || !changesFilter(seen, filter);
     return judgesNothing ? {} : this.positions.ends(seen.topic);
   }

@@ -69,7 +69,7 @@ export class CreateSubscription {
     const topic = await this.topics.lookup(input.topic);
     if (topic === undefined) throw new SubscriptionTopicUnknown(input.topic);
     const uid = newUid();
-    const kindAndSettings = await this.settings.create(uid, kind, input);
+    const kindAndSettings = await this.settings.create(uid, kind, input, principal);
     const { kafkaTopicId, offsets } = await this.positions.fixStart(topic.name, requestedStart);
     const now = this.clock.now();
     return {

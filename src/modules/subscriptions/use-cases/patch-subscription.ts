@@ -5,6 +5,7 @@ import type { FilterExpression } from '../../../kafka/contracts/subscriptions.co
 import { mergePatch } from '../domain/merge-patch.js';
 import { parseStart } from '../domain/start-position.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
+import { patchBatch, type BatchInput } from '../kinds/batch/domain/batch-definition.js';
 import { patchQueue, type QueueInput } from '../kinds/queue/domain/queue-definition.js';
 import type { WebhookInput } from '../kinds/webhook/domain/webhook-definition.js';
 import { patchWebhook } from '../kinds/webhook/domain/webhook-patch.js';
@@ -20,6 +21,7 @@ export interface SubscriptionPatch {
   readonly recordHeaders?: readonly string[] | null;
   readonly queue?: QueueInput | null;
   readonly webhook?: WebhookInput | null;
+  readonly batch?: BatchInput | null;
 }
 
 /** Changes only the given fields (RFC 7396). Filter and settings are merged with present ones. */
@@ -34,7 +36,7 @@ export class PatchSubscription {
     patch: SubscriptionPatch,
     ifMatch: string | undefined,
   ): Promise<Subscription> {
-    const { topic, kind, tenant, filter, recordHeaders, queue, webhook } = patch;
+    const { topic, kind, tenant, filter, recordHeaders, queue, webhook, batch } = patch;
     const start = patch.start === undefined ? undefined : parseStart(patch.start);
     return this.changeSubscription.execute(principal, id, {
       identity: { topic, kind, tenant, start },
@@ -43,6 +45,7 @@ export class PatchSubscription {
       settingsOf: {
         queue: (present) => patchQueue(present, queue),
         webhook: (present) => patchWebhook(present, webhook),
+        batch: (present) => patchBatch(present, batch),
       },
       ifMatch,
     });

@@ -19,9 +19,9 @@ export interface PutResult {
 
 /**
  * Creates a subscription or changes it to the given definition. Idempotent. It never moves a
- * position, resumes a subscription or changes a secret. A missing field keeps its value, except
- * that a missing filter and missing record headers are removed, and missing settings get their
- * defaults.
+ * position, resumes a subscription or changes a signing secret. A missing field keeps its value,
+ * except that a missing filter and missing record headers are removed, and missing settings get
+ * their defaults.
  */
 @Injectable()
 export class PutSubscription {
@@ -61,13 +61,13 @@ export class PutSubscription {
     input: SubscriptionInput,
     ifMatch: string | undefined,
   ): Promise<PutResult> {
-    const { topic, kind, tenant, filter, recordHeaders, queue, webhook } = input;
+    const { topic, kind, tenant, filter, recordHeaders, queue, webhook, batch } = input;
     const start = input.start === undefined ? undefined : parseStart(input.start);
     const subscription = await this.changeSubscription.execute(principal, id, {
       identity: { topic, kind, tenant, start },
       filterOf: () => filter,
       recordHeaders,
-      settingsOf: { queue: () => queue, webhook: () => webhook },
+      settingsOf: { queue: () => queue, webhook: () => webhook, batch: () => batch },
       ifMatch,
     });
     return { subscription, created: false };

@@ -1,12 +1,9 @@
 import { Injectable } from '@nestjs/common';
-import { setTimeout as pause } from 'node:timers/promises';
 
 import { AddressGuard } from '../../../../../common/net/address-guard.js';
+import { isForbiddenHost } from '../../../../../common/net/forbidden-host.js';
 import { hostOf } from '../domain/webhook-url.js';
 import { WebhookAddressForbidden } from '../domain/webhook.errors.js';
-
-/** How long a request waits for a name to resolve. */
-const RESOLVED_WITHIN_MS = 3_000;
 
 /**
  * Reports a forbidden address when a webhook is defined. The same guard checks the actual address
@@ -23,18 +20,6 @@ export class WebhookDestinations {
    */
   async requirePermitted(url: string): Promise<void> {
     const host = hostOf(url);
-    const verdict = this.guard.judgeHost(host);
-    const forbidden =
-      verdict === 'forbidden' || (verdict === 'name' && (await this.leadsNowherePermitted(host)));
-    if (forbidden) throw new WebhookAddressForbidden(host);
-  }
-
-  private async leadsNowherePermitted(name: string): Promise<boolean> {
-    const timer = new AbortController();
-    const tooLong = pause(RESOLVED_WITHIN_MS, [], { signal: timer.signal, ref: false });
-    const resolved = this.guard.resolve(name).catch(() => []);
-    const addresses = await Promise.race([resolved, tooLong]);
-    timer.abort();
-    return addresses.length > 0 && !addresses.some(({ permitted }) => permitted);
+    if (await isForbiddenHost(this.guard, host)) throw new WebhookAddressForbidden(host);
   }
 }

@@ -1,0 +1,80 @@
+import {
+  filesDefaults,
+  showFiles,
+  type FilesDefinition,
+  type FilesInput,
+} from '../../../../../files/domain/files-definition.js';
+import { isDirectoryUrl } from '../../../../../files/domain/files-url.js';
+import { FilesFieldInvalid } from '../../../../../files/domain/files.errors.js';
+import type { InputOf } from '../../../../../files/domain/s3-definition.js';
+import { batchLimits, type BatchSettings } from '../../../../../kafka/contracts/batch-settings.js';
+import { mergePatch } from '../../../domain/merge-patch.js';
+import { BatchLimitInvalid, BatchMissing } from './batch.errors.js';
+
+/** The limits that close a batch. */
+export type BatchLimits = Omit<BatchSettings, 'files'>;
+
+/** The settings of a batch subscription without their secrets. */
+export type BatchDefinition = BatchLimits & { readonly files: FilesDefinition };
+
+type BatchDesign = BatchLimits & { readonly files: FilesInput };
+
+/** The field `batch` in a request. */
+export type BatchInput = InputOf<BatchDesign>;
+
+/** The default limits. */
+export const batchDefaults: BatchLimits = {
+  maxEvents: 100_000,
+  maxBytes: 64 * 1_024 * 1_024,
+  maxSeconds: 300,
+};
+
+/**
+ * Completes the limits with their defaults. FilesDefinitions checks the rest of `files`.
+ * @throws BatchMissing, BatchLimitInvalid, FilesFieldInvalid
+ */
+export function designBatch(input: BatchInput | null): BatchDesign {
+  if (!input?.files) throw new BatchMissing();
+  // A subscription's only folder is never complete.
+  if (input.files.successMarker === true && input.files.partitionBy === 'none')
+    throw new FilesFieldInvalid('successMarker', 'needs `partitionBy` hour or day');
+  return {
+    maxEvents: requireLimit(input, 'maxEvents'),
+    maxBytes: requireLimit(input, 'maxBytes'),
+    maxSeconds: requireLimit(input, 'maxSeconds'),
+    files: input.files,
+  };
+}
+
+/** Stored settings without the credentials. */
+export const showBatch = (settings: BatchSettings): BatchDefinition => ({
+  ...settings,
+  files: showFiles(settings.files),
+});
+
+/**
+ * Applies a JSON Merge Patch (RFC 7396) to a definition. Another format does not inherit the
+ * compression, and a directory does not inherit `s3`.
+ * @param patch undefined keeps everything, null removes everything
+ */
+export function patchBatch(
+  present: BatchDefinition | null,
+  patch: BatchInput | null | undefined,
+): BatchInput | null {
+  if (patch === undefined) return present;
+  if (present === null) return patch;
+  const { url, format = present.files.format } = patch?.files ?? {};
+  const files: FilesInput = {
+    ...present.files,
+    ...((format ?? filesDefaults.format) === present.files.format ? {} : { compression: null }),
+    ...(isDirectoryUrl(url ?? '') ? { s3: null } : {}),
+  };
+  return mergePatch({ ...present, files }, patch) as BatchInput | null;
+}
+
+function requireLimit(input: BatchInput, field: keyof BatchLimits): number {
+  const value = input[field] ?? batchDefaults[field];
+  const { minimum, maximum } = batchLimits[field];
+  if (value < minimum || value > maximum) throw new BatchLimitInvalid(field, minimum, maximum);
+  return value;
+}
