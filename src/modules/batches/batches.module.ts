@@ -4,6 +4,8 @@ import { DatabaseModule } from '../../database/database.module.js';
 import { PlaceNames } from '../../delivery/place-names.js';
 import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
 import { TransportModule } from '../../kafka/transport/transport.module.js';
+import { destinationProviders } from './destinations/file-destinations.js';
+import { CreateDirectoryMarkers1798170300000 } from './persistence/migrations/1798170300000-create-directory-markers.js';
 
 /** Ranges of the log: the files of subscriptions of kind `batch`, and batch jobs. */
 @Module({
@@ -11,11 +13,11 @@ import { TransportModule } from '../../kafka/transport/transport.module.js';
     DatabaseModule.forModule({
       module: 'batches',
       entities: [],
-      migrations: [...transportMigrations],
+      migrations: [...transportMigrations, CreateDirectoryMarkers1798170300000],
     }),
     TransportModule.forModule({ module: 'batches' }),
   ],
   controllers: [],
-  providers: [PlaceNames],
+  providers: [PlaceNames, ...destinationProviders],
 })
 export class BatchesModule {}

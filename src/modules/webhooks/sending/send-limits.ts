@@ -1,12 +1,3 @@
-/** The longest time for opening a connection, including DNS and TLS. */
-export const connectTimeoutMs = 5_000;
-
-/**
- * How long one of several addresses is tried before the next one. Node then gives up the former
- * one, and its default of 250 ms is too short for a connection to the other side of the world.
- */
-export const addressTimeoutMs = 1_500;
-
 /** Maximum number of bytes that are read of a response's body. */
 export const answerBodyBytes = 64 * 1_024;
 

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { systemClock, type Clock } from '../../../common/clock.js';
 import type { AddressGuard } from '../../../common/net/address-guard.js';
+import { guardedConnector } from '../../../common/net/guarded-connector.js';
 import { ExpiringSet } from '../../../common/net/expiring-set.js';
 import type { CloudEvent } from '../../../events/cloud-event.js';
 import { traceHeadersOf } from '../../../events/trace-context.js';
@@ -10,7 +11,6 @@ import { sign } from '../domain/signature.js';
 import { WebhookSenderClosed } from '../domain/webhooks.errors.js';
 import { Attempt } from './attempt.js';
 import { AttemptsUnderWay } from './attempts-under-way.js';
-import { guardedConnector } from './guarded-connector.js';
 import { PooledConnections } from './pooled-connections.js';
 import type { Post } from './post.js';
 import { singleConnectionOrigins, singleConnectionsMs } from './send-limits.js';

@@ -8,7 +8,7 @@ import { systemClock } from '../../../../src/common/clock.js';
 import { AddressGuard } from '../../../../src/common/net/address-guard.js';
 import type { AttemptResult } from '../../../../src/modules/webhooks/domain/attempt-result.js';
 import { Attempt } from '../../../../src/modules/webhooks/sending/attempt.js';
-import { guardedConnector } from '../../../../src/modules/webhooks/sending/guarded-connector.js';
+import { guardedConnector } from '../../../../src/common/net/guarded-connector.js';
 import { PooledConnections } from '../../../../src/modules/webhooks/sending/pooled-connections.js';
 import { SingleConnections } from '../../../../src/modules/webhooks/sending/single-connections.js';
 import { certificate, privateKey } from '../../../support/certificate.js';

@@ -1,7 +1,15 @@
 import { buildConnector } from 'undici';
-import type { AddressGuard } from '../../../common/net/address-guard.js';
-import { AddressForbidden, guardedLookup } from '../../../common/net/guarded-lookup.js';
-import { addressTimeoutMs, connectTimeoutMs } from './send-limits.js';
+import type { AddressGuard } from './address-guard.js';
+import { AddressForbidden, guardedLookup } from './guarded-lookup.js';
+
+/** The longest time for opening a connection, including DNS and TLS. */
+const connectTimeoutMs = 5_000;
+
+/**
+ * How long one of several addresses is tried before the next one. Node then gives up the former
+ * one, and its default of 250 ms is too short for a connection to the other side of the world.
+ */
+const addressTimeoutMs = 1_500;
 
 /** Trusted certificates in PEM, in addition to the system's. */
 interface Trust {
