@@ -23,7 +23,7 @@ export class SubscriptionsApp extends ModuleApp {
   }
 
   /** @param more the settings in which tests differ */
-  static async start(more: Pick<Settings, 'webhookAllowCidrs'> = {}): Promise<SubscriptionsApp> {
+  static async start(more: Partial<Settings> = {}): Promise<SubscriptionsApp> {
     const bed = await testBed();
     const encryptionKey = randomBytes(32);
     const settings = settingsOf(bed, ['subscriptions'], { encryptionKey, ...more });
