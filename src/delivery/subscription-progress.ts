@@ -18,21 +18,22 @@ export class SubscriptionProgress {
     const { uid, topic } = subscription;
     const [stored, ends] = await Promise.all([
       this.progress.partitions(uid, topic),
-      this.ends(topic),
+      endsOf(this.log, topic),
     ]);
     const known = new Map(stored.map((each) => [each.partition, each]));
     return [...ends].map(([partition, endOffset]) =>
       progressOf(subscription, partition, endOffset, known.get(partition)),
     );
   }
+}
 
-  private async ends(topic: string): Promise<ReadonlyMap<number, number>> {
-    try {
-      return await this.log.admin.offsets(topic, 'highWatermark');
-    } catch (error) {
-      if (error instanceof LogTopicGone) return new Map();
-      throw error;
-    }
+/** The end of each partition; nothing for a topic that is gone. @throws LogUnavailable */
+export async function endsOf(log: EventLog, topic: string): Promise<ReadonlyMap<number, number>> {
+  try {
+    return await log.admin.offsets(topic, 'highWatermark');
+  } catch (error) {
+    if (error instanceof LogTopicGone) return new Map();
+    throw error;
   }
 }
 

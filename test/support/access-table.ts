@@ -101,6 +101,8 @@ export const routes: Readonly<Record<string, Route>> = {
   },
   'GET /v1/subscriptions/{id}/stats': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/gaps': { scope: manage, limit: 'subscription' },
+  'GET /v1/subscriptions/{id}/files': { scope: manage, limit: 'subscription' },
+  'POST /v1/subscriptions/{id}/flush': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/waiting': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/secret': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/secret/rotate': { scope: manage, limit: 'subscription' },

@@ -10,6 +10,7 @@ import type {
   PartitionGroupListener,
   TopicPartition,
 } from '../../kafka/log/event-log.js';
+import { isSurelyMember } from '../../kafka/log/group/is-surely-member.js';
 import type { BacklogLimits } from '../core/backlog.js';
 import {
   nameOf,
@@ -312,12 +313,8 @@ export class DeliveryEngine implements PartitionGroupListener {
     return topic;
   }
 
-  /** Whether the last answered heartbeat is recent enough to prove that the partitions are still owned. */
   private isMember(): boolean {
-    const { group } = this;
-    if (group?.lastHeartbeatAt === undefined) return false;
-    const age = this.options.clock.monotonicMs() - group.lastHeartbeatAt;
-    return age < group.sessionTimeoutMs / 2;
+    return isSurelyMember(this.group, this.options.clock.monotonicMs());
   }
 
   private disown(owner: PartitionOwner): void {

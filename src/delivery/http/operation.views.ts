@@ -14,7 +14,7 @@ export class OperationView implements OperationState {
   @ApiProperty()
   readonly subscriptionUid!: string;
 
-  @ApiProperty({ enum: ['redrive', 'resend', 'retry', 'seek', 'purge'] })
+  @ApiProperty({ enum: ['redrive', 'resend', 'retry', 'seek', 'purge', 'flush'] })
   readonly type!: OperationState['type'];
 
   @ApiProperty({ enum: ['running', 'done'] })
@@ -22,11 +22,11 @@ export class OperationView implements OperationState {
 
   @ApiProperty({
     type: 'integer',
-    description: 'Number of its events; of a seek or purge: its partitions.',
+    description: 'Number of its events; of a seek, purge or flush: its partitions.',
   })
   readonly total!: number;
 
-  @ApiProperty({ type: 'integer', description: 'Delivered events, or moved partitions.' })
+  @ApiProperty({ type: 'integer', description: 'Delivered events, or finished partitions.' })
   readonly delivered!: number;
 
   @ApiProperty({

@@ -97,7 +97,8 @@ async function createExceptions(runner: QueryRunner): Promise<void> {
     CREATE INDEX exceptions_dead ON exceptions (subscription_uid, dead_at, id) WHERE state = 'dead'`);
 }
 
-async function createGaps(runner: QueryRunner): Promise<void> {
+/** Modules without the delivery engine have this table too. */
+export async function createGaps(runner: QueryRunner): Promise<void> {
   await runner.query(`
     CREATE TABLE gaps (
       id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,

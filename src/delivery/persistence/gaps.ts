@@ -10,7 +10,7 @@ import { OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
  */
 export async function joinGaps(
   manager: EntityManager,
-  checkpoints: readonly PartitionCheckpoint[],
+  checkpoints: readonly Pick<PartitionCheckpoint, 'topic' | 'partition' | 'gaps'>[],
 ): Promise<void> {
   const met = checkpoints.flatMap(({ topic, partition, gaps }) =>
     gaps.map(({ subscriptionUid, gap }) => ({ topic, partition, subscriptionUid, ...gap })),

@@ -130,11 +130,11 @@ export interface ExceptionCounts {
 export interface OperationState {
   readonly id: string;
   readonly subscriptionUid: string;
-  readonly type: 'redrive' | 'resend' | 'retry' | 'seek' | 'purge';
+  readonly type: 'redrive' | 'resend' | 'retry' | 'seek' | 'purge' | 'flush';
   readonly status: 'running' | 'done';
   /**
    * `total` counts the events of the operation. `failed` counts those that became dead letters
-   * again, were purged, or whose retry failed. A seek or purge counts partitions instead.
+   * again, were purged, or whose retry failed. A seek, purge or flush counts partitions instead.
    */
   readonly total: number;
   readonly delivered: number;

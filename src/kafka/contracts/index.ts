@@ -1,4 +1,5 @@
 import * as access from './access.contracts.js';
+import * as batches from './batches.contracts.js';
 import * as catalog from './catalog.contracts.js';
 import { contractsIn, type Contract } from './contract.js';
 import * as ingest from './ingest.contracts.js';
@@ -11,6 +12,7 @@ import * as webhooks from './webhooks.contracts.js';
 /** All messages between modules, sorted by name. /asyncapi.json shows them. */
 export const allContracts: readonly Contract[] = [
   access,
+  batches,
   catalog,
   ingest,
   queues,

@@ -30,7 +30,8 @@ export interface FailedEndpoint {
   };
 }
 
-const failedEndpoint = {
+/** The schemas of the fields of FailedEndpoint. */
+export const failureSchemas = {
   subscriptionUid: string,
   subscriptionId: string,
   tenant: { type: ['string', 'null'] },
@@ -57,8 +58,8 @@ export const webhookEndpointFailed = defineEvent<
   description: 'An endpoint has accepted no event for ten seconds since an attempt failed.',
   schema: {
     type: 'object',
-    required: [...Object.keys(failedEndpoint), 'failingSince'],
-    properties: { ...failedEndpoint, failingSince: string },
+    required: [...Object.keys(failureSchemas), 'failingSince'],
+    properties: { ...failureSchemas, failingSince: string },
   },
 });
 
@@ -69,7 +70,7 @@ export const webhookEndpointRecovered = defineEvent<FailedEndpoint>({
   description: 'An endpoint that had failed accepts events again.',
   schema: {
     type: 'object',
-    required: Object.keys(failedEndpoint),
-    properties: failedEndpoint,
+    required: Object.keys(failureSchemas),
+    properties: failureSchemas,
   },
 });

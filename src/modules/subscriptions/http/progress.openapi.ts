@@ -87,6 +87,21 @@ const attemptFault = {
   },
 };
 
+const health = {
+    failingSince: {
+      ...time,
+      nullable: true,
+      description: 'Time of the first failure since the last success; null: none.',
+    },
+    lastFailure: {
+      ...objectSchema(
+        { at: time, error: attemptFault },
+        'The last failed attempt; null: none ever failed.',
+      ),
+      nullable: true,
+    },
+};
+
 const webhookStats = objectSchema(
   {
     partitions: progressSchema,
@@ -103,25 +118,41 @@ const webhookStats = objectSchema(
       ...integer,
       description: 'Limit of exceptions per process. Further events stay in the log.',
     },
-    failingSince: {
-      ...time,
-      nullable: true,
-      description: 'Time of the first failure since the last success; null: none.',
-    },
-    lastFailure: {
-      ...objectSchema(
-        { at: time, error: attemptFault },
-        'The last failed attempt; null: none ever failed.',
-      ),
-      nullable: true,
-    },
+    ...health,
   },
   'For kind `webhook`.',
 );
 
+const batchStats = objectSchema(
+  {
+    partitions: {
+      type: 'array' as const,
+      items: objectSchema({
+        partition: integer,
+        floorOffset: { ...integer, description: 'Every matching event before it is in a file.' },
+        endOffset,
+        lag: { ...integer, description: 'Offsets from the floor to the end.' },
+      }),
+    },
+    written: objectSchema({ files: integer, events: integer, sizeBytes: integer }),
+    conditionalWrites: {
+      type: 'boolean' as const,
+      nullable: true,
+      description: 'Whether the destination refuses to replace a file; null: not probed yet.',
+    },
+    completeBefore: {
+      ...time,
+      nullable: true,
+      description: 'Earlier hours get no more files; null without `successMarker`.',
+    },
+    ...health,
+  },
+  'For kind `batch`.',
+);
+
 /** A subscription's progress per partition. */
 export const statsSchema = {
-  oneOf: [streamStats, objectSchema(queueStatsFields, 'For kind `queue`.'), webhookStats],
+  oneOf: [streamStats, objectSchema(queueStatsFields, 'For kind `queue`.'), webhookStats, batchStats],
 };
 
 /** Events that the subscription did not get, because they were gone or unreadable. */

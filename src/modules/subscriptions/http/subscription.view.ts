@@ -68,14 +68,14 @@ export class SubscriptionView {
     type: String,
     format: 'date-time',
     nullable: true,
-    description: 'When the endpoint of a webhook started to fail; null: it works.',
+    description: 'When the endpoint or destination started to fail; null: it works.',
   })
   readonly failingSince: string | null;
 
   @ApiProperty({
     type: LastFailureView,
     nullable: true,
-    description: 'The last reported failure of the endpoint.',
+    description: 'The last reported failure of the endpoint or destination.',
   })
   readonly lastFailure: LastFailureView | null;
 

@@ -4,6 +4,7 @@ import { Ctx, Payload } from '@nestjs/microservices';
 import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
+import { batchHealthChanged } from '../../../kafka/contracts/batches.contracts.js';
 import { topicDeleted } from '../../../kafka/contracts/catalog.contracts.js';
 import {
   countSubscriptions,
@@ -79,6 +80,15 @@ export class SubscriptionsHandlers {
   ): Promise<void> {
     const health = { failingSince: null, lastFailure };
     await this.store.setHealth(context.manager, subscriptionUid, health);
+  }
+
+  @HandlesEvent(batchHealthChanged, 'subscriptions')
+  async onBatchHealthChanged(
+    @Payload() news: FailedEndpoint & { readonly failingSince: string | null },
+    @Ctx() context: MessageContext,
+  ): Promise<void> {
+    const { subscriptionUid, failingSince, lastFailure } = news;
+    await this.store.setHealth(context.manager, subscriptionUid, { failingSince, lastFailure });
   }
 
   @HandlesRequest(countSubscriptions)

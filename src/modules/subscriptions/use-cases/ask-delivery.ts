@@ -12,7 +12,7 @@ import {
 import { GetSubscription } from './get-subscription.js';
 
 /** Requests that start an operation. */
-type Operation = 'redrive' | 'resend' | 'retry';
+type Operation = 'redrive' | 'resend' | 'retry' | 'flush';
 
 /** Sends requests to the module of a subscription's kind if the caller may see the subscription. */
 @Injectable()

@@ -1,0 +1,50 @@
+import { Injectable } from '@nestjs/common';
+
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '../../kafka/contracts/subscriptions.contracts.js';
+import { InjectStateTable } from '../../kafka/transport/state/inject-state-table.decorator.js';
+import type { StateIndex, StateTable } from '../../kafka/transport/state/state-table.js';
+import { TransportUnavailable } from '../../kafka/transport/transport.errors.js';
+import { BatchSubscriptionNotFound } from './domain/writer.errors.js';
+import type { BatchSubscription } from './writing/writer-ports.js';
+
+/** The batch subscriptions that this process knows. */
+@Injectable()
+export class BatchDirectory {
+  private readonly byUid: StateIndex<SubscriptionState>;
+
+  constructor(
+    @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
+  ) {
+    this.byUid = table.indexBy(({ uid }) => uid);
+  }
+
+  /** Reports all subscriptions, and then each change. @returns a function that ends this */
+  follow(listener: (uid: string, state: BatchSubscription | undefined) => void): () => void {
+    for (const state of this.table.values()) if (state.kind === 'batch') listener(state.uid, state);
+    return this.table.onChange((uid, state, previous) => {
+      if (state?.kind === 'batch') listener(uid, state);
+      else if (previous?.kind === 'batch') listener(uid, undefined);
+    });
+  }
+
+  /** Waits up to 1 s for changes that were acknowledged before the call. */
+  async caughtUp(): Promise<void> {
+    try {
+      await this.table.caughtUp();
+    } catch (error) {
+      // A slow state topic must not stop files. A late change applies from the next one.
+      if (!(error instanceof TransportUnavailable)) throw error;
+    }
+  }
+
+  /** @throws BatchSubscriptionNotFound, TransportUnavailable */
+  async require(uid: string): Promise<BatchSubscription> {
+    await this.table.caughtUp();
+    const state = await this.byUid.lookup(uid);
+    if (state?.kind !== 'batch') throw new BatchSubscriptionNotFound(uid);
+    return state;
+  }
+}

@@ -1,0 +1,29 @@
+import { errorClass } from '../../../common/errors/millrace-error.js';
+
+/** Writing has failed for a reason that only the operator may see. */
+export class FilesNotWritten extends errorClass('BATCHES.FILES_NOT_WRITTEN', 'unavailable') {
+  constructor() {
+    super('Millrace cannot write files now. Its log has the reason.');
+  }
+}
+
+/** No batch subscription has this uid. */
+export class BatchSubscriptionNotFound extends errorClass('BATCHES.NOT_FOUND', 'not-found') {
+  constructor(uid: string) {
+    super('No batch subscription has this uid.', { uid });
+  }
+}
+
+/** No operation has this id. */
+export class BatchOperationNotFound extends errorClass('BATCHES.OPERATION_NOT_FOUND', 'not-found') {
+  constructor(id: string) {
+    super(`There is no operation ${id}.`, { id });
+  }
+}
+
+/** Only an active subscription writes files. */
+export class FlushRefused extends errorClass('BATCHES.FLUSH_REFUSED', 'conflict') {
+  constructor(status: string) {
+    super(`Cannot flush a subscription that is ${status}.`, { status });
+  }
+}

@@ -1,0 +1,92 @@
+/** The optional parts of a writer's transaction. */
+import { stepOperations } from '../../../delivery/persistence/operation-steps.js';
+import { batchHealthChanged, fileWritten } from '../../../kafka/contracts/batches.contracts.js';
+import type { UnitOfWorkTransaction } from '../../../kafka/transport/outbox/transaction.js';
+import type { BatchSubscription, Change } from '../writing/writer-ports.js';
+import type { SubscriptionRow } from './subscription-rows.js';
+
+/** A transaction that has locked the subscription and checked the owner epoch. */
+export interface Saving {
+  readonly transaction: UnitOfWorkTransaction;
+  readonly subscription: BatchSubscription;
+  readonly partition: number;
+  readonly row: SubscriptionRow;
+  /** RFC 3339. */
+  readonly at: string;
+}
+
+const namesOf = ({ uid, id, tenant }: BatchSubscription) => ({
+  subscriptionUid: uid,
+  subscriptionId: id,
+  tenant,
+});
+
+/** Lists and announces a file. Files are numbered in the order of their commits. */
+export async function addFile(
+  { transaction, subscription, at }: Saving,
+  { folder, ...file }: NonNullable<Change['file']>,
+): Promise<void> {
+  const { uid, settings } = subscription;
+  const { url, partition, fromOffset, toOffset, events, sizeBytes } = file;
+  await transaction.manager.query(
+    `WITH counted AS (
+       UPDATE subscriptions SET files = files + 1, events = events + $6, bytes = bytes + $7
+       WHERE subscription_uid = $1 RETURNING files
+     )
+     INSERT INTO files
+       (subscription_uid, id, url, partition, from_offset, to_offset, events, bytes, written_at)
+     SELECT $1, files, $2, $3, $4, $5, $6, $7, $8 FROM counted`,
+    [uid, url, partition, fromOffset, toOffset, events, sizeBytes, at],
+  );
+  transaction.publishEvent(fileWritten, uid, { ...namesOf(subscription), ...file, writtenAt: at });
+  if (!settings.files.successMarker || folder.endsAt === null) return;
+  await transaction.manager.query(
+    `INSERT INTO unmarked_folders VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`,
+    [uid, folder.path, folder.endsAt],
+  );
+}
+
+/** Counts the partition for flushes. A repeat counts nothing. */
+export async function finishFlushes(
+  { transaction: { manager }, subscription, partition }: Saving,
+  operationIds: readonly string[],
+): Promise<void> {
+  for (const operationId of operationIds) {
+    const [, delivered] = await manager.query<[unknown, number]>(
+      `UPDATE partitions SET flushes = array_remove(flushes, $3)
+       WHERE subscription_uid = $1 AND partition = $2 AND $3 = ANY (flushes)`,
+      [subscription.uid, partition, operationId],
+    );
+    await stepOperations(manager, [{ operationId, delivered, failed: 0 }]);
+  }
+}
+
+/** A subscription fails while one of its partitions does. A new state or reason is announced. */
+export async function setHealth(saving: Saving, report: NonNullable<Change['health']>): Promise<void> {
+  const { transaction, subscription, row, at } = saving;
+  const before = row.health ?? { failingSince: null, lastFailure: null };
+  const failed = 'error' in report;
+  const failingSince = (await setFailing(saving, failed)) ? (before.failingSince ?? at) : null;
+  const lastFailure = failed ? { at, error: report.error } : before.lastFailure;
+  await transaction.manager.query(
+    `UPDATE subscriptions SET health = $2, conditional_writes = $3 WHERE subscription_uid = $1`,
+    [subscription.uid, JSON.stringify({ failingSince, lastFailure }), (failed ? row : report).conditionalWrites],
+  );
+  const isSameReason = lastFailure?.error.code === before.lastFailure?.error.code;
+  if (lastFailure === null || (failingSince === before.failingSince && isSameReason)) return;
+  const news = { ...namesOf(subscription), failingSince, lastFailure };
+  transaction.publishEvent(batchHealthChanged, subscription.uid, news);
+}
+
+/** @returns whether any partition fails now */
+async function setFailing(
+  { transaction, subscription, partition }: Saving,
+  failing: boolean,
+): Promise<boolean> {
+  const others = await transaction.manager.query<unknown[]>(
+    `WITH own AS (UPDATE partitions SET failing = $3 WHERE subscription_uid = $1 AND partition = $2)
+     SELECT 1 FROM partitions WHERE subscription_uid = $1 AND partition <> $2 AND failing LIMIT 1`,
+    [subscription.uid, partition, failing],
+  );
+  return failing || others.length > 0;
+}

@@ -1,0 +1,92 @@
+import type { DataSource } from 'typeorm';
+
+import { afterId, pageOf } from '../../../common/paging.js';
+import type { FilePage, WrittenFile } from '../../../kafka/contracts/batches.contracts.js';
+import type { PageRequest } from '../../../kafka/contracts/delivery-requests.js';
+import type { Progress } from '../domain/progress.js';
+import {
+  findSubscription,
+  lockSubscription,
+  progressOf,
+  type SubscriptionRow,
+} from './subscription-rows.js';
+
+/** A subscription's list keeps this many of its newest files. */
+const LISTED_FILES = 100_000;
+
+interface FileRow extends Omit<WrittenFile, 'writtenAt'> {
+  readonly id: number;
+  readonly writtenAt: Date;
+}
+
+/** The files that subscriptions have written, and their folders. */
+export class FileStore {
+  constructor(private readonly dataSource: DataSource) {}
+
+  /** A page of a subscription's files, oldest first. @throws PageCursorInvalid */
+  async page({ subscriptionUid, limit, after }: PageRequest): Promise<FilePage> {
+    const rows = await this.dataSource.query<FileRow[]>(
+      `SELECT id::float8, url, partition, from_offset::float8 AS "fromOffset",
+         to_offset::float8 AS "toOffset", events::float8, bytes::float8 AS "sizeBytes",
+         written_at AS "writtenAt"
+       FROM files WHERE subscription_uid = $1 AND id > $2::bigint ORDER BY files.id LIMIT $3`,
+      [subscriptionUid, afterId(after), limit + 1],
+    );
+    const { data, nextCursor: next } = pageOf(rows, limit, ({ id }) => [id]);
+    const files = data.map(({ id: _, ...row }) => ({ ...row, writtenAt: row.writtenAt.toISOString() }));
+    return { files, next };
+  }
+
+  /** The progress of a subscription by partition, and its totals, which are not older. */
+  async summary(uid: string): Promise<{
+    readonly progress: ReadonlyMap<number, Progress>;
+    readonly row: SubscriptionRow | undefined;
+  }> {
+    const { manager } = this.dataSource;
+    return { progress: await progressOf(manager, uid), row: await findSubscription(manager, uid) };
+  }
+
+  /**
+   * Closes the hours that all partitions have left.
+   * @param partitions how many the topic has
+   * @returns the paths of the complete folders that have no marker yet, oldest first
+   */
+  completeFolders(uid: string, partitions: number): Promise<readonly string[]> {
+    return this.dataSource.transaction(async (manager) => {
+      await lockSubscription(manager, uid);
+      const progress = await progressOf(manager, uid);
+      const hours = Array.from({ length: partitions }, (_, each) => progress.get(each)?.hour ?? 0);
+      // The caller's count may be old, and an added partition may have a row already.
+      const added = [...progress.values()].filter(
+        ({ place }) => place.topicId === progress.get(0)?.place.topicId,
+      );
+      const rows = await manager.query<{ path: string }[]>(
+        `WITH closed AS (
+           UPDATE subscriptions SET complete_before = $2
+           WHERE subscription_uid = $1 AND complete_before < $2
+         )
+         SELECT path FROM unmarked_folders
+         WHERE subscription_uid = $1 AND ends_at <= $2 ORDER BY ends_at`,
+        [uid, Math.min(...hours, ...added.map(({ hour }) => hour))],
+      );
+      return rows.map(({ path }) => path);
+    });
+  }
+
+  /** Notes that a folder has its marker. */
+  async marked(uid: string, path: string): Promise<void> {
+    await this.dataSource.query(
+      `DELETE FROM unmarked_folders WHERE subscription_uid = $1 AND path = $2`,
+      [uid, path],
+    );
+  }
+
+  /** Removes old files from the lists. They stay at their destinations. */
+  async sweep(): Promise<void> {
+    await this.dataSource.query(
+      `DELETE FROM files f USING subscriptions s
+       WHERE s.files > $1 AND f.subscription_uid = s.subscription_uid AND f.id <= s.files - $1`,
+      [LISTED_FILES],
+    );
+  }
+}

@@ -1,0 +1,78 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import { CLOCK, type Clock } from '../../../common/clock.js';
+import { joinGaps } from '../../../delivery/persistence/gaps.js';
+import { InjectUnitOfWork } from '../../../kafka/transport/outbox/inject-unit-of-work.decorator.js';
+import type { UnitOfWorkTransaction } from '../../../kafka/transport/outbox/transaction.js';
+import type { UnitOfWork } from '../../../kafka/transport/outbox/unit-of-work.js';
+import type { Progress } from '../domain/progress.js';
+import { FileMetrics } from '../file-metrics.js';
+import { Turns } from '../writing/turns.js';
+import type { BatchSubscription, Change, Claim, ProgressStore } from '../writing/writer-ports.js';
+import { addFile, finishFlushes, setHealth } from './change-parts.js';
+import { ensurePartitions, lockSubscription } from './subscription-rows.js';
+
+/** Hundreds of writers may save at one moment. They leave the other connections to requests. */
+const CONNECTIONS = 2;
+
+/** Stores the progress of writers under their owner epochs. */
+@Injectable()
+export class PostgresProgressStore implements ProgressStore {
+  private readonly turns = new Turns(CONNECTIONS);
+
+  constructor(
+    @InjectUnitOfWork('batches') private readonly unitOfWork: UnitOfWork,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly metrics: FileMetrics,
+  ) {}
+
+  async claim(subscription: BatchSubscription, partition: number): Promise<Claim | undefined> {
+    const [[row]] = await this.transaction(async ({ manager }) => {
+      await ensurePartitions(manager, subscription, [partition]);
+      return manager.query<[{ epoch: number; progress: Progress }[]]>(
+        `UPDATE partitions SET epoch = epoch + 1, sought = false
+         WHERE subscription_uid = $1 AND partition = $2 RETURNING epoch::float8, progress`,
+        [subscription.uid, partition],
+      );
+    });
+    return row && { ...row, save: (change) => this.save(subscription, partition, row.epoch, change) };
+  }
+
+  private async save(
+    subscription: BatchSubscription,
+    partition: number,
+    epoch: number,
+    { progress, gaps = [], file, flushed = [], health }: Change,
+  ): Promise<boolean> {
+    const { uid: subscriptionUid, topic } = subscription;
+    const saved = await this.transaction(async (transaction) => {
+      const { manager } = transaction;
+      const row = await lockSubscription(manager, subscriptionUid);
+      const [, changed] = await manager.query<[unknown, number]>(
+        `UPDATE partitions SET progress = $4
+         WHERE subscription_uid = $1 AND partition = $2 AND epoch = $3`,
+        [subscriptionUid, partition, epoch, JSON.stringify(progress)],
+      );
+      if (row === undefined || changed === 0) return false;
+      const saving = { transaction, subscription, partition, row, at: this.clock.now().toISOString() };
+      const met = gaps.map((gap) => ({ subscriptionUid, gap }));
+      await joinGaps(manager, [{ topic, partition, gaps: met }]);
+      if (file !== undefined) await addFile(saving, file);
+      if (health !== undefined) await setHealth(saving, health);
+      await finishFlushes(saving, flushed);
+      return true;
+    });
+    if (saved && file !== undefined) this.metrics.written(file);
+    if (health !== undefined && 'error' in health) this.metrics.failed();
+    return saved;
+  }
+
+  private async transaction<T>(work: (transaction: UnitOfWorkTransaction) => Promise<T>): Promise<T> {
+    const turn = await this.turns.take();
+    try {
+      return await this.unitOfWork.runWithoutWaiting(work);
+    } finally {
+      turn?.end();
+    }
+  }
+}

@@ -1,0 +1,70 @@
+import type { DataSource } from 'typeorm';
+
+import { stepOperations } from '../../../delivery/persistence/operation-steps.js';
+import { runOnce } from '../../../delivery/persistence/operation.store.js';
+import type { SeekRequest } from '../../../kafka/contracts/delivery-requests.js';
+import type { OperationState } from '../../../kafka/contracts/delivery-shapes.js';
+import { movedTo } from '../domain/progress.js';
+import type { BatchSubscription } from '../writing/writer-ports.js';
+import { ensurePartitions, progressOf } from './subscription-rows.js';
+
+/** A partition with a seek or flushes that its writer must notice. */
+export interface PendingRequest {
+  readonly subscriptionUid: string;
+  readonly partition: number;
+  readonly epoch: number;
+  readonly flushes: readonly string[];
+}
+
+/** Stores seeks and flushes. Both return undefined if the subscription was deleted. */
+export class RequestStore {
+  constructor(private readonly dataSource: DataSource) {}
+
+  /** Moves the partitions at once, and raises their epochs so that writers save nothing older. */
+  seek(
+    subscription: BatchSubscription,
+    { operationId, subscriptionUid, topicId, offsets }: SeekRequest,
+  ): Promise<OperationState | undefined> {
+    const partitions = Object.keys(offsets).map(Number);
+    const operation = { id: operationId, subscriptionUid, type: 'seek' } as const;
+    return runOnce(this.dataSource, operation, async (manager) => {
+      await ensurePartitions(manager, subscription, partitions);
+      const stored = await progressOf(manager, subscriptionUid);
+      const moved = partitions.map((each) =>
+        JSON.stringify(movedTo(stored.get(each)!, { topicId, offset: offsets[each]! })),
+      );
+      await manager.query(
+        `UPDATE partitions p SET progress = m.progress, epoch = epoch + 1, sought = true
+         FROM unnest($2::int[], $3::json[]) AS m (partition, progress)
+         WHERE subscription_uid = $1 AND p.partition = m.partition`,
+        [subscriptionUid, partitions, moved],
+      );
+      await stepOperations(manager, [{ operationId, delivered: partitions.length, failed: 0 }]);
+      return partitions.length;
+    });
+  }
+
+  flush(
+    subscription: BatchSubscription,
+    operationId: string,
+    partitions: readonly number[],
+  ): Promise<OperationState | undefined> {
+    const operation = { id: operationId, subscriptionUid: subscription.uid, type: 'flush' } as const;
+    return runOnce(this.dataSource, operation, async (manager) => {
+      await ensurePartitions(manager, subscription, partitions);
+      await manager.query(
+        `UPDATE partitions SET flushes = array_append(flushes, $3)
+         WHERE subscription_uid = $1 AND partition = ANY ($2)`,
+        [subscription.uid, partitions, operationId],
+      );
+      return partitions.length;
+    });
+  }
+
+  pending(): Promise<readonly PendingRequest[]> {
+    return this.dataSource.query(
+      `SELECT subscription_uid AS "subscriptionUid", partition, epoch::float8, flushes
+       FROM partitions WHERE sought OR flushes <> '{}'`,
+    );
+  }
+}

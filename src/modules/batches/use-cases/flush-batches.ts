@@ -1,0 +1,32 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import type { OperationRequest } from '../../../kafka/contracts/delivery-requests.js';
+import type { OperationState } from '../../../kafka/contracts/delivery-shapes.js';
+import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
+import { BatchDirectory } from '../batch-directory.js';
+import { BatchSubscriptionNotFound, FlushRefused } from '../domain/writer.errors.js';
+import { RequestStore } from '../persistence/request.store.js';
+import { WritingProcess } from '../writing/writing-process.js';
+
+/** Starts an operation that is done when every event that the topic has now is in a file. */
+@Injectable()
+export class FlushBatches {
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    private readonly directory: BatchDirectory,
+    private readonly requests: RequestStore,
+    private readonly writing: WritingProcess,
+  ) {}
+
+  /** @throws BatchSubscriptionNotFound, FlushRefused, LogUnavailable, DatabaseUnavailable */
+  async execute({ subscriptionUid, operationId }: OperationRequest): Promise<OperationState> {
+    const subscription = await this.directory.require(subscriptionUid);
+    if (subscription.status !== 'active') throw new FlushRefused(subscription.status);
+    const topic = await this.log.admin.describeTopic(subscription.topic);
+    const partitions = topic?.partitions.map(({ partition }) => partition) ?? [];
+    const operation = await this.requests.flush(subscription, operationId, partitions);
+    if (operation === undefined) throw new BatchSubscriptionNotFound(subscriptionUid);
+    this.writing.wake();
+    return operation;
+  }
+}

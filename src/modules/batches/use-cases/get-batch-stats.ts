@@ -1,0 +1,37 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import { endsOf } from '../../../delivery/subscription-progress.js';
+import type { BatchStats } from '../../../kafka/contracts/batches.contracts.js';
+import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
+import { BatchDirectory } from '../batch-directory.js';
+import { floorOf } from '../domain/progress.js';
+import { FileStore } from '../persistence/file.store.js';
+
+/** Returns a batch subscription's progress, and the state of its destination. */
+@Injectable()
+export class GetBatchStats {
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    private readonly directory: BatchDirectory,
+    private readonly files: FileStore,
+  ) {}
+
+  /** @throws BatchSubscriptionNotFound, LogUnavailable, DatabaseUnavailable */
+  async execute(uid: string): Promise<BatchStats> {
+    const { topic, start } = await this.directory.require(uid);
+    const { row, progress } = await this.files.summary(uid);
+    const partitions = [...(await endsOf(this.log, topic))].map(([partition, endOffset]) => {
+      const stored = progress.get(partition);
+      const floorOffset = stored === undefined ? (start[partition] ?? 0) : floorOf(stored);
+      return { partition, floorOffset, endOffset, lag: Math.max(0, endOffset - floorOffset) };
+    });
+    const { files = 0, events = 0, sizeBytes = 0, completeBefore = 0 } = row ?? {};
+    return {
+      partitions,
+      written: { files, events, sizeBytes },
+      conditionalWrites: row?.conditionalWrites ?? null,
+      completeBefore: completeBefore === 0 ? null : new Date(completeBefore).toISOString(),
+      ...(row?.health ?? { failingSince: null, lastFailure: null }),
+    };
+  }
+}

@@ -1,0 +1,34 @@
+import { Injectable } from '@nestjs/common';
+
+import { soughtPartitions } from '../../../delivery/sought-partitions.js';
+import type { SeekRequest } from '../../../kafka/contracts/delivery-requests.js';
+import type { SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
+import { BatchDirectory } from '../batch-directory.js';
+import { BatchSubscriptionNotFound } from '../domain/writer.errors.js';
+import { RequestStore } from '../persistence/request.store.js';
+import { WritingProcess } from '../writing/writing-process.js';
+import { GetBatchStats } from './get-batch-stats.js';
+
+/** Moves a batch subscription to other offsets. Its open batches are dropped, and its files stay. */
+@Injectable()
+export class SeekBatches {
+  constructor(
+    private readonly directory: BatchDirectory,
+    private readonly getStats: GetBatchStats,
+    private readonly requests: RequestStore,
+    private readonly writing: WritingProcess,
+  ) {}
+
+  /** @throws BatchSubscriptionNotFound, LogUnavailable, DatabaseUnavailable */
+  async execute(seek: SeekRequest): Promise<SeekReply> {
+    const uid = seek.subscriptionUid;
+    const { partitions } = await this.getStats.execute(uid);
+    const present = new Map(partitions.map((each) => [each.partition, each.floorOffset]));
+    const places = { partitions: soughtPartitions(seek.offsets, present) };
+    if (seek.dryRun) return places;
+    const operation = await this.requests.seek(await this.directory.require(uid), seek);
+    if (operation === undefined) throw new BatchSubscriptionNotFound(uid);
+    this.writing.wake();
+    return { ...operation, ...places };
+  }
+}

@@ -1,0 +1,52 @@
+import { Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
+import { ApiBearerAuth, ApiResponse, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
+
+import { CurrentPrincipal } from '../../../../../auth/current-principal.decorator.js';
+import type { Principal } from '../../../../../auth/principal.js';
+import { RequireScope } from '../../../../../auth/require-scope.decorator.js';
+import { PageQuery } from '../../../../../common/http/page-query.js';
+import { objectSchema } from '../../../../../common/openapi/object-schema.js';
+import type { Page } from '../../../../../common/paging.js';
+import { accepted, acceptedHeaders } from '../../../../../delivery/http/accepted.js';
+import { OperationView } from '../../../../../delivery/http/operation.views.js';
+import { writtenFileFields, type WrittenFile } from '../../../../../kafka/contracts/batches.contracts.js';
+import { AskDelivery } from '../../../use-cases/ask-delivery.js';
+
+const filesSchema = objectSchema({
+  data: { type: 'array' as const, items: objectSchema(writtenFileFields) },
+  nextCursor: { type: 'string' as const, nullable: true },
+});
+
+/** The files of a batch subscription. */
+@ApiTags('subscriptions')
+@ApiBearerAuth('key')
+@Controller('subscriptions/:id')
+export class FilesController {
+  constructor(private readonly askDelivery: AskDelivery) {}
+
+  @Get('files')
+  @RequireScope('manage')
+  @ApiResponse({ status: 200, schema: filesSchema })
+  async files(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Query() query: PageQuery,
+  ): Promise<Page<WrittenFile>> {
+    const page = { limit: query.limit, after: query.cursor ?? null };
+    const { files, next } = await this.askDelivery.execute(principal, id, 'files', page);
+    return { data: files, nextCursor: next };
+  }
+
+  @Post('flush')
+  @HttpCode(202)
+  @RequireScope('manage')
+  @ApiResponse({ status: 202, type: OperationView, headers: acceptedHeaders })
+  async flush(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<OperationView> {
+    return accepted(reply, await this.askDelivery.start(principal, id, 'flush', {}));
+  }
+}
