@@ -1,0 +1,41 @@
+import type { FileFormat } from '../../../kafka/contracts/batch-settings.js';
+
+/** The encoded part of a file. It is all that a format needs to continue the file. */
+export interface Encoded {
+  readonly bytes: number;
+  /** The file's footer will be no larger. */
+  readonly footerBytes: number;
+  /** The format's own notes for the footer. */
+  readonly notes: readonly string[];
+}
+
+/** A file before its first block. */
+export const NOTHING_ENCODED: Encoded = { bytes: 0, footerBytes: 0, notes: [] };
+
+/** The next bytes of a file, and the file with them. */
+export interface Block {
+  readonly content: Uint8Array;
+  readonly encoded: Encoded;
+}
+
+/** Encodes a file block by block. It has no state, so a block can be tried and dropped. */
+export interface Format {
+  /** The first block includes the file's header. @param lines rows as NDJSON; may be empty */
+  block(lines: Buffer, before: Encoded): Block;
+  footer(encoded: Encoded): Uint8Array;
+}
+
+/** The size that a file would have at most, if it were finished now. */
+export const sizeOf = ({ bytes, footerBytes }: Encoded): number => bytes + footerBytes;
+
+/** Whether a file is so near its limit that further, ever smaller blocks are not worth their cost. */
+export const isNear = (encoded: Encoded, maxBytes: number): boolean =>
+  sizeOf(encoded) >= 0.95 * maxBytes;
+
+/**
+ * The most that lines add to a file as one block, header and footer included. Deflate stores what
+ * it cannot compress. Parquet is larger than JSON only for very short extensions, but it describes
+ * each column of each block.
+ */
+export const worstCase = (format: FileFormat, lineBytes: number): number =>
+  format === 'ndjson' ? 1.01 * lineBytes + 64 : 1.5 * lineBytes + 8192;

@@ -1,0 +1,66 @@
+import { deserialize, serialize } from 'node:v8';
+import zlib from 'node:zlib';
+
+import { ByteWriter, ParquetWriter } from 'hyparquet-writer';
+
+import type { Format } from './format.js';
+import { columnsOf, schema } from './parquet-columns.js';
+import { lineEnds, type Row } from './row.js';
+
+type RowGroups = ParquetWriter['row_groups'];
+
+/** A new ParquetWriter writes `PAR1` at once. */
+const MAGIC_BYTES = 4;
+/** The numbers of rows and of row groups take more bytes in the footer as they grow. */
+const COUNTER_BYTES = 16;
+
+/** Node has zstd from 22.15 on. Without it, the library rejects the codec. */
+const compressors = {
+  ZSTD: (zlib as { zstdCompressSync?: (bytes: Uint8Array) => Uint8Array }).zstdCompressSync,
+};
+
+/** Notes stay in memory while a file is open, so they are compressed. */
+const toNote = (groups: RowGroups): string =>
+  zlib.deflateRawSync(serialize(groups)).toString('latin1');
+const fromNote = (note: string) =>
+  deserialize(zlib.inflateRawSync(Buffer.from(note, 'latin1'))) as RowGroups;
+
+function footerOf(groups: RowGroups): Uint8Array {
+  const writer = new ByteWriter();
+  const file = new ParquetWriter({ writer, schema, statisticsTruncateLength: 64 });
+  file.row_groups = groups;
+  file.num_rows = groups.reduce((sum, group) => sum + group.num_rows, 0n);
+  void file.finish();
+  return writer.getBytes().subarray(MAGIC_BYTES);
+}
+
+const EMPTY_FOOTER_BYTES = footerOf([]).length;
+
+function* rowsOf(lines: Buffer): Generator<Row> {
+  let start = 0;
+  for (const end of lineEnds(lines)) {
+    yield JSON.parse(lines.toString('utf8', start, end)) as Row;
+    start = end;
+  }
+}
+
+/** Parquet, with a row group for each block. */
+export const parquet = (codec: 'SNAPPY' | 'ZSTD'): Format => ({
+  block(lines, before) {
+    const isFirst = before.bytes === 0;
+    const writer = new ByteWriter();
+    const file = new ParquetWriter({ writer, schema, codec, compressors });
+    if (!isFirst) writer.offset = before.bytes;
+    void file.write({ columnData: columnsOf(rowsOf(lines)), rowGroupSize: Infinity });
+    const rest = isFirst ? COUNTER_BYTES : before.footerBytes - EMPTY_FOOTER_BYTES;
+    return {
+      content: writer.getBytes().subarray(isFirst ? 0 : MAGIC_BYTES),
+      encoded: {
+        bytes: writer.offset,
+        footerBytes: footerOf(file.row_groups).length + rest,
+        notes: [...before.notes, toNote(file.row_groups)],
+      },
+    };
+  },
+  footer: ({ notes }) => footerOf(notes.flatMap(fromNote)),
+});

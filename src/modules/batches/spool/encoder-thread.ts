@@ -1,0 +1,68 @@
+/** The program of the encoder's thread. Only this thread loads the formats. */
+import { createHash } from 'node:crypto';
+import {
+  appendFileSync,
+  closeSync,
+  openSync,
+  readFileSync,
+  readSync,
+  statSync,
+  truncateSync,
+} from 'node:fs';
+import { parentPort } from 'node:worker_threads';
+
+import { fittingBlock } from '../formats/fitting-block.js';
+import type { Format } from '../formats/format.js';
+import { ndjson } from '../formats/ndjson.js';
+import type { EncoderReply, EncoderResult, EncoderTask } from './encoder.js';
+
+async function formatOf({ format, compression }: EncoderTask): Promise<Format> {
+  if (format === 'ndjson') return ndjson;
+  const { parquet } = await import('../formats/parquet.js');
+  return parquet(compression === 'zstd' ? 'ZSTD' : 'SNAPPY');
+}
+
+const sizeOnDisk = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+
+/** An append creates a deleted file again, so only the size reveals the loss. */
+function requireSize(actual: number, expected: number): void {
+  if (actual !== expected)
+    throw new Error(`A file of the spool has ${actual} bytes instead of ${expected}.`);
+}
+
+function sha256Of(path: string): string {
+  const hash = createHash('sha256');
+  const buffer = Buffer.allocUnsafe(64 * 1024);
+  const descriptor = openSync(path, 'r');
+  try {
+    for (let read; (read = readSync(descriptor, buffer)) > 0;)
+      hash.update(buffer.subarray(0, read));
+    return hash.digest('hex');
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+async function run(task: EncoderTask): Promise<EncoderResult> {
+  const { path, linesPath, lineBytes, before, isLast } = task;
+  const format = await formatOf(task);
+  const lines = lineBytes === 0 ? Buffer.alloc(0) : readFileSync(linesPath);
+  requireSize(lines.length, lineBytes);
+  const { content, encoded, taken } = fittingBlock(format, lines, before, task);
+  const added = isLast ? Buffer.concat([content, format.footer(encoded)]) : content;
+  // A thread that crashed may have done a part of this task.
+  if (sizeOnDisk(path) > before.bytes) truncateSync(path, before.bytes);
+  appendFileSync(path, added);
+  const bytes = before.bytes + added.length;
+  requireSize(sizeOnDisk(path), bytes);
+  return { encoded, taken, file: isLast ? { path, bytes, sha256: sha256Of(path) } : undefined };
+}
+
+const reply = (message: EncoderReply): void => parentPort!.postMessage(message, []);
+
+parentPort!.on('message', (task: EncoderTask) => {
+  run(task).then(
+    (result) => reply({ result }),
+    (error: NodeJS.ErrnoException) => reply({ error, code: error.code }),
+  );
+});

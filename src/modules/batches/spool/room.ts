@@ -1,0 +1,77 @@
+import { WaitingLine } from '../../../common/waiting-line.js';
+
+/** A closed draft may wait for a destination that is down. After this time, the next one closes. */
+const PATIENCE_MS = 1000;
+
+/** The part of the room that one draft holds. */
+export interface Share {
+  bytes: number;
+  /** The draft takes no more events. */
+  isClosed: boolean;
+  /** Unset: the draft cannot close early. */
+  readonly onCrowded?: () => void;
+}
+
+/** Counts the spool's bytes, and decides which draft may grow and which one closes. */
+export class Room {
+  private used = 0;
+  private readonly shares = new Set<Share>();
+  private readonly waiting = new WaitingLine<void, true>();
+  private leaving: { readonly share: Share; readonly since: number } | undefined;
+  /** Drafts that cannot close would wait for each other forever, so one may pass the limit. */
+  private exempt: Share | undefined;
+
+  constructor(private readonly maxBytes: number) {}
+
+  get usedBytes(): number {
+    return this.used;
+  }
+
+  /** Whether a draft may grow now. */
+  admits(share: Share): boolean {
+    return this.used < this.maxBytes || this.exempt === share;
+  }
+
+  /** Waits until the draft may grow or is closed. @throws the reason of `signal` */
+  async wait(share: Share, signal: AbortSignal): Promise<void> {
+    const mustWait = (): boolean => !share.isClosed && !this.admits(share);
+    while (mustWait()) {
+      this.makeRoomFor(share);
+      if (mustWait()) await this.waiting.wait(undefined, PATIENCE_MS, signal);
+      signal.throwIfAborted();
+    }
+  }
+
+  /** Sets the size of a draft; 0 removes it. */
+  resize(share: Share, bytes: number): void {
+    const growth = bytes - share.bytes;
+    this.used += growth;
+    share.bytes = bytes;
+    if (bytes > 0) this.shares.add(share);
+    else this.remove(share);
+    if (this.used < this.maxBytes) this.exempt = undefined;
+    if (growth <= 0) this.waiting.serve(() => true);
+  }
+
+  private remove(share: Share): void {
+    this.shares.delete(share);
+    if (this.leaving?.share === share) this.leaving = undefined;
+    if (this.exempt === share) this.exempt = undefined;
+  }
+
+  private makeRoomFor(share: Share): void {
+    const now = performance.now();
+    if (this.leaving !== undefined && now - this.leaving.since < PATIENCE_MS) return;
+    const [largest] = [...this.shares]
+      .filter((each) => !each.isClosed && each.onCrowded !== undefined)
+      .toSorted((a, b) => b.bytes - a.bytes);
+    if (largest === undefined) {
+      if (share.bytes > 0) this.exempt ??= share;
+      return;
+    }
+    largest.isClosed = true;
+    this.leaving = { share: largest, since: now };
+    this.waiting.serve(() => true);
+    largest.onCrowded!();
+  }
+}
