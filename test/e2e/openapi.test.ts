@@ -47,6 +47,8 @@ const ROUTES = [
   'GET /v1/streams/{id}/events',
   'POST /v1/streams/{id}/commit',
   'POST /v1/streams/{id}/tokens',
+  'GET /v1/subscriptions/{id}/files',
+  'POST /v1/subscriptions/{id}/flush',
   'POST /v1/queues/{id}/receive',
   'POST /v1/queues/{id}/ack',
   'POST /v1/queues/{id}/nack',

@@ -6,7 +6,6 @@ import {
 } from '../../kafka/contracts/subscriptions.contracts.js';
 import { InjectStateTable } from '../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateIndex, StateTable } from '../../kafka/transport/state/state-table.js';
-import { TransportUnavailable } from '../../kafka/transport/transport.errors.js';
 import { BatchSubscriptionNotFound } from './domain/writer.errors.js';
 import type { BatchSubscription } from './writing/writer-ports.js';
 
@@ -31,13 +30,8 @@ export class BatchDirectory {
   }
 
   /** Waits up to 1 s for changes that were acknowledged before the call. */
-  async caughtUp(): Promise<void> {
-    try {
-      await this.table.caughtUp();
-    } catch (error) {
-      // A slow state topic must not stop files. A late change applies from the next one.
-      if (!(error instanceof TransportUnavailable)) throw error;
-    }
+  caughtUp(): Promise<boolean> {
+    return this.table.caughtUp();
   }
 
   /** @throws BatchSubscriptionNotFound, TransportUnavailable */

@@ -12,6 +12,7 @@ import { TransportModule } from '../../kafka/transport/transport.module.js';
 import { SubscriptionDeadLettersController } from './http/dead-letters.controller.js';
 import { DeliveriesController } from './http/deliveries.controller.js';
 import { OperationsController } from './http/operations.controller.js';
+import { FilesController } from './kinds/batch/http/files.controller.js';
 import { SecretsController } from './kinds/webhook/http/secrets.controller.js';
 import { SubscriptionActionsController } from './http/subscription-actions.controller.js';
 import { SubscriptionViews } from './http/subscription-views.js';
@@ -107,6 +108,7 @@ const fromSettings: Provider[] = [
   controllers: [
     SubscriptionsController,
     SubscriptionActionsController,
+    FilesController,
     SecretsController,
     SubscriptionDeadLettersController,
     DeliveriesController,

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
+import { flushBatches, getBatchOperation, getBatchStats, listBatchGaps, listFiles, seekBatches, type BatchStats } from '../../../kafka/contracts/batches.contracts.js';
 import type { RequestContract } from '../../../kafka/contracts/contract.js';
 import type {
   AboutSubscription,
@@ -24,12 +25,14 @@ import type {
 import { UnsupportedByKind } from '../domain/subscription.errors.js';
 
 /** A subscription's progress, in the format of its kind. */
-export type SubscriptionStats = StreamStats | QueueStats | DeliveryStats;
+export type SubscriptionStats = StreamStats | QueueStats | DeliveryStats | BatchStats;
 
 /** The requests that modules handle about their subscriptions. */
 interface KindRequests extends Omit<DeliveryRequests, 'stats'> {
   readonly stats: RequestContract<AboutSubscription, SubscriptionStats>;
   readonly test: typeof testWebhook;
+  readonly files: typeof listFiles;
+  readonly flush: typeof flushBatches;
 }
 
 /** The name of a request that a kind may support. */
@@ -47,7 +50,7 @@ const requestsByKind: Readonly<Record<SubscriptionKind, Partial<KindRequests>>> 
   },
   queue: queueRequests,
   webhook: { ...webhookRequests, test: testWebhook },
-  batch: {},
+  batch: { stats: getBatchStats, gaps: listBatchGaps, seek: seekBatches, operation: getBatchOperation, files: listFiles, flush: flushBatches },
 };
 
 /** What a kind lacks if it does not support the request. */
@@ -64,6 +67,8 @@ const subjects: Readonly<Record<KindRequest, string>> = {
   retry: 'waiting events',
   test: 'deliveries to test',
   operation: 'operations',
+  files: 'files',
+  flush: 'files',
 };
 
 /** Sends requests to the module that delivers a kind of subscription. */
