@@ -5,6 +5,21 @@ import { PlaceNames } from '../../delivery/place-names.js';
 import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
 import { TransportModule } from '../../kafka/transport/transport.module.js';
 import { spoolProvider } from './spool/spool.provider.js';
+import { storeOf } from '../../delivery/persistence/delivery-stores.js';
+import { GapList } from '../../delivery/persistence/gap-list.js';
+import { OperationStore } from '../../delivery/persistence/operation.store.js';
+import { BatchDirectory } from './batch-directory.js';
+import { FileMetrics } from './file-metrics.js';
+import { BatchesHandlers } from './kafka/batches.handlers.js';
+import { FileStore } from './persistence/file.store.js';
+import { CreateBatches1798170000000 } from './persistence/migrations/1798170000000-create-batches.js';
+import { PostgresProgressStore } from './persistence/progress.store.js';
+import { RequestStore } from './persistence/request.store.js';
+import { FlushBatches } from './use-cases/flush-batches.js';
+import { GetBatchStats } from './use-cases/get-batch-stats.js';
+import { MarkFolders } from './use-cases/mark-folders.js';
+import { SeekBatches } from './use-cases/seek-batches.js';
+import { WritingProcess } from './writing/writing-process.js';
 
 /** Ranges of the log: the files of subscriptions of kind `batch`, and batch jobs. */
 @Module({
@@ -12,11 +27,11 @@ import { spoolProvider } from './spool/spool.provider.js';
     DatabaseModule.forModule({
       module: 'batches',
       entities: [],
-      migrations: [...transportMigrations],
+      migrations: [...transportMigrations, CreateBatches1798170000000],
     }),
     TransportModule.forModule({ module: 'batches' }),
   ],
-  controllers: [],
-  providers: [PlaceNames, spoolProvider],
+  controllers: [BatchesHandlers,],
+  providers: [...[FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')), BatchDirectory, FileMetrics, FlushBatches, GetBatchStats, MarkFolders, PostgresProgressStore, SeekBatches, WritingProcess, PlaceNames, spoolProvider],
 })
 export class BatchesModule {}

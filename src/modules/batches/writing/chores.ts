@@ -1,6 +1,7 @@
 import { HOUR_MS, hourOf } from '../domain/layout.js';
 import type { BatchBuilder } from './batch-builder.js';
-import type { OwnedPartition } from './owned-partition.js';
+import { checkPlace } from './check-place.js';
+import { Fenced, type OwnedPartition } from './owned-partition.js';
 
 /** An hour stays open for this long after its end, for events that are on their way. */
 const GRACE_MS = 60_000;
@@ -98,8 +99,11 @@ export class Chores {
     this.goal = undefined;
     if (flushes.length > 0 || this.inheritedInMs <= 0) await builder.close();
     if (builder.isOpen) return;
+    await this.save();
+    // The end of a truncated or recreated log says nothing about a place in the former one.
+    if (await checkPlace(owned)) throw new Fenced();
     const passed = Math.max(owned.progress.hour, this.passesHours ? hour : 0);
-    await owned.advance({ place: builder.place, openedAt: null, hour: passed }, { flushed: flushes });
+    await owned.save({ openedAt: null, hour: passed }, { flushed: flushes });
     for (const id of flushes) this.flushes.delete(id);
   }
 }

@@ -2,7 +2,7 @@ import { LogUnavailable } from '../../../kafka/log/log.errors.js';
 import type { Progress } from '../domain/progress.js';
 import type { Change, Claim, WriterServices } from './writer-ports.js';
 
-/** A later claim or a seek has raised the owner epoch. */
+/** A later claim, a seek or a gap has moved the place. The writer must claim it again. */
 export class Fenced extends Error {}
 
 /** A subscription's partition under one claim, and its stored progress. */

@@ -37,8 +37,7 @@ async function play(world: WriterWorld, script: readonly Happening[]): Promise<v
       await world.flush();
     } while (left.length > 0);
     for (const thaw of frozen) thaw();
-    // A writer detects a cut at the next record after its place, at the latest.
-    world.log.append('a'.repeat(8));
+    world.log.append('a');
     await world.flush();
   } finally {
     await world.stop();
