@@ -95,6 +95,7 @@ export async function startInstallation(
         MILLRACE_ADMIN_KEY: ADMIN_KEY,
         MILLRACE_ENCRYPTION_KEY: ENCRYPTION_KEY,
         MILLRACE_WEBHOOK_ALLOW_CIDRS: webhookAllowCidrs,
+        MILLRACE_FILES_ALLOW_CIDRS: '127.0.0.0/8',
         MILLRACE_LOG_LEVEL: process.env['MILLRACE_TEST_LOG_LEVEL'] ?? 'fatal',
       }),
     ),

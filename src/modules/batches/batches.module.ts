@@ -29,11 +29,28 @@ import { WritingProcess } from './writing/writing-process.js';
     DatabaseModule.forModule({
       module: 'batches',
       entities: [],
-      migrations: [...transportMigrations, CreateDirectoryMarkers1798170300000, CreateBatches1798170000000],
+      migrations: [
+        ...transportMigrations,
+        CreateDirectoryMarkers1798170300000,
+        CreateBatches1798170000000,
+      ],
     }),
     TransportModule.forModule({ module: 'batches' }),
   ],
-  controllers: [BatchesHandlers,],
-  providers: [...destinationProviders,...[FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')), BatchDirectory, FileMetrics, FlushBatches, GetBatchStats, MarkFolders, PostgresProgressStore, SeekBatches, WritingProcess, PlaceNames, spoolProvider],
+  controllers: [BatchesHandlers],
+  providers: [
+    ...destinationProviders,
+    ...[FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')),
+    BatchDirectory,
+    FileMetrics,
+    FlushBatches,
+    GetBatchStats,
+    MarkFolders,
+    PostgresProgressStore,
+    SeekBatches,
+    WritingProcess,
+    PlaceNames,
+    spoolProvider,
+  ],
 })
 export class BatchesModule {}

@@ -2,6 +2,7 @@ import type { MillraceClient } from '../../support/client.js';
 import { badInputStory } from './bad-input.js';
 import { commandsStory } from './commands.js';
 import { everyKindStory } from './every-kind.js';
+import { filesStory } from './files.js';
 import { keysStory } from './keys.js';
 import { publishingStory } from './publishing.js';
 import { queueSettingsStory } from './queues-settings.js';
@@ -37,7 +38,7 @@ export const storiesBetweenModules: readonly Story[] = [
   keysStory,
   // `catalog` asks `subscriptions` before it deletes a topic, and `ingest` follows `catalog`.
   topicsStory,
-  // `streams`, `queues` and `webhooks` follow `subscriptions`.
+  // `streams`, `queues`, `webhooks` and `batches` follow `subscriptions`.
   everyKindStory,
   streamsStory,
   webhookPausingStory,
@@ -51,6 +52,7 @@ export const storiesBetweenModules: readonly Story[] = [
 export const stories: readonly Story[] = [
   ...storiesBetweenModules,
   badInputStory,
+  filesStory,
   publishingStory,
   queuesStory,
   queueSettingsStory,

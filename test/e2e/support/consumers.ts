@@ -2,7 +2,9 @@
 import type { SubscriptionKind } from '../../../src/kafka/contracts/subscriptions.contracts.js';
 import type { MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
+import { labelsIn } from '../../support/file-rows.js';
 import { LabelledReceiver } from '../../support/labelled-receiver.js';
+import { S3StandIn } from '../../support/s3-stand-in.js';
 import { envelopes, SseConnection } from '../../support/sse.js';
 import { labelsOf, QueueWorker } from './queue-worker.js';
 import type { WebhookStats } from './webhooks.js';
@@ -80,9 +82,23 @@ const webhook: OpenConsumer = async (millrace, id, create) => {
   return { taken: endpoint.taken, isPaused, close: () => endpoint.close() };
 };
 
+const batch: OpenConsumer = async (millrace, id, create) => {
+  const s3 = await S3StandIn.start();
+  const taken: string[] = [];
+  s3.script = ({ method, isFile, url, body }, serve) => {
+    if (method === 'PUT' && isFile && !s3.objects.has(url)) taken.push(...labelsIn(body));
+    return serve();
+  };
+  await create({ batch: { maxEvents: 1, files: { url: 's3://lake', s3: s3.settings } } });
+  const isPaused = async (): Promise<boolean> =>
+    (await millrace.call('POST', `/v1/subscriptions/${id}/flush`)).status === 409;
+  return { taken, isPaused, close: () => s3.stop() };
+};
+
 /** The compiler requires a consumer for a new kind. */
 export const consumers: Readonly<Record<SubscriptionKind, OpenConsumer>> = {
   stream,
   queue,
   webhook,
+  batch,
 };

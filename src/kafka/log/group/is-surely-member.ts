@@ -5,4 +5,5 @@ import type { PartitionGroup } from '../event-log.js';
  * partitions. @param nowMs on the monotonic clock
  */
 export const isSurelyMember = (group: PartitionGroup | undefined, nowMs: number): boolean =>
-  group?.lastHeartbeatAt !== undefined && nowMs - group.lastHeartbeatAt < group.sessionTimeoutMs / 2;
+  group?.lastHeartbeatAt !== undefined &&
+  nowMs - group.lastHeartbeatAt < group.sessionTimeoutMs / 2;

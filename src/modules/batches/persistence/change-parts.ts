@@ -62,7 +62,10 @@ export async function finishFlushes(
 }
 
 /** A subscription fails while one of its partitions does. A new state or reason is announced. */
-export async function setHealth(saving: Saving, report: NonNullable<Change['health']>): Promise<void> {
+export async function setHealth(
+  saving: Saving,
+  report: NonNullable<Change['health']>,
+): Promise<void> {
   const { transaction, subscription, row, at } = saving;
   const before = row.health ?? { failingSince: null, lastFailure: null };
   const failed = 'error' in report;
@@ -70,7 +73,11 @@ export async function setHealth(saving: Saving, report: NonNullable<Change['heal
   const lastFailure = failed ? { at, error: report.error } : before.lastFailure;
   await transaction.manager.query(
     `UPDATE subscriptions SET health = $2, conditional_writes = $3 WHERE subscription_uid = $1`,
-    [subscription.uid, JSON.stringify({ failingSince, lastFailure }), (failed ? row : report).conditionalWrites],
+    [
+      subscription.uid,
+      JSON.stringify({ failingSince, lastFailure }),
+      (failed ? row : report).conditionalWrites,
+    ],
   );
   const isSameReason = lastFailure?.error.code === before.lastFailure?.error.code;
   if (lastFailure === null || (failingSince === before.failingSince && isSameReason)) return;

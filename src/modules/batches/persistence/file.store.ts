@@ -33,7 +33,10 @@ export class FileStore {
       [subscriptionUid, afterId(after), limit + 1],
     );
     const { data, nextCursor: next } = pageOf(rows, limit, ({ id }) => [id]);
-    const files = data.map(({ id: _, ...row }) => ({ ...row, writtenAt: row.writtenAt.toISOString() }));
+    const files = data.map(({ id: _, ...row }) => ({
+      ...row,
+      writtenAt: row.writtenAt.toISOString(),
+    }));
     return { files, next };
   }
 

@@ -35,7 +35,9 @@ export class PostgresProgressStore implements ProgressStore {
         [subscription.uid, partition],
       );
     });
-    return row && { ...row, save: (change) => this.save(subscription, partition, row.epoch, change) };
+    return (
+      row && { ...row, save: (change) => this.save(subscription, partition, row.epoch, change) }
+    );
   }
 
   private async save(
@@ -54,7 +56,13 @@ export class PostgresProgressStore implements ProgressStore {
         [subscriptionUid, partition, epoch, JSON.stringify(progress)],
       );
       if (row === undefined || changed === 0) return false;
-      const saving = { transaction, subscription, partition, row, at: this.clock.now().toISOString() };
+      const saving = {
+        transaction,
+        subscription,
+        partition,
+        row,
+        at: this.clock.now().toISOString(),
+      };
       const met = gaps.map((gap) => ({ subscriptionUid, gap }));
       await joinGaps(manager, [{ topic, partition, gaps: met }]);
       if (file !== undefined) await addFile(saving, file);
@@ -67,7 +75,9 @@ export class PostgresProgressStore implements ProgressStore {
     return saved;
   }
 
-  private async transaction<T>(work: (transaction: UnitOfWorkTransaction) => Promise<T>): Promise<T> {
+  private async transaction<T>(
+    work: (transaction: UnitOfWorkTransaction) => Promise<T>,
+  ): Promise<T> {
     const turn = await this.turns.take();
     try {
       return await this.unitOfWork.runWithoutWaiting(work);

@@ -49,7 +49,11 @@ export class RequestStore {
     operationId: string,
     partitions: readonly number[],
   ): Promise<OperationState | undefined> {
-    const operation = { id: operationId, subscriptionUid: subscription.uid, type: 'flush' } as const;
+    const operation = {
+      id: operationId,
+      subscriptionUid: subscription.uid,
+      type: 'flush',
+    } as const;
     return runOnce(this.dataSource, operation, async (manager) => {
       await ensurePartitions(manager, subscription, partitions);
       await manager.query(

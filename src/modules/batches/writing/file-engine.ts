@@ -16,8 +16,10 @@ const READERS_PER_SUBSCRIPTION = 2;
 const NEXT_WARNING_AFTER_MS = 60_000;
 
 /** Dependencies of the engine. */
-export interface FileEngineOptions
-  extends Omit<WriterServices, 'subscription' | 'destination' | 'turns' | 'isMember'> {
+export interface FileEngineOptions extends Omit<
+  WriterServices,
+  'subscription' | 'destination' | 'turns' | 'isMember'
+> {
   readonly groupId: string;
   readonly eventLog: EventLog;
   readonly destinations: Destinations;

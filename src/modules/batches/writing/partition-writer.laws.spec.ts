@@ -4,11 +4,22 @@ import { cases } from '../../../../test/support/property-cases.js';
 import type { LogRecord } from '../../../kafka/log/event-log.js';
 import { until, WriterWorld } from './testing/writer-world.js';
 
-type Happening = 'nothing' | 'fail' | 'freeze' | 'thaw' | 'usurp' | 'crowd' | 'append' | 'expire' | 'truncate' | 'recreate';
+type Happening =
+  | 'nothing'
+  | 'fail'
+  | 'freeze'
+  | 'thaw'
+  | 'usurp'
+  | 'crowd'
+  | 'append'
+  | 'expire'
+  | 'truncate'
+  | 'recreate';
 
 const faults: readonly Happening[] = ['fail', 'freeze', 'thaw', 'usurp', 'crowd', 'append'];
 const labelOf = ({ key }: LogRecord): string => String(key);
-const matching = (records: readonly LogRecord[]) => records.filter((each) => labelOf(each).startsWith('a'));
+const matching = (records: readonly LogRecord[]) =>
+  records.filter((each) => labelOf(each).startsWith('a'));
 
 /** Lets one thing happen at each step of the writers. A writer that stays frozen has crashed. */
 async function play(world: WriterWorld, script: readonly Happening[]): Promise<void> {
@@ -54,7 +65,10 @@ function expectTiled(world: WriterWorld): void {
   const { files, contents, log, gaps } = world;
   expectListed(world);
   expect(gaps).toEqual([]);
-  expect([...files.map((each) => each.fromOffset), log.endOffset]).toEqual([0, ...files.map((each) => each.toOffset)]);
+  expect([...files.map((each) => each.fromOffset), log.endOffset]).toEqual([
+    0,
+    ...files.map((each) => each.toOffset),
+  ]);
   const ranges = files.map(({ fromOffset, toOffset }) =>
     matching(log.history).filter(({ offset }) => offset >= fromOffset && offset < toOffset),
   );
@@ -67,55 +81,83 @@ const limits = fc.record({
   maxSeconds: fc.constantFrom(0.001, 86_400),
 });
 const scripts = (happenings: readonly Happening[]) =>
-  fc.array(fc.oneof({ weight: 5, arbitrary: fc.constant<Happening>('nothing') }, fc.constantFrom(...happenings)), { maxLength: 120, size: 'max' });
+  fc.array(
+    fc.oneof(
+      { weight: 5, arbitrary: fc.constant<Happening>('nothing') },
+      fc.constantFrom(...happenings),
+    ),
+    { maxLength: 120, size: 'max' },
+  );
 
 const TIMEOUT_MS = 300_000;
 
 describe('the files of a partition', () => {
-  it.each(['fail', 'freeze', 'usurp'] as const)('tile the log after a %s at each step', async (fault) => {
-    for (let step = 0; step < 30; step += 1) {
-      const world = new WriterWorld({ maxEvents: 3 });
-      await play(world, [...Array<Happening>(step).fill('nothing'), fault]);
-      expectTiled(world);
-    }
-  }, TIMEOUT_MS);
-
-  it('tile the log and keep their limits, whatever happens to their writers', () =>
-    fc.assert(
-      fc.asyncProperty(limits, scripts(faults), async (settings, script) => {
-        const world = new WriterWorld(settings);
-        await play(world, script);
+  it.each(['fail', 'freeze', 'usurp'] as const)(
+    'tile the log after a %s at each step',
+    async (fault) => {
+      for (let step = 0; step < 30; step += 1) {
+        const world = new WriterWorld({ maxEvents: 3 });
+        await play(world, [...Array<Happening>(step).fill('nothing'), fault]);
         expectTiled(world);
-        const largest = Math.max(...world.files.map(({ events }) => events));
-        expect(largest).toBeLessThanOrEqual(Math.min(settings.maxEvents, settings.maxBytes));
-      }),
-      { numRuns: cases(300) },
-    ), TIMEOUT_MS);
+      }
+    },
+    TIMEOUT_MS,
+  );
 
-  it('hold each event once, unless a gap reports that retention took it', () =>
-    fc.assert(
-      fc.asyncProperty(limits, scripts([...faults, 'expire']), async (settings, script) => {
-        const world = new WriterWorld(settings);
-        await play(world, script);
-        expectListed(world);
-        const kept = matching(world.log.history).filter(
-          ({ offset }) => !world.gaps.some(({ from, to }) => offset >= from && offset < to),
-        );
-        expect(world.contents.flat()).toEqual(kept.map(labelOf));
-      }),
-      { numRuns: cases(300) },
-    ), TIMEOUT_MS);
+  it(
+    'tile the log and keep their limits, whatever happens to their writers',
+    () =>
+      fc.assert(
+        fc.asyncProperty(limits, scripts(faults), async (settings, script) => {
+          const world = new WriterWorld(settings);
+          await play(world, script);
+          expectTiled(world);
+          const largest = Math.max(...world.files.map(({ events }) => events));
+          expect(largest).toBeLessThanOrEqual(Math.min(settings.maxEvents, settings.maxBytes));
+        }),
+        { numRuns: cases(300) },
+      ),
+    TIMEOUT_MS,
+  );
 
-  it('hold no event twice, and all that a cut or recreated log has now', () =>
-    fc.assert(
-      fc.asyncProperty(limits, scripts([...faults, 'truncate', 'recreate']), async (settings, script) => {
-        const world = new WriterWorld(settings);
-        await play(world, script);
-        expectListed(world);
-        const written = world.contents.flat();
-        expect(written).toEqual([...new Set(written)]);
-        expect(written).toEqual(expect.arrayContaining(matching(world.log.records).map(labelOf)));
-      }),
-      { numRuns: cases(300) },
-    ), TIMEOUT_MS);
+  it(
+    'hold each event once, unless a gap reports that retention took it',
+    () =>
+      fc.assert(
+        fc.asyncProperty(limits, scripts([...faults, 'expire']), async (settings, script) => {
+          const world = new WriterWorld(settings);
+          await play(world, script);
+          expectListed(world);
+          const kept = matching(world.log.history).filter(
+            ({ offset }) => !world.gaps.some(({ from, to }) => offset >= from && offset < to),
+          );
+          expect(world.contents.flat()).toEqual(kept.map(labelOf));
+        }),
+        { numRuns: cases(300) },
+      ),
+    TIMEOUT_MS,
+  );
+
+  it(
+    'hold no event twice, and all that a cut or recreated log has now',
+    () =>
+      fc.assert(
+        fc.asyncProperty(
+          limits,
+          scripts([...faults, 'truncate', 'recreate']),
+          async (settings, script) => {
+            const world = new WriterWorld(settings);
+            await play(world, script);
+            expectListed(world);
+            const written = world.contents.flat();
+            expect(written).toEqual([...new Set(written)]);
+            expect(written).toEqual(
+              expect.arrayContaining(matching(world.log.records).map(labelOf)),
+            );
+          },
+        ),
+        { numRuns: cases(300) },
+      ),
+    TIMEOUT_MS,
+  );
 });

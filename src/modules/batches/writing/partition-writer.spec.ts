@@ -24,7 +24,9 @@ describe('a partition writer', () => {
     start({ maxSeconds: 0.01 });
     world.log.append('aa', at('09:59'));
     await until(() => world.files.length === 1);
-    expect(world.files[0]!.url).toMatch(/^date=2026-10-25\/hour=09\/p0-0{16}-0{15}2-[0-9a-f]{12}\.ndjson\.gz$/);
+    expect(world.files[0]!.url).toMatch(
+      /^date=2026-10-25\/hour=09\/p0-0{16}-0{15}2-[0-9a-f]{12}\.ndjson\.gz$/,
+    );
   });
 
   it('does not let restarts delay a batch, or cut it short', async () => {
@@ -77,7 +79,10 @@ describe('a partition writer', () => {
     world.subscription = {
       ...world.subscription,
       settings: { ...settings, maxEvents: 1 },
-      filters: [...filters, { number: 2, from: { 0: 1 }, filter: { prefix: { partitionkey: 'b' } } }],
+      filters: [
+        ...filters,
+        { number: 2, from: { 0: 1 }, filter: { prefix: { partitionkey: 'b' } } },
+      ],
     };
     world.startWriter();
     await world.flush();
@@ -87,15 +92,18 @@ describe('a partition writer', () => {
   it.each([
     ['before write', ['a2'], [{ reason: 'expired', from: 0, to: 2 }]],
     ['after write', ['a0', 'a1', 'a2'], []],
-  ] as const)('reports only what retention took from a file after a crash %s', async (step, labels, gaps) => {
-    start({ maxEvents: 3 });
-    world.log.append('aaa');
-    await crashAt(step);
-    world.log.expire(2);
-    world.startWriter();
-    await world.flush();
-    expect(world).toMatchObject({ contents: [labels], gaps, files: [{ events: labels.length }] });
-  });
+  ] as const)(
+    'reports only what retention took from a file after a crash %s',
+    async (step, labels, gaps) => {
+      start({ maxEvents: 3 });
+      world.log.append('aaa');
+      await crashAt(step);
+      world.log.expire(2);
+      world.startWriter();
+      await world.flush();
+      expect(world).toMatchObject({ contents: [labels], gaps, files: [{ events: labels.length }] });
+    },
+  );
 
   it('lists a sealed file although a seek came between, and then uses another name', async () => {
     start({ maxEvents: 2 });
@@ -121,7 +129,9 @@ describe('a partition writer', () => {
     const { reads } = world.log;
     await until(() => failures > 5);
     expect([world.log.reads, world.drafts.size, floorOf(world.progress)]).toEqual([reads, 0, 0]);
-    expect(world.health).toEqual({ error: { code: 'BATCHES.FILES_NOT_WRITTEN', message: expect.not.stringContaining('path') } });
+    expect(world.health).toEqual({
+      error: { code: 'BATCHES.FILES_NOT_WRITTEN', message: expect.not.stringContaining('path') },
+    });
     world.onStep = () => undefined;
     await world.flush();
     expect([world.contents.flat().length, world.health]).toEqual([6, { conditionalWrites: true }]);

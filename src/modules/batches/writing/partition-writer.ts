@@ -41,7 +41,13 @@ export class PartitionWriter {
   }
 
   /** Passes on what users have requested. A seek has raised the epoch. */
-  notice({ epoch, flushes }: { readonly epoch: number; readonly flushes: readonly string[] }): void {
+  notice({
+    epoch,
+    flushes,
+  }: {
+    readonly epoch: number;
+    readonly flushes: readonly string[];
+  }): void {
     if (epoch > (this.owned?.epoch ?? Infinity)) this.collector?.stop();
     else this.collector?.flush(flushes);
   }

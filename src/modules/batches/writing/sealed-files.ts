@@ -45,7 +45,13 @@ export async function writeBatch(owned: OwnedPartition, batch: Batch, end: Place
     recordHeaders,
     contents: [{ events: batch.events, bytes: file.bytes, gaps: [] }],
   };
-  await owned.advance({ place: end, rangeFrom: end.offset, hour: batch.hour, openedAt: null, seal });
+  await owned.advance({
+    place: end,
+    rangeFrom: end.offset,
+    hour: batch.hour,
+    openedAt: null,
+    seal,
+  });
   await writeAndCommit(owned, seal, file);
 }
 

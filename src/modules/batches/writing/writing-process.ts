@@ -26,7 +26,7 @@ import type { WriterTimes } from './writer-ports.js';
 const times: WriterTimes = { lingerMs: 50, saveMs: 5_000, backOffMs: 200, handOverMs: 5_000 };
 const LOOK_EVERY_MS = 1_000;
 const MIRROR_EVERY_MS = 5_000;
-const MARK_EVERY_MS = 10_000;
+const MARK_EVERY_MS = 5_000;
 const SWEEP_EVERY_MS = 600_000;
 
 /** Runs the file engine and its periodic work for the lifetime of the process. */
@@ -88,12 +88,6 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     this.asked.wake();
   }
 
-  /** Marks the complete folders of this process's subscriptions. Never rejects. */
-  async mark(): Promise<void> {
-    const { signal } = this.ended;
-    await Promise.all(this.engine.led.map((each) => this.markFolders.execute(each, signal)));
-  }
-
   private async begin(): Promise<void> {
     const { engine, directory } = this;
     await this.tables.complete();
@@ -102,10 +96,14 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     await Promise.all([
       this.repeat('Reading seeks and flushes', LOOK_EVERY_MS, () => this.look(), this.asked),
       this.repeat('Committing floors to Kafka', MIRROR_EVERY_MS, () => engine.mirrorFloors()),
-      // Without waiting, so that a hanging destination does not delay the markers of others.
-      this.repeat('Marking folders', MARK_EVERY_MS, async () => void this.mark()),
+      this.repeat('Marking folders', MARK_EVERY_MS, async () => this.mark()),
       this.repeat('Shortening the lists of files', SWEEP_EVERY_MS, () => this.files.sweep()),
     ]);
+  }
+
+  /** Does not wait, so that a hanging destination does not delay the markers of others. */
+  private mark(): void {
+    for (const each of this.engine.led) void this.markFolders.execute(each, this.ended.signal);
   }
 
   private async look(): Promise<void> {

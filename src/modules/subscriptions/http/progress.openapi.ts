@@ -88,18 +88,18 @@ const attemptFault = {
 };
 
 const health = {
-    failingSince: {
-      ...time,
-      nullable: true,
-      description: 'Time of the first failure since the last success; null: none.',
-    },
-    lastFailure: {
-      ...objectSchema(
-        { at: time, error: attemptFault },
-        'The last failed attempt; null: none ever failed.',
-      ),
-      nullable: true,
-    },
+  failingSince: {
+    ...time,
+    nullable: true,
+    description: 'Time of the first failure since the last success; null: none.',
+  },
+  lastFailure: {
+    ...objectSchema(
+      { at: time, error: attemptFault },
+      'The last failed attempt; null: none ever failed.',
+    ),
+    nullable: true,
+  },
 };
 
 const webhookStats = objectSchema(
@@ -152,7 +152,12 @@ const batchStats = objectSchema(
 
 /** A subscription's progress per partition. */
 export const statsSchema = {
-  oneOf: [streamStats, objectSchema(queueStatsFields, 'For kind `queue`.'), webhookStats, batchStats],
+  oneOf: [
+    streamStats,
+    objectSchema(queueStatsFields, 'For kind `queue`.'),
+    webhookStats,
+    batchStats,
+  ],
 };
 
 /** Events that the subscription did not get, because they were gone or unreadable. */

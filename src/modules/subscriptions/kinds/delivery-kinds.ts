@@ -1,6 +1,14 @@
 import { Injectable } from '@nestjs/common';
 
-import { flushBatches, getBatchOperation, getBatchStats, listBatchGaps, listFiles, seekBatches, type BatchStats } from '../../../kafka/contracts/batches.contracts.js';
+import {
+  flushBatches,
+  getBatchOperation,
+  getBatchStats,
+  listBatchGaps,
+  listFiles,
+  seekBatches,
+  type BatchStats,
+} from '../../../kafka/contracts/batches.contracts.js';
 import type { RequestContract } from '../../../kafka/contracts/contract.js';
 import type {
   AboutSubscription,
@@ -50,7 +58,14 @@ const requestsByKind: Readonly<Record<SubscriptionKind, Partial<KindRequests>>> 
   },
   queue: queueRequests,
   webhook: { ...webhookRequests, test: testWebhook },
-  batch: { stats: getBatchStats, gaps: listBatchGaps, seek: seekBatches, operation: getBatchOperation, files: listFiles, flush: flushBatches },
+  batch: {
+    stats: getBatchStats,
+    gaps: listBatchGaps,
+    seek: seekBatches,
+    operation: getBatchOperation,
+    files: listFiles,
+    flush: flushBatches,
+  },
 };
 
 /** What a kind lacks if it does not support the request. */

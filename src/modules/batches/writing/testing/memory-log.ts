@@ -1,5 +1,10 @@
 import { WaitingLine } from '../../../../common/waiting-line.js';
-import type { LogRecord, LogSlice, PartitionReader, PartitionReadOptions } from '../../../../kafka/log/event-log.js';
+import type {
+  LogRecord,
+  LogSlice,
+  PartitionReader,
+  PartitionReadOptions,
+} from '../../../../kafka/log/event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone } from '../../../../kafka/log/log.errors.js';
 import { recordAt } from '../../../../kafka/log/testing/log-record.js';
 import type { WriterServices } from '../writer-ports.js';
@@ -81,8 +86,18 @@ export class MemoryLog {
     if (from < startOffset || from > endOffset)
       throw new LogOffsetOutOfRange({ requested: from, startOffset, endOffset });
     const epoch = this.epochStarts.findLastIndex((start) => start <= from);
-    const nextOffset = Math.min(from + SLICE_RECORDS, endOffset, ...this.epochStarts.slice(epoch + 1));
+    const nextOffset = Math.min(
+      from + SLICE_RECORDS,
+      endOffset,
+      ...this.epochStarts.slice(epoch + 1),
+    );
     const records = this.records.filter(({ offset }) => offset >= from && offset < nextOffset);
-    return { records, nextOffset, startOffset, endOffset, leaderEpoch: nextOffset > from ? epoch : -1 };
+    return {
+      records,
+      nextOffset,
+      startOffset,
+      endOffset,
+      leaderEpoch: nextOffset > from ? epoch : -1,
+    };
   }
 }

@@ -10,7 +10,8 @@ import type { BatchSubscription, Change, Claim } from '../writer-ports.js';
 import { MemoryLog } from './memory-log.js';
 
 /** A moment before or after a call that leaves the process. */
-export type Step = `${'before' | 'after'} ${'claim' | 'save' | 'seal' | 'commit' | 'probe' | 'write' | 'append'}`;
+export type Step =
+  `${'before' | 'after'} ${'claim' | 'save' | 'seal' | 'commit' | 'probe' | 'write' | 'append'}`;
 
 const PATIENCE_MS = 20_000;
 
@@ -20,7 +21,10 @@ export async function until(holds: () => unknown): Promise<void> {
     if (Date.now() > end) throw new Error(`Never true: ${String(holds)}`);
 }
 
-const subscriptionWith = (limits: Partial<BatchSettings>, successMarker: boolean): BatchSubscription => ({
+const subscriptionWith = (
+  limits: Partial<BatchSettings>,
+  successMarker: boolean,
+): BatchSubscription => ({
   uid: 'uid',
   id: 'lake',
   kind: 'batch',
@@ -38,7 +42,14 @@ const subscriptionWith = (limits: Partial<BatchSettings>, successMarker: boolean
     maxEvents: 1_000,
     maxBytes: 1_000,
     maxSeconds: 86_400,
-    files: { url: '', format: 'ndjson', compression: 'gzip', partitionBy: 'hour', successMarker, s3: null },
+    files: {
+      url: '',
+      format: 'ndjson',
+      compression: 'gzip',
+      partitionBy: 'hour',
+      successMarker,
+      s3: null,
+    },
     ...limits,
   },
 });
@@ -131,7 +142,11 @@ export class WriterWorld {
   private claim(): Claim {
     const epoch = (this.epoch += 1);
     const save = (change: Change): Promise<boolean> => {
-      const name = change.file ? 'commit' : change.progress.seal && !change.health ? 'seal' : 'save';
+      const name = change.file
+        ? 'commit'
+        : change.progress.seal && !change.health
+          ? 'seal'
+          : 'save';
       return this.call(name, () => epoch === this.epoch && this.apply(change));
     };
     return { epoch, progress: this.progress, save };

@@ -10,7 +10,10 @@ import { objectSchema } from '../../../../../common/openapi/object-schema.js';
 import type { Page } from '../../../../../common/paging.js';
 import { accepted, acceptedHeaders } from '../../../../../delivery/http/accepted.js';
 import { OperationView } from '../../../../../delivery/http/operation.views.js';
-import { writtenFileFields, type WrittenFile } from '../../../../../kafka/contracts/batches.contracts.js';
+import {
+  writtenFileFields,
+  type WrittenFile,
+} from '../../../../../kafka/contracts/batches.contracts.js';
 import { AskDelivery } from '../../../use-cases/ask-delivery.js';
 
 const filesSchema = objectSchema({

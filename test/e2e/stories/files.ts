@@ -1,0 +1,151 @@
+import { Kafka, logLevel, Partitioners } from 'kafkajs';
+
+import type { Page } from '../../../src/common/paging.js';
+import {
+  fileWritten,
+  type BatchStats,
+  type WrittenFile,
+} from '../../../src/kafka/contracts/batches.contracts.js';
+import type { EndpointHealth } from '../../../src/kafka/contracts/delivery-shapes.js';
+import { uniqueName, type MillraceClient } from '../../support/client.js';
+import { eventually } from '../../support/eventually.js';
+import { labelsIn, rowsOf } from '../../support/file-rows.js';
+import { ForeignProgram } from '../../support/foreign-program.js';
+import { labels } from '../../support/labelled-receiver.js';
+import { s3Error, S3StandIn } from '../../support/s3-stand-in.js';
+import { finished } from '../support/operations.js';
+import { publishLabels } from '../support/webhooks.js';
+
+/** Subscriptions of kind `batch`. */
+export function filesStory(millrace: () => MillraceClient): void {
+  describe('a batch subscription', () => {
+    let s3: S3StandIn;
+    let [topic, id, path] = ['', '', ''];
+
+    beforeEach(async () => {
+      s3 = await S3StandIn.start();
+      topic = await millrace().createTopic({ partitions: 2 });
+      id = uniqueName('lake');
+      path = `/v1/subscriptions/${id}`;
+    });
+    afterEach(async () => {
+      await millrace().must('DELETE', path);
+      await s3.stop();
+    });
+
+    const subscribe = (limits: object, more: object = {}) => {
+      const batch = { ...limits, files: { url: 's3://lake/events', s3: s3.settings, ...more } };
+      return millrace().must('PUT', path, {
+        json: { topic, kind: 'batch', start: 'earliest', batch },
+      });
+    };
+    const flush = async () => finished(millrace(), await millrace().call('POST', `${path}/flush`));
+    const list = (query = '') => millrace().must<Page<WrittenFile>>('GET', `${path}/files${query}`);
+    const stats = () => millrace().must<BatchStats>('GET', `${path}/stats`);
+    const contents = async () =>
+      (await list()).data.map(({ url }) => labelsIn(s3.objects.get(url)!));
+    const health = (failing: boolean) =>
+      eventually(
+        () => millrace().must<EndpointHealth>('GET', path),
+        ({ failingSince }) => (failingSince !== null) === failing,
+      );
+
+    it('writes full batches and the rest by its timer, and lists and announces them', async () => {
+      const program = await ForeignProgram.start(millrace().installation, [fileWritten]);
+      await publishLabels(millrace(), topic, ...labels('k', 5));
+      await subscribe({ maxEvents: 2, maxSeconds: 1 });
+      const announced = await program
+        .event(fileWritten, (file) => file.subscriptionId === id && file.toOffset === 5)
+        .finally(() => program.stop());
+      expect(await contents()).toEqual([['k1', 'k2'], ['k3', 'k4'], ['k5']]);
+      const { nextCursor } = await list('?limit=2');
+      const [last] = (await list(`?cursor=${nextCursor}`)).data;
+      expect(last).toMatchObject({
+        fromOffset: 4,
+        events: 1,
+        sizeBytes: s3.objects.get(last!.url)!.length,
+      });
+      expect(announced).toMatchObject({ ...last });
+      expect(await stats()).toMatchObject({
+        written: { files: 3, events: 5 },
+        partitions: [{ lag: 0 }, { lag: 0 }],
+        conditionalWrites: true,
+      });
+    });
+
+    it('shows wrong credentials as its state, and loses nothing', async () => {
+      s3.condition = 'ignored';
+      await subscribe({}, { s3: { ...s3.settings, accessKeyId: 'wrong' } });
+      await publishLabels(millrace(), topic, 'k1', 'k2');
+      expect((await health(true)).lastFailure?.error.message).toContain('InvalidAccessKeyId');
+      expect(await stats()).toMatchObject({
+        failingSince: expect.any(String),
+        written: { files: 0 },
+      });
+      await subscribe({});
+      expect(await flush()).toMatchObject({ type: 'flush', total: 2, delivered: 2 });
+      await health(false);
+      expect(await contents()).toEqual([['k1', 'k2']]);
+      expect(await stats()).toMatchObject({ failingSince: null, conditionalWrites: false });
+    });
+
+    it('writes a sealed range once if the store has kept the file but reported an error', async () => {
+      s3.script = ({ isFile }, serve) => {
+        const reply = serve();
+        return isFile ? s3Error(403, 'AccessDenied') : reply;
+      };
+      await subscribe({ maxEvents: 2 });
+      await publishLabels(millrace(), topic, 'k1', 'k2', 'k3');
+      await health(true);
+      await subscribe({ maxEvents: 100 });
+      s3.script = (_, serve) => serve();
+      await flush();
+      expect(await contents()).toEqual([['k1', 'k2'], ['k3']]);
+      expect(new Set(s3.uploads.map(({ url }) => url)).size).toBe(2);
+    });
+
+    it('marks an hour after the files of all partitions, and adds nothing to it later', async () => {
+      const time = new Date(Date.now() - 3 * 3_600_000).toISOString();
+      const folder = `s3://lake/events/${id}/date=${time.slice(0, 10)}/hour=${time.slice(11, 13)}/`;
+      const inFolder = () => [...s3.objects.keys()].filter((url) => url.startsWith(folder));
+      await produceTombstones(millrace(), topic, time);
+      await subscribe({ maxEvents: 1 }, { successMarker: true });
+      await eventually(() => s3.objects.has(`${folder}_SUCCESS`), Boolean);
+      await produceTombstones(millrace(), topic, time);
+      await flush();
+      expect(inFolder().slice(2)).toEqual([`${folder}_SUCCESS`]);
+      const rows = (await list()).data.flatMap(({ url }) => rowsOf(s3.objects.get(url)!));
+      expect(rows).toMatchObject(Array(4).fill({ key: 'k', data: null, timestamp: time }));
+      expect((await stats()).completeBefore! > time).toBe(true);
+    });
+
+    it('refuses a flush while it is paused', async () => {
+      await subscribe({});
+      await millrace().must('POST', `${path}/pause`);
+      const { body } = await eventually(
+        () => millrace().call('POST', `${path}/flush`),
+        ({ status }) => status === 409,
+      );
+      expect(body).toMatchObject({ code: 'BATCHES.FLUSH_REFUSED' });
+    });
+  });
+}
+
+/** Writes one into each partition, with a timestamp of the producer's choice. */
+async function produceTombstones(millrace: MillraceClient, topic: string, time: string) {
+  const kafka = new Kafka({
+    brokers: [...millrace.installation.kafka.brokers],
+    logLevel: logLevel.NOTHING,
+  });
+  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+  const message = { key: 'k', value: null, timestamp: String(Date.parse(time)) };
+  await producer.connect();
+  try {
+    await producer.send({
+      topic,
+      messages: [0, 1].map((partition) => ({ ...message, partition })),
+    });
+  } finally {
+    await producer.disconnect();
+  }
+}
