@@ -9,6 +9,9 @@ const TIMEOUT_MESSAGE = 'Query read timeout';
 export class TimelyClient extends Client {
   constructor(config?: string | ClientConfig) {
     super(config);
+    // For a moment, neither the pool nor TypeORM listens, and an error would end the process. The
+    // next query of the connection reports the loss.
+    this.on('error', () => undefined);
     const query = this.query as (...parts: unknown[]) => unknown;
     this.query = ((...parts: unknown[]) =>
       this.closeOnTimeout(query.apply(this, parts))) as Client['query'];

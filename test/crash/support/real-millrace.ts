@@ -55,7 +55,7 @@ export class RealMillrace {
   /** Starts on the present data directory, and waits until Millrace listens. */
   async start(): Promise<void> {
     const child = fork(this.program, [], {
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
       env: {
         ...process.env,
         MILLRACE_HTTP_PORT: '0',

@@ -115,7 +115,7 @@ describe('the connections of a sender', () => {
       return [{ address: '127.0.0.1' }];
     });
     const sender = new WebhookSender(guard);
-    const target = targetAt(`http://hooks.test:${world.receiver.port}/`);
+    const target = targetAt(`http://hooks.test:${world.receiver.port}/`, { timeoutSeconds: 1 });
     const attempt = sender.send({ target, messageId: 'msg_1', event, recordedAtMs });
     expect(await attempt).toMatchObject({
       outcome: 'failed',

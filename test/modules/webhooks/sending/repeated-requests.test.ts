@@ -93,13 +93,17 @@ describe('a request that is sent while its idle connection ends', () => {
 
   it('is not repeated after a timeout', async () => {
     await begin(misbehave.hang());
-    expect(await world.send()).toMatchObject({ error: { code: 'WEBHOOKS.TIMEOUT_HEADERS' } });
+    expect(await world.send({ timeoutSeconds: 2 })).toMatchObject({
+      error: { code: 'WEBHOOKS.TIMEOUT_HEADERS' },
+    });
     expect(ids()).toHaveLength(2);
   });
 
   it('has no additional time for the repetition', async () => {
     await begin(misbehave.reset(), misbehave.hang());
-    expect(await world.send()).toMatchObject({ error: { code: 'WEBHOOKS.TIMEOUT_HEADERS' } });
+    expect(await world.send({ timeoutSeconds: 2 })).toMatchObject({
+      error: { code: 'WEBHOOKS.TIMEOUT_HEADERS' },
+    });
     expect(ids()).toHaveLength(3);
   });
 

@@ -29,7 +29,7 @@ export const event: CloudEvent = {
   data: EventData.received(Buffer.from('{"n":9007199254740993, "x":1.0}'), 'application/json'),
 };
 
-/** A target with a default timeout of a second. */
+/** A target whose default timeout no slow machine reaches. */
 export const targetAt = (
   url: string,
   settings: Partial<WebhookTargetSettings> = {},
@@ -39,7 +39,7 @@ export const targetAt = (
     payload: 'standard',
     headers: {},
     secrets: [key],
-    timeoutSeconds: 1,
+    timeoutSeconds: 50,
     ...settings,
   });
 
