@@ -39,7 +39,7 @@ import { GetOperation } from './use-cases/get-operation.js';
 import { GetSecrets } from './kinds/webhook/use-cases/get-secrets.js';
 import { GetSubscription } from './use-cases/get-subscription.js';
 import { ListSubscriptions } from './use-cases/list-subscriptions.js';
-import { LogPositions } from './use-cases/log-positions.js';
+import { LogPositions } from '../../delivery/positions/log-positions.js';
 import { PatchSubscription } from './use-cases/patch-subscription.js';
 import { PutSubscription } from './use-cases/put-subscription.js';
 import { RequestRedrive } from './use-cases/request-redrive.js';

@@ -21,19 +21,6 @@ export class UnknownKind extends errorClass('SUBSCRIPTIONS.UNKNOWN_KIND', 'inval
   }
 }
 
-/** The topic to subscribe to is not registered. */
-export class SubscriptionTopicUnknown extends errorClass(
-  'SUBSCRIPTIONS.TOPIC_UNKNOWN',
-  'not-found',
-) {
-  constructor(topic: string) {
-    super(`There is no topic ${topic}.`, { topic });
-  }
-}
-
-/** `start` is invalid, or names a partition or offset that the topic does not have. */
-export class StartInvalid extends errorClass('SUBSCRIPTIONS.START_INVALID', 'invalid') {}
-
 /** A request changes a field that is fixed for the lifetime of a subscription. */
 export class FieldImmutable extends errorClass('SUBSCRIPTIONS.FIELD_IMMUTABLE', 'conflict') {
   constructor(field: string) {

@@ -9,7 +9,7 @@ import type {
   SubscriptionStatus,
 } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { appendRevision } from './filter-revisions.js';
-import type { StartPosition } from './start-position.js';
+import type { StartPosition } from '../../../delivery/positions/start-position.js';
 import { FieldImmutable, TransitionRefused } from './subscription.errors.js';
 
 /** What only this module knows of a subscription. SubscriptionState describes the other fields. */

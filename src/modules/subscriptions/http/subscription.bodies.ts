@@ -21,7 +21,7 @@ import {
   type FilterExpression,
 } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { recordHeaderLimits } from '../domain/record-headers.js';
-import { startSchema } from './start.openapi.js';
+import { startSchema } from '../../../delivery/positions/start.openapi.js';
 import { QueueBody } from '../kinds/queue/http/queue.bodies.js';
 import { WebhookBody, WebhookPatchBody } from '../kinds/webhook/http/webhook.bodies.js';
 

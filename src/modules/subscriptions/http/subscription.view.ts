@@ -9,10 +9,10 @@ import {
   type SubscriptionKind,
   type SubscriptionStatus,
 } from '../../../kafka/contracts/subscriptions.contracts.js';
-import type { StartPosition } from '../domain/start-position.js';
+import type { StartPosition } from '../../../delivery/positions/start-position.js';
 import type { SettingsView } from '../kinds/settings-fields.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
-import { startSchema } from './start.openapi.js';
+import { startSchema } from '../../../delivery/positions/start.openapi.js';
 import { LastFailureView } from './delivery.views.js';
 import { QueueView } from '../kinds/queue/http/queue.view.js';
 import { WebhookView } from '../kinds/webhook/http/webhook.view.js';

@@ -8,7 +8,7 @@ import type {
   SubscriptionKind,
   SubscriptionStatus,
 } from '../../../kafka/contracts/subscriptions.contracts.js';
-import type { StartPosition } from '../domain/start-position.js';
+import type { StartPosition } from '../../../delivery/positions/start-position.js';
 
 /** A row of `subscriptions`. */
 @Entity({ name: 'subscriptions' })

@@ -21,7 +21,7 @@ import {
 } from '../domain/subscription.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
-import { LogPositions } from './log-positions.js';
+import { LogPositions } from '../../../delivery/positions/log-positions.js';
 import { requireVisible } from './require-visible.js';
 import { SubscriptionWriter } from './subscription-writer.js';
 

@@ -14,12 +14,12 @@ import type { StateIndex, StateTable } from '../../../kafka/transport/state/stat
 import { appendRevision } from '../domain/filter-revisions.js';
 import { requireKind, type SubscriptionInput } from '../domain/new-subscription.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
-import { parseStart } from '../domain/start-position.js';
+import { parseStart } from '../../../delivery/positions/start-position.js';
 import type { Subscription } from '../domain/subscription.js';
-import { SubscriptionTopicUnknown } from '../domain/subscription.errors.js';
+import { SubscriptionTopicUnknown } from '../../../delivery/positions/position.errors.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
 import { DeletedTopics } from '../persistence/deleted-topics.js';
-import { LogPositions } from './log-positions.js';
+import { LogPositions } from '../../../delivery/positions/log-positions.js';
 import { SubscriptionWriter } from './subscription-writer.js';
 
 /** Creates a subscription. Its start is converted to offsets before anybody can know of it. */

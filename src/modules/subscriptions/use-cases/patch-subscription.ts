@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import type { Principal } from '../../../auth/principal.js';
 import type { FilterExpression } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { mergePatch } from '../domain/merge-patch.js';
-import { parseStart } from '../domain/start-position.js';
+import { parseStart } from '../../../delivery/positions/start-position.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
 import { patchQueue, type QueueInput } from '../kinds/queue/domain/queue-definition.js';
 import type { WebhookInput } from '../kinds/webhook/domain/webhook-definition.js';

@@ -4,7 +4,7 @@ import { requireSubscription, seesSubscription } from '../../../auth/permissions
 import type { Principal } from '../../../auth/principal.js';
 import { requireIfMatch } from '../../../common/etag.js';
 import type { SubscriptionInput } from '../domain/new-subscription.js';
-import { parseStart } from '../domain/start-position.js';
+import { parseStart } from '../../../delivery/positions/start-position.js';
 import type { Subscription } from '../domain/subscription.js';
 import { SubscriptionIdTaken, SubscriptionNotFound } from '../domain/subscription.errors.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';

@@ -4,11 +4,11 @@ import type { Principal } from '../../../auth/principal.js';
 import { newOperationId } from '../../../delivery/operation-id.js';
 import type { SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
 import type { PartitionOffsets } from '../../../kafka/contracts/subscriptions.contracts.js';
-import { parseStart, type StartPosition } from '../domain/start-position.js';
+import { parseStart, type StartPosition } from '../../../delivery/positions/start-position.js';
 import { TransitionRefused } from '../domain/subscription.errors.js';
 import { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import { GetSubscription } from './get-subscription.js';
-import { LogPositions } from './log-positions.js';
+import { LogPositions } from '../../../delivery/positions/log-positions.js';
 
 /** Moves a subscription to another place of its topic. */
 @Injectable()

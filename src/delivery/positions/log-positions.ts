@@ -1,15 +1,15 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import type { PartitionOffsets } from '../../../kafka/contracts/subscriptions.contracts.js';
-import { EVENT_LOG, type EventLog, type OffsetAt } from '../../../kafka/log/event-log.js';
-import { LogTopicGone } from '../../../kafka/log/log.errors.js';
+import type { PartitionOffsets } from '../../kafka/contracts/subscriptions.contracts.js';
+import { EVENT_LOG, type EventLog, type OffsetAt } from '../../kafka/log/event-log.js';
+import { LogTopicGone } from '../../kafka/log/log.errors.js';
 import {
   explicitStart,
   startTimestamp,
   type LogBounds,
   type StartPosition,
-} from '../domain/start-position.js';
-import { SubscriptionTopicUnknown } from '../domain/subscription.errors.js';
+} from './start-position.js';
+import { SubscriptionTopicUnknown } from './position.errors.js';
 
 /** A start as offsets in one incarnation of a topic. */
 export interface FixedStart {

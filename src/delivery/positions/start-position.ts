@@ -1,7 +1,7 @@
-import { isJsonObject } from '../../../common/json/json-object.js';
-import { parseTimestamp } from '../../../common/timestamp.js';
-import type { PartitionOffsets } from '../../../kafka/contracts/subscriptions.contracts.js';
-import { StartInvalid } from './subscription.errors.js';
+import { isJsonObject } from '../../common/json/json-object.js';
+import { parseTimestamp } from '../../common/timestamp.js';
+import type { PartitionOffsets } from '../../kafka/contracts/subscriptions.contracts.js';
+import { StartInvalid } from './position.errors.js';
 
 /** Where a new subscription starts to read, as requested. */
 export type StartPosition =
