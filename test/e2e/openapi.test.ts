@@ -56,6 +56,12 @@ const ROUTES = [
   'POST /v1/queues/{id}/purge',
   'GET /v1/queues/{id}/peek',
   'GET /v1/queues/{id}/stats',
+  'POST GET /v1/batch-jobs',
+  'GET DELETE /v1/batch-jobs/{id}',
+  ...['slices', 'files', 'events'].map((list) => `GET /v1/batch-jobs/{id}/${list}`),
+  ...['claim', 'progress', 'complete', 'fail', 'retry', 'cancel'].map(
+    (verb) => `POST /v1/batch-jobs/{id}/${verb}`,
+  ),
   'POST GET /v1/keys',
   'GET DELETE /v1/keys/{id}',
 ];

@@ -6,6 +6,9 @@ export interface Target {
   readonly stream: string;
   readonly queue: string;
   readonly webhook: string;
+  readonly job: string;
+  /** A job that may be deleted. */
+  readonly spareJob: string;
   /** Of the webhook. */
   readonly operation: string;
 }
@@ -16,10 +19,12 @@ export interface Target {
  * - `topic`: the topics that the key names; `catalog`: the same, and none to a tenant's key
  * - `create`: as `topic`, and the subscription's id
  * - `subscription`: its id, its topic and its tenant
+ * - `job`: as `topic`, and its tenant
  * - `list`: what the key does not reach is left out
  * - `none`: there is nothing to limit; `admin` has no limits
  */
-export type Limit = 'publish' | 'topic' | 'catalog' | 'create' | 'subscription' | 'list' | 'none';
+export type Limit =
+  'publish' | 'topic' | 'catalog' | 'create' | 'subscription' | 'job' | 'list' | 'none';
 
 /** Who may use a route or a command. */
 export interface Access<Request> {
@@ -47,6 +52,8 @@ const report: Route = {
   limit: 'subscription',
   request: json({ receipts: ['none'] }),
 };
+
+const withLease: Route = { scope: consume, limit: 'job', request: json({ lease: 'none' }) };
 
 /** Every REST route. A new one needs its row here: see open-routes.test.ts. */
 export const routes: Readonly<Record<string, Route>> = {
@@ -149,6 +156,24 @@ export const routes: Readonly<Record<string, Route>> = {
   'POST /v1/queues/{id}/purge': { scope: consume, limit: 'subscription' },
   'GET /v1/queues/{id}/peek': { scope: consume, limit: 'subscription' },
   'GET /v1/queues/{id}/stats': { scope: consume, limit: 'subscription' },
+
+  'GET /v1/batch-jobs': { scope: manage, limit: 'list' },
+  'POST /v1/batch-jobs': {
+    scope: manage,
+    limit: 'topic',
+    request: ({ topic }) => ({ json: { topic } }),
+  },
+  'GET /v1/batch-jobs/{id}': { scope: manage, limit: 'job' },
+  'DELETE /v1/batch-jobs/{id}': { scope: manage, limit: 'job' },
+  'GET /v1/batch-jobs/{id}/slices': { scope: manage, limit: 'job' },
+  'GET /v1/batch-jobs/{id}/files': { scope: manage, limit: 'job' },
+  'POST /v1/batch-jobs/{id}/retry': { scope: manage, limit: 'job' },
+  'POST /v1/batch-jobs/{id}/cancel': { scope: manage, limit: 'job' },
+  'POST /v1/batch-jobs/{id}/claim': { scope: consume, limit: 'job' },
+  'GET /v1/batch-jobs/{id}/events': { ...withLease, request: () => ({ query: '?lease=none' }) },
+  'POST /v1/batch-jobs/{id}/progress': withLease,
+  'POST /v1/batch-jobs/{id}/complete': withLease,
+  'POST /v1/batch-jobs/{id}/fail': withLease,
 
   'GET /v1/keys': { scope: admin, limit: 'none' },
   'POST /v1/keys': { scope: admin, limit: 'none' },

@@ -34,7 +34,7 @@ function parseOffsets(offsets: unknown): StartPosition {
  * @param field its name, for errors
  * @throws StartInvalid
  */
-export function parseStart(value: unknown, field: 'start' | 'to' = 'start'): StartPosition {
+export function parseStart(value: unknown, field = 'start'): StartPosition {
   if (value === undefined) return 'latest';
   if (value === 'earliest' || value === 'latest') return value;
   if (isJsonObject(value) && Object.keys(value).length === 1) {

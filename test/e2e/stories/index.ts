@@ -1,5 +1,6 @@
 import type { MillraceClient } from '../../support/client.js';
 import { badInputStory } from './bad-input.js';
+import { batchJobsStory } from './batch-jobs.js';
 import { commandsStory } from './commands.js';
 import { everyKindStory } from './every-kind.js';
 import { keysStory } from './keys.js';
@@ -51,6 +52,7 @@ export const storiesBetweenModules: readonly Story[] = [
 export const stories: readonly Story[] = [
   ...storiesBetweenModules,
   badInputStory,
+  batchJobsStory,
   publishingStory,
   queuesStory,
   queueSettingsStory,

@@ -1,6 +1,7 @@
 import { Client } from 'pg';
 
 import type { Limit, Target } from '../../support/access-table.js';
+import { BatchJob } from '../../support/batch-job.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
@@ -29,12 +30,26 @@ const reaches: readonly Reach[] = [
   {
     to: 'subscriptions',
     limits: (world) => ({ subscriptions: listed(world) }),
-    opens: { publish: places, topic: [], catalog: [], create: [], subscription: ['own', 'away'] },
+    opens: {
+      publish: places,
+      topic: [],
+      catalog: [],
+      create: [],
+      job: [],
+      subscription: ['own', 'away'],
+    },
   },
   {
     to: 'subscriptions and no topic',
     limits: (world) => ({ subscriptions: listed(world), topics: [] }),
-    opens: { publish: [], topic: [], catalog: [], create: [], subscription: ['own', 'away'] },
+    opens: {
+      publish: [],
+      topic: [],
+      catalog: [],
+      create: [],
+      job: [],
+      subscription: ['own', 'away'],
+    },
   },
   {
     to: 'subscriptions and a topic',
@@ -44,6 +59,7 @@ const reaches: readonly Reach[] = [
       topic: ['own', 'beside'],
       catalog: ['own', 'beside'],
       create: ['own'],
+      job: ['own', 'beside'],
       subscription: ['own'],
     },
   },
@@ -55,18 +71,27 @@ const reaches: readonly Reach[] = [
       topic: ['own', 'beside'],
       catalog: ['own', 'beside'],
       create: ['own', 'beside'],
+      job: ['own', 'beside'],
       subscription: ['own', 'beside'],
     },
   },
   {
     to: 'a tenant',
     limits: () => ({ tenant: 'acme' }),
-    opens: { publish: places, topic: places, catalog: [], create: places, subscription: ['own'] },
+    opens: {
+      publish: places,
+      topic: places,
+      catalog: [],
+      create: places,
+      job: ['own'],
+      subscription: ['own'],
+    },
   },
 ];
 
 /** Errors for missing entities, or for entities that the key must not see. */
 const HIDDEN = [
+  'JOBS.NOT_FOUND',
   'QUEUES.NOT_FOUND',
   'STREAMS.NOT_FOUND',
   'SUBSCRIPTIONS.NOT_FOUND',
@@ -96,6 +121,8 @@ export function limitsStory(millrace: () => MillraceClient): void {
         topic,
         webhook,
         operation,
+        job: (await BatchJob.create(millrace(), { topic, tenant })).id,
+        spareJob: uniqueName('job'),
         queue: await millrace().createQueue(topic, { tenant }),
         stream: await millrace().createStream(topic, { tenant }),
       };
@@ -111,6 +138,8 @@ export function limitsStory(millrace: () => MillraceClient): void {
         away: await makeTarget(far, null),
         nowhere: {
           topic: uniqueName('topic'),
+          job: uniqueName('job'),
+          spareJob: uniqueName('job'),
           queue: uniqueName('queue'),
           stream: uniqueName('stream'),
           webhook: uniqueName('webhook'),
@@ -148,6 +177,10 @@ export function limitsStory(millrace: () => MillraceClient): void {
 
     it.each(reaches)('restricts a key that is limited to $to', async ({ limits, opens }) => {
       const key = await millrace().createKey({ scopes: SCOPES, ...limits(world) });
+      for (const place of places) {
+        const { spareJob: id, topic } = world[place];
+        await BatchJob.create(millrace(), { id, topic, tenant: place === 'own' ? 'acme' : null });
+      }
       const limited = entries.filter(({ limit }) => limit in opens);
       const opened = await answersOf(limited, async ({ ask }) => {
         const codes = await Promise.all(places.map((place) => ask(key, world[place])));

@@ -23,11 +23,13 @@ const untilJudged = (ask: () => Promise<string | undefined>): Promise<string | u
 
 const EXAMPLES = { type: 'asked', version: '1', partition: '0', offset: '0', deadLetterId: '1' };
 
-function pathOf(template: string, { topic, webhook, stream, queue, operation }: Target): string {
+function pathOf(method: string, template: string, target: Target): string {
+  const { topic, webhook, stream, queue, operation, job, spareJob } = target;
   const ids: Readonly<Record<string, string>> = {
     streams: stream,
     queues: queue,
     operations: operation,
+    'batch-jobs': method === 'DELETE' ? spareJob : job,
   };
   const id = ids[template.split('/')[2]!] ?? webhook;
   const parts: Readonly<Record<string, string>> = { ...EXAMPLES, topic, id, module: 'access' };
@@ -47,7 +49,7 @@ export function entryPoints(
       limit,
       ask: (key, target) => {
         const { query = '', ...options } = request?.(target) ?? {};
-        const path = pathOf(template, target) + query;
+        const path = pathOf(method, template, target) + query;
         return untilJudged(async () => {
           const { body } = await millrace().call(method, path, { ...options, key });
           return body['code'] as string | undefined;

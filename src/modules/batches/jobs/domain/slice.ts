@@ -1,0 +1,122 @@
+import type { Gap } from '../../../../kafka/log/position.js';
+import { JobCancelled, LeaseLost, OffsetOutsideSlice, ResultTooLarge } from './job.errors.js';
+import type { Job } from './job.js';
+import type { Lease } from './lease.js';
+import type { PartitionRange } from './plan-slices.js';
+
+export const MAX_RESULT_BYTES = 16 * 1024;
+
+export const sliceStatuses = ['pending', 'leased', 'done', 'failed'] as const;
+export type SliceStatus = (typeof sliceStatuses)[number];
+
+/** A file of an export. It holds the job's events from `from` to `to` (exclusive). */
+export interface ExportFile {
+  /** Relative to the job's folder. */
+  readonly name: string;
+  readonly partition: number;
+  readonly from: number;
+  readonly to: number;
+  readonly events: number;
+  readonly bytes: number;
+}
+
+/** The part of a job that one worker does at a time, with its newest lease. */
+export interface Slice extends PartitionRange, Lease {
+  readonly status: SliceStatus;
+  /** All events before this offset are done. */
+  readonly nextOffset: number;
+  /** Claims since the last progress. */
+  readonly attempts: number;
+  readonly leaseExpiresAt: Date | null;
+  /** The worker's JSON about the events before `nextOffset`. */
+  readonly result: unknown;
+  readonly error: string | null;
+  /** Sorted, and without overlaps. */
+  readonly gaps: readonly Gap[];
+  /** The file that starts at `nextOffset`. It may exist already. */
+  readonly sealed: ExportFile | null;
+}
+
+/**
+ * Checks that a lease may work on a slice. A lease that ran out counts until the next claim.
+ * @throws JobCancelled, LeaseLost
+ */
+export function requireHeld(job: Job, slice: Slice | undefined, lease: Lease): Slice {
+  if (job.status === 'cancelled') throw new JobCancelled(job.id);
+  if (slice?.status !== 'leased' || slice.epoch !== lease.epoch) throw new LeaseLost();
+  return slice;
+}
+
+/** The slice's end counts as within it. @throws OffsetOutsideSlice */
+export function requireWithin({ from, to }: Slice, offset: number): number {
+  if (offset < from || offset > to) throw new OffsetOutsideSlice(from, to);
+  return offset;
+}
+
+/** Gives a free slice its next lease, or fails it if too many leases brought no progress. */
+export function claimed(slice: Slice, maxAttempts: number): Slice {
+  const { attempts } = slice;
+  const next = { ...slice, epoch: slice.epoch + 1 };
+  return attempts < maxAttempts
+    ? { ...next, status: 'leased', attempts: attempts + 1 }
+    : failed(
+        next,
+        `The lease ran out without progress, in ${attempts} of ${maxAttempts} attempts.`,
+      );
+}
+
+/**
+ * Saves progress. An earlier offset changes nothing, because it comes from a delayed request.
+ * @throws OffsetOutsideSlice, ResultTooLarge
+ */
+export function advanced(
+  slice: Slice,
+  nextOffset = slice.nextOffset,
+  result = slice.result,
+): Slice {
+  if (requireWithin(slice, nextOffset) < slice.nextOffset) return slice;
+  const bytes = Buffer.byteLength(JSON.stringify(result));
+  if (bytes > MAX_RESULT_BYTES) throw new ResultTooLarge(bytes, MAX_RESULT_BYTES);
+  const attempts = nextOffset > slice.nextOffset ? 0 : slice.attempts;
+  return { ...slice, nextOffset, result, attempts };
+}
+
+/** Ends a slice with success. @throws ResultTooLarge */
+export const completed = (slice: Slice, result?: unknown): Slice => ({
+  ...advanced(slice, slice.to, result),
+  status: 'done',
+});
+
+/** Ends a slice until a retry. It keeps its progress. */
+export const failed = (slice: Slice, error: string): Slice => ({
+  ...slice,
+  status: 'failed',
+  error,
+});
+
+/** Frees a slice. Its claim does not count as an attempt. */
+export const released = (slice: Slice): Slice => ({
+  ...slice,
+  status: 'pending',
+  attempts: Math.max(0, slice.attempts - 1),
+});
+
+/** Adds gaps. Each offset counts once, however often it is found missing. */
+export function withGaps(slice: Slice, found: readonly Gap[]): Slice {
+  const gaps: Gap[] = [];
+  for (const gap of [...slice.gaps, ...found].sort((one, other) => one.from - other.from)) {
+    const last = gaps.at(-1);
+    const from = Math.max(gap.from, last?.to ?? 0);
+    if (from >= gap.to) continue;
+    if (last?.to === from && last.reason === gap.reason)
+      gaps.splice(-1, 1, { ...last, to: gap.to });
+    else gaps.push({ ...gap, from });
+  }
+  return { ...slice, gaps };
+}
+
+/** Moves an export's slice past its sealed file, or past offsets without events of the job. */
+export function exported(slice: Slice, to: number, gaps: readonly Gap[]): Slice {
+  const next = { ...withGaps(slice, gaps), sealed: null };
+  return to === slice.to ? completed(next) : advanced(next, to);
+}

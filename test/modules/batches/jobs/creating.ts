@@ -1,0 +1,94 @@
+import type { JobPageView } from '../../../../src/modules/batches/jobs/http/job.views.js';
+import { ExpireJobs } from '../../../../src/modules/batches/jobs/use-cases/expire-jobs.js';
+import { BatchJob } from '../../../support/batch-job.js';
+import type { JobsApp } from './jobs-app.js';
+
+/** The range, the identity and the visibility of jobs. */
+export function creatingCases(app: () => JobsApp): void {
+  describe('a new job', () => {
+    const start = Date.now() - 60_000;
+    const at = (index: number) => ({ time: new Date(start + index).toISOString() });
+    let topic: string;
+
+    beforeAll(async () => {
+      const more = (index: number) => ({
+        timestamp: `${start + index}`,
+        headers: {
+          ce_type: `t${index % 3}`,
+          ...(index < 4 && { ce_tenant: index < 2 ? 'acme' : 'other' }),
+        },
+      });
+      topic = await app().topicWith(8, more, 2);
+    });
+
+    it.each([
+      ['everything by default', {}, '01234567'],
+      ['a period', { from: at(2), to: at(5) }, '234'],
+      ['offsets', { from: { offsets: { 0: 1 } }, to: { offsets: { 0: 2 } } }, '12357'],
+      ['the events of a filter', { filter: { exact: { type: 't0' } } }, '036'],
+      ['nothing', { from: 'latest' }, ''],
+    ])('covers %s', async (_, range, ids) => {
+      const job = await app().createJob({ topic, sliceEvents: 3, ...range });
+      await Promise.all([job.work(), job.work(), job.work()]);
+      expect((await job.workedIds()).join('')).toBe(ids);
+      expect((await job.get()).status).toBe('done');
+    });
+
+    it.each([
+      [{ topic: 'none' }, 'JOBS.TOPIC_UNKNOWN'],
+      [{ from: 'yesterday' }, 'JOBS.RANGE_INVALID'],
+      [{ from: 'latest', to: 'earliest' }, 'JOBS.RANGE_INVALID'],
+      [{ to: { offsets: { 0: 5 } } }, 'JOBS.RANGE_INVALID'],
+      [{ sliceEvents: 0 }, 'REQUEST.INVALID'],
+      [{ filter: { like: 1 } }, 'FILTER.'],
+      [{ files: { url: 'ftp://lake' } }, 'FILES.SCHEME_UNSUPPORTED'],
+    ])('rejects %j', async (fault, code) => {
+      await expect(app().createJob({ topic, ...fault })).rejects.toThrow(code);
+    });
+
+    it('is created once by repeats with an id', async () => {
+      const json = { id: 'once', topic };
+      const answers = await Promise.all(
+        [1, 2, 3].map(() => app().client.call('POST', '/v1/batch-jobs', { json })),
+      );
+      expect(answers.map(({ status }) => status).sort()).toEqual([200, 200, 201]);
+      expect(new Set(answers.map(({ body }) => body['uid'])).size).toBe(1);
+      await expect(app().createJob({ ...json, sliceEvents: 1 })).rejects.toThrow('JOBS.ID_TAKEN');
+    });
+
+    it("belongs to its key's tenant, and sees only that tenant's events", async () => {
+      const as = (rights: object) => app().client.as(app().createKey(rights).key);
+      const [acme, other] = [as({ tenant: 'acme' }), as({ tenant: 'other' })];
+      const job = await BatchJob.create(acme, { topic });
+      await job.work();
+      expect(await job.workedIds()).toEqual(['0', '1']);
+      expect((await acme.must<JobPageView>('GET', '/v1/batch-jobs')).data).toMatchObject([
+        { id: job.id },
+      ]);
+      for (const stranger of [other, as({ topics: ['else'] }), as({ subscriptions: [job.id] })]) {
+        expect(await stranger.must('GET', '/v1/batch-jobs')).toMatchObject({ data: [] });
+        await expect(new BatchJob(stranger, job.id).get()).rejects.toThrow('JOBS.NOT_FOUND');
+      }
+      await expect(BatchJob.create(other, { id: job.id, topic })).rejects.toThrow('JOBS.ID_TAKEN');
+      await expect(BatchJob.create(other, { topic, tenant: 'acme' })).rejects.toThrow(
+        'AUTH.TENANT_FORBIDDEN',
+      );
+    });
+
+    it('is deleted 30 days after its end', async () => {
+      const aged = async (days: number, from: string) => {
+        const job = await app().createJob({ topic, from });
+        await app().sql(
+          `UPDATE batches.jobs SET created_at = created_at - $2::interval, ended_at = ended_at - $2
+           WHERE id = $1`,
+          [job.id, `${days} days`],
+        );
+        return job;
+      };
+      const jobs = [await aged(31, 'latest'), await aged(29, 'latest'), await aged(31, 'earliest')];
+      await app().app.get(ExpireJobs).execute();
+      const answers = await Promise.all(jobs.map(({ path }) => app().client.call('GET', path)));
+      expect(answers.map(({ status }) => status)).toEqual([404, 200, 200]);
+    });
+  });
+}

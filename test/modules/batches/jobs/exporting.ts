@@ -1,0 +1,150 @@
+import { jest } from '@jest/globals';
+import { randomBytes } from 'node:crypto';
+
+import { LogUnavailable } from '../../../../src/kafka/log/log.errors.js';
+import { folderOf, HOUR_MS } from '../../../../src/modules/batches/domain/layout.js';
+import { DESTINATIONS, type Destinations } from '../../../../src/modules/batches/domain/ports.js';
+import { folderOwnerOf } from '../../../../src/modules/batches/jobs/domain/job.js';
+import { ExportTurn } from '../../../../src/modules/batches/jobs/exporting/export-turn.js';
+import { JobStore } from '../../../../src/modules/batches/jobs/persistence/job.store.js';
+import { ADMIN } from '../../../../src/auth/principal.js';
+import { BatchJob } from '../../../support/batch-job.js';
+import { eventually } from '../../../support/eventually.js';
+import { idsOf, type JobsApp } from './jobs-app.js';
+
+type Write = () => Promise<number | undefined>;
+
+const files = { url: 'file:lake', successMarker: true, partitionBy: 'none' };
+
+/** Waits for the end, and checks the job's list against the disk. @returns the ids on the disk */
+async function exportedIds(job: BatchJob): Promise<string[]> {
+  expect(await job.ended()).toMatchObject({ status: 'done', trouble: null });
+  const disk = await job.onDisk();
+  expect(disk).toMatchObject({ files: await job.listed(), isMarked: true });
+  return disk.ids;
+}
+
+/** Exports to a directory, with faults around the writes. */
+export function exportingCases(app: () => JobsApp): void {
+  describe('an export', () => {
+    const destinations = () => app().app.get<Destinations>(DESTINATIONS);
+
+    const interceptWrites = (around: (write: Write) => ReturnType<Write>) => {
+      const open = destinations().open.bind(destinations());
+      jest.spyOn(destinations(), 'open').mockImplementation((...owner) => {
+        const real = open(...owner);
+        return {
+          urlOf: (name) => real.urlOf(name),
+          probe: () => real.probe(),
+          write: (...file) => around(() => real.write(...file)),
+        };
+      });
+    };
+
+    afterEach(() => {
+      jest.restoreAllMocks();
+    });
+
+    it("writes each of its tenant's events once, into files of limited size", async () => {
+      const more = (index: number) => ({
+        value: randomBytes(index === 5 ? 30_000 : 3000).toString('base64'),
+        headers: { ce_tenant: index < 20 ? 'acme' : 'other' },
+      });
+      const topic = await app().topicWith(30, more, 2);
+      const job = await app().createJob({
+        topic,
+        files,
+        tenant: 'acme',
+        sliceEvents: 7,
+        maxFileBytes: 12_000,
+      });
+      expect(await exportedIds(job)).toEqual(idsOf(0, 20));
+      const odd = (await job.files()).filter(({ bytes, events }) => bytes > 12_000 || events === 0);
+      expect(odd).toMatchObject([{ events: 1 }]);
+      await expect(job.claim()).rejects.toThrow('JOBS.IS_EXPORT');
+    });
+
+    it('starts a file for each later hour, but not for a late event', async () => {
+      const start = Date.now() - 5 * HOUR_MS;
+      const times = [0, 0, 1, 0, 1, 3].map((hours) => start + hours * HOUR_MS);
+      const topic = await app().topicWith(6, (index) => ({ timestamp: `${times[index]}` }));
+      const job = await app().createJob({ topic, files: { ...files, partitionBy: 'hour' } });
+      expect(await exportedIds(job)).toEqual(idsOf(0, 6));
+      expect(await job.files()).toMatchObject(
+        [0, 2, 5].map((fromOffset) => ({
+          fromOffset,
+          name: expect.stringContaining(folderOf('hour', times[fromOffset]!).path),
+        })),
+      );
+    });
+
+    it('marks an empty range as complete', async () => {
+      const job = await app().createJob({ topic: await app().topicWith(0), files });
+      expect(await exportedIds(job)).toEqual([]);
+    });
+
+    it.each([
+      ['a lost response', true],
+      ['a failed write', false],
+    ])('shows %s as trouble, and accounts for events that expire meanwhile', async (_, arrives) => {
+      let isAway = true;
+      interceptWrites(async (write) => {
+        if (!isAway) return write();
+        if (arrives) await write();
+        throw new LogUnavailable('No response.');
+      });
+      const topic = await app().topicWith(6);
+      const job = await app().createJob({ topic, files, maxAttempts: 1 });
+      const { trouble } = await job.until((each) => each.trouble !== null);
+      expect(trouble).toMatchObject({ code: 'LOG.UNAVAILABLE', message: 'No response.' });
+      expect((await job.onDisk()).isMarked).toBe(false);
+      await app().expireEvents(topic, 4);
+      isAway = false;
+      const ids = await exportedIds(job);
+      // The process may still have the expired events in its cache.
+      const lost = arrives ? 0 : 6 - ids.length;
+      expect([ids, (await job.get()).gaps.offsets]).toEqual([idsOf(lost, 6), lost]);
+    });
+
+    it('adds nothing when a frozen writer goes on after its successor', async () => {
+      let thaw: (() => Promise<unknown>) | undefined;
+      interceptWrites((write) => {
+        if (thaw !== undefined) return write();
+        return new Promise((resolve) => {
+          thaw = () => write().then(resolve);
+        });
+      });
+      const topic = await app().topicWith(6, () => ({ value: randomBytes(3000) }));
+      const job = await app().createJob({ topic, files, maxFileBytes: 12_000 });
+      await eventually(() => thaw, Boolean);
+      const stored = await app().app.get(JobStore).require(ADMIN, job.id);
+      const settings = stored.definition.files!;
+      const successor = {
+        // Without the seal, this limit would cut the first file elsewhere.
+        job: { ...stored, definition: { ...stored.definition, maxFileBytes: 1_000_000 } },
+        files: settings,
+        destination: destinations().open(folderOwnerOf(stored), settings),
+        signal: new AbortController().signal,
+      };
+      const takeOver = async () => {
+        await app().expireLeases(job);
+        return app().app.get(ExportTurn).take(successor);
+      };
+      await eventually(takeOver, Boolean);
+      await thaw!();
+      expect(await exportedIds(job)).toEqual(idsOf(0, 6));
+      expect(await job.files()).toHaveLength(2);
+    });
+
+    it('shows a store that it cannot reach, and never its credentials', async () => {
+      const s3 = { endpoint: 'http://127.0.0.1:9', accessKeyId: 'hush', secretAccessKey: 'hush' };
+      const json = { id: 'away', topic: await app().topicWith(1), files: { url: 's3://lake', s3 } };
+      await app().createJob(json);
+      const job = await app().createJob(json);
+      const shown = await job.until(({ trouble }) => trouble !== null);
+      expect(shown.trouble?.code).toMatch(/^FILES\./);
+      expect(JSON.stringify(shown)).not.toMatch(/hush|sealed/);
+      expect(await job.post('cancel')).toMatchObject({ status: 'cancelled', trouble: null });
+    });
+  });
+}
