@@ -100,14 +100,18 @@ export class BatchJob {
       const content = await readFile(join(folder, name));
       const lines = gunzipSync(content).toString().split('\n').slice(0, -1);
       ids.push(...lines.map((line) => (JSON.parse(line) as { id: string }).id));
-      files.push({ name, events: lines.length, bytes: content.length });
+      files.push({ name, events: lines.length, sizeBytes: content.length });
     }
     return { files, ids: ids.sort(), isMarked: all.includes('_SUCCESS') };
   }
 
   /** The listed files in the form of `onDisk`. */
   async listed() {
-    const files = (await this.files()).map(({ name, events, bytes }) => ({ name, events, bytes }));
+    const files = (await this.files()).map(({ name, events, sizeBytes }) => ({
+      name,
+      events,
+      sizeBytes,
+    }));
     return files.sort((one, other) => (one.name < other.name ? -1 : 1));
   }
 }

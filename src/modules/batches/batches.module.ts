@@ -5,11 +5,14 @@ import { PlaceNames } from '../../delivery/place-names.js';
 import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
 import { TransportModule } from '../../kafka/transport/transport.module.js';
 import { spoolProvider } from './spool/spool.provider.js';
+import { destinationProviders } from './destinations/file-destinations.js';
+import { CreateDirectoryMarkers1798170300000 } from './persistence/migrations/1798170300000-create-directory-markers.js';
 import { storeOf } from '../../delivery/persistence/delivery-stores.js';
 import { GapList } from '../../delivery/persistence/gap-list.js';
 import { OperationStore } from '../../delivery/persistence/operation.store.js';
 import { BatchDirectory } from './batch-directory.js';
 import { FileMetrics } from './file-metrics.js';
+import { jobControllers, jobMigrations, jobProviders } from './jobs/jobs.parts.js';
 import { BatchesHandlers } from './kafka/batches.handlers.js';
 import { FileStore } from './persistence/file.store.js';
 import { CreateBatches1798170000000 } from './persistence/migrations/1798170000000-create-batches.js';
@@ -27,11 +30,30 @@ import { WritingProcess } from './writing/writing-process.js';
     DatabaseModule.forModule({
       module: 'batches',
       entities: [],
-      migrations: [...transportMigrations, CreateBatches1798170000000],
+      migrations: [
+        ...transportMigrations,
+        ...jobMigrations,
+        CreateBatches1798170000000,
+        CreateDirectoryMarkers1798170300000,
+      ],
     }),
     TransportModule.forModule({ module: 'batches' }),
   ],
-  controllers: [BatchesHandlers,],
-  providers: [...[FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')), BatchDirectory, FileMetrics, FlushBatches, GetBatchStats, MarkFolders, PostgresProgressStore, SeekBatches, WritingProcess, PlaceNames, spoolProvider],
+  controllers: [...jobControllers, BatchesHandlers],
+  providers: [
+    ...jobProviders,
+    ...destinationProviders,
+    ...[FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')),
+    BatchDirectory,
+    FileMetrics,
+    FlushBatches,
+    GetBatchStats,
+    MarkFolders,
+    PostgresProgressStore,
+    SeekBatches,
+    WritingProcess,
+    PlaceNames,
+    spoolProvider,
+  ],
 })
 export class BatchesModule {}

@@ -4,7 +4,7 @@ import { ExportRunner } from './exporting/export-runner.js';
 import { ExportTurn } from './exporting/export-turn.js';
 import { JobsController } from './http/jobs.controller.js';
 import { JobWorkersController } from './http/workers.controller.js';
-import { CreateJobs1798700000000 } from './persistence/1798700000000-create-jobs.js';
+import { CreateJobs1798700000000 } from './persistence/jobs.migration.js';
 import { ExportStore } from './persistence/export.store.js';
 import { JobStore } from './persistence/job.store.js';
 import { SliceStore } from './persistence/slice.store.js';

@@ -59,7 +59,9 @@ export function exportingCases(app: () => JobsApp): void {
         maxFileBytes: 12_000,
       });
       expect(await exportedIds(job)).toEqual(idsOf(0, 20));
-      const odd = (await job.files()).filter(({ bytes, events }) => bytes > 12_000 || events === 0);
+      const odd = (await job.files()).filter(
+        ({ sizeBytes, events }) => sizeBytes > 12_000 || events === 0,
+      );
       expect(odd).toMatchObject([{ events: 1 }]);
       await expect(job.claim()).rejects.toThrow('JOBS.IS_EXPORT');
     });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { Gap } from '../../../../kafka/log/position.js';
 import { TooManySlices } from './job.errors.js';

@@ -1,6 +1,5 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { translateError } from '../../../../common/errors/error-translators.js';
 import { messageOf } from '../../../../common/errors/message-of.js';
 import { problemOf } from '../../../../common/http/problem.js';
 import { sleep, unlessAborted } from '../../../../kafka/log/waiting.js';
@@ -33,16 +32,15 @@ export class ExportTurn {
 
   /** Never rejects: a failure becomes the job's trouble. @returns whether it completed a slice */
   async take(work: Export): Promise<boolean> {
-    const { job, destination, signal } = work;
+    const { job, signal } = work;
     try {
-      await unlessAborted(destination.probe(), signal);
       const { status, slice } = await this.slices.claim(job);
       if (slice !== undefined) await this.exportSlice(work, slice);
       else if (status === 'running') await this.markIfComplete(work);
       return slice !== undefined;
     } catch (error) {
       if (signal.aborted || isDismissal(error)) return false;
-      const { code, detail: message } = problemOf(translateError(error)).body;
+      const { code, detail: message } = problemOf(error).body;
       if (code !== job.trouble?.code) this.warn(job, error);
       await this.exports.postpone(job, { code, message }).catch((cause) => this.warn(job, cause));
       return false;
@@ -55,6 +53,7 @@ export class ExportTurn {
     const signal = AbortSignal.any([work.signal, holding.signal]);
     const renewing = this.renew(job, first, holding);
     try {
+      await unlessAborted(work.destination.probe(), signal);
       let slice = first;
       while (slice.status === 'leased')
         slice = await this.files.writeNext({ ...work, signal }, slice);

@@ -92,7 +92,7 @@ export class ExportFileView extends RangeView {
   readonly events!: number;
 
   @ApiProperty()
-  readonly bytes!: number;
+  readonly sizeBytes!: number;
 }
 
 /** A page of an export's files. */

@@ -79,7 +79,12 @@ export class JobsController {
     @Query() query: PageQuery,
   ): Promise<ExportFilePageView> {
     const page = await this.inspect.filesOf(principal, id, query);
-    return mapPage(page, ({ from, to, ...file }) => ({ ...file, fromOffset: from, toOffset: to }));
+    return mapPage(page, ({ from, to, bytes, ...file }) => ({
+      ...file,
+      fromOffset: from,
+      toOffset: to,
+      sizeBytes: bytes,
+    }));
   }
 
   @Post(':id/retry')

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
+import { forgetMarkers } from '../../destinations/persistence/marker.store.js';
 import { JobCancelled, JobNotFound } from '../domain/job.errors.js';
 import type { Job, JobReport, JobStatus } from '../domain/job.js';
 import type { PartitionRange } from '../domain/plan-slices.js';
@@ -137,17 +138,26 @@ export class JobStore {
 
   /** Deletes a job with its slices and its list of files. */
   async delete(uid: string): Promise<void> {
-    await this.dataSource.query(`DELETE FROM jobs WHERE uid = $1`, [uid]);
+    await this.deleteWhere(`uid = $1`, uid);
   }
 
   /** Deletes a few jobs that ended more than `days` ago. @returns how many */
-  async deleteOld(days: number): Promise<number> {
-    const [, count] = await this.dataSource.query<[unknown, number]>(
-      `DELETE FROM jobs WHERE uid IN (
-         SELECT uid FROM jobs WHERE ended_at < now() - make_interval(days => $1)
-         LIMIT 10 FOR UPDATE SKIP LOCKED)`,
-      [days],
+  deleteOld(days: number): Promise<number> {
+    return this.deleteWhere(
+      `uid IN (SELECT uid FROM jobs WHERE ended_at < now() - make_interval(days => $1)
+               LIMIT 10 FOR UPDATE SKIP LOCKED)`,
+      days,
     );
-    return count;
+  }
+
+  private deleteWhere(condition: string, value: unknown): Promise<number> {
+    return this.dataSource.transaction(async (manager) => {
+      const [deleted] = await manager.query<[{ uid: string }[]]>(
+        `DELETE FROM jobs WHERE ${condition} RETURNING uid`,
+        [value],
+      );
+      for (const { uid } of deleted) await forgetMarkers(manager, uid);
+      return deleted.length;
+    });
   }
 }
