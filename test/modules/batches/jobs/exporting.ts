@@ -36,7 +36,8 @@ export function exportingCases(app: () => JobsApp): void {
         return {
           urlOf: (name) => real.urlOf(name),
           probe: () => real.probe(),
-          write: (...file) => around(() => real.write(...file)),
+          // A frozen process notices no signal.
+          write: (name, file) => around(() => real.write(name, file, new AbortController().signal)),
         };
       });
     };

@@ -1,6 +1,6 @@
 import type { StartPosition } from '../../../../delivery/positions/start-position.js';
 import { compileFilter, type EventPredicate } from '../../../../events/filter/compile-filter.js';
-import type { FilesSettings } from '../../../../kafka/contracts/batch-settings.js';
+import { batchLimits, type FilesSettings } from '../../../../kafka/contracts/batch-settings.js';
 import type { FilterExpression } from '../../../../kafka/contracts/subscriptions.contracts.js';
 
 const MIB = 1024 * 1024;
@@ -10,7 +10,7 @@ export const jobLimits = {
   sliceEvents: { minimum: 1, maximum: 1_000_000_000, default: 100_000 },
   leaseSeconds: { minimum: 1, maximum: 43_200, default: 60 },
   maxAttempts: { minimum: 1, maximum: 1_000, default: 5 },
-  maxFileBytes: { minimum: 1024, maximum: 256 * MIB, default: 64 * MIB },
+  maxFileBytes: { ...batchLimits.maxBytes, default: 64 * MIB },
 } as const;
 
 export const jobStatuses = ['running', 'done', 'failed', 'cancelled'] as const;
