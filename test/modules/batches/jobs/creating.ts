@@ -39,6 +39,7 @@ export function creatingCases(app: () => JobsApp): void {
       [{ from: 'yesterday' }, 'JOBS.RANGE_INVALID'],
       [{ from: 'latest', to: 'earliest' }, 'JOBS.RANGE_INVALID'],
       [{ to: { offsets: { 0: 5 } } }, 'JOBS.RANGE_INVALID'],
+      [{ tenant: '\0' }, 'REQUEST.INVALID'],
       [{ sliceEvents: 0 }, 'REQUEST.INVALID'],
       [{ filter: { like: 1 } }, 'FILTER.'],
       [{ files: { url: 'ftp://lake' } }, 'FILES.SCHEME_UNSUPPORTED'],

@@ -1,5 +1,5 @@
 import { ApiProperty, ApiPropertyOptional } from '@nestjs/swagger';
-import { Allow, IsObject, IsOptional, IsString, MaxLength } from 'class-validator';
+import { Allow, IsObject, IsOptional, IsString, MaxLength, NotContains } from 'class-validator';
 
 import { IsEntityId } from '../../../../common/http/entity-id.js';
 import {
@@ -25,6 +25,7 @@ export class JobFields {
   readonly topic!: string;
 
   @OptionalText(MAX_NAME, { type: String, nullable: true, description: 'Only its events.' })
+  @NotContains('\0', { message: 'tenant must not contain a NUL character' })
   readonly tenant?: string | null;
 
   @ApiPropertyOptional({

@@ -1,0 +1,81 @@
+import type { Limit, Target } from '../../support/access-table.js';
+
+/** `own` and `beside` are in one topic, `away` in another. Only `own` belongs to the tenant. */
+export const places = ['own', 'beside', 'away'] as const;
+type Place = (typeof places)[number];
+/** `nowhere`: its entities do not exist. */
+export type World = Readonly<Record<Place | 'nowhere', Target>>;
+
+/** The places that a limited key can reach, for each kind of entry point. */
+interface Reach {
+  readonly to: string;
+  readonly limits: (world: World) => Readonly<Record<string, unknown>>;
+  readonly opens: Readonly<Record<Exclude<Limit, 'none' | 'list'>, readonly Place[]>>;
+}
+
+/** All except `beside`. */
+const listed = ({ own, away, nowhere }: World): readonly string[] =>
+  [own, away, nowhere].flatMap(({ queue, stream, webhook }) => [queue, stream, webhook]);
+
+export const reaches: readonly Reach[] = [
+  {
+    to: 'subscriptions',
+    limits: (world) => ({ subscriptions: listed(world) }),
+    opens: {
+      publish: places,
+      topic: [],
+      catalog: [],
+      create: [],
+      job: [],
+      subscription: ['own', 'away'],
+    },
+  },
+  {
+    to: 'subscriptions and no topic',
+    limits: (world) => ({ subscriptions: listed(world), topics: [] }),
+    opens: {
+      publish: [],
+      topic: [],
+      catalog: [],
+      create: [],
+      job: [],
+      subscription: ['own', 'away'],
+    },
+  },
+  {
+    to: 'subscriptions and a topic',
+    limits: (world) => ({ subscriptions: listed(world), topics: [world.own.topic] }),
+    opens: {
+      publish: ['own', 'beside'],
+      topic: ['own', 'beside'],
+      catalog: ['own', 'beside'],
+      create: ['own'],
+      job: ['own', 'beside'],
+      subscription: ['own'],
+    },
+  },
+  {
+    to: 'a topic',
+    limits: ({ own }) => ({ topics: [own.topic] }),
+    opens: {
+      publish: ['own', 'beside'],
+      topic: ['own', 'beside'],
+      catalog: ['own', 'beside'],
+      create: ['own', 'beside'],
+      job: ['own', 'beside'],
+      subscription: ['own', 'beside'],
+    },
+  },
+  {
+    to: 'a tenant',
+    limits: () => ({ tenant: 'acme' }),
+    opens: {
+      publish: places,
+      topic: places,
+      catalog: [],
+      create: places,
+      job: ['own'],
+      subscription: ['own'],
+    },
+  },
+];
