@@ -4,9 +4,9 @@ import { DatabaseModule } from '../../database/database.module.js';
 import { PlaceNames } from '../../delivery/place-names.js';
 import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
 import { TransportModule } from '../../kafka/transport/transport.module.js';
-import { spoolProvider } from './spool/spool.provider.js';
 import { destinationProviders } from './destinations/file-destinations.js';
 import { CreateDirectoryMarkers1798170300000 } from './persistence/migrations/1798170300000-create-directory-markers.js';
+import { spoolProvider } from './spool/spool.provider.js';
 import { storeOf } from '../../delivery/persistence/delivery-stores.js';
 import { GapList } from '../../delivery/persistence/gap-list.js';
 import { OperationStore } from '../../delivery/persistence/operation.store.js';
@@ -33,8 +33,8 @@ import { WritingProcess } from './writing/writing-process.js';
       migrations: [
         ...transportMigrations,
         ...jobMigrations,
-        CreateBatches1798170000000,
         CreateDirectoryMarkers1798170300000,
+        CreateBatches1798170000000,
       ],
     }),
     TransportModule.forModule({ module: 'batches' }),
