@@ -12,6 +12,7 @@ import { GapList } from '../../delivery/persistence/gap-list.js';
 import { OperationStore } from '../../delivery/persistence/operation.store.js';
 import { BatchDirectory } from './batch-directory.js';
 import { FileMetrics } from './file-metrics.js';
+import { jobControllers, jobMigrations, jobProviders } from './jobs/jobs.parts.js';
 import { BatchesHandlers } from './kafka/batches.handlers.js';
 import { FileStore } from './persistence/file.store.js';
 import { CreateBatches1798170000000 } from './persistence/migrations/1798170000000-create-batches.js';
@@ -31,14 +32,16 @@ import { WritingProcess } from './writing/writing-process.js';
       entities: [],
       migrations: [
         ...transportMigrations,
+        ...jobMigrations,
         CreateDirectoryMarkers1798170300000,
         CreateBatches1798170000000,
       ],
     }),
     TransportModule.forModule({ module: 'batches' }),
   ],
-  controllers: [BatchesHandlers],
+  controllers: [...jobControllers, BatchesHandlers],
   providers: [
+    ...jobProviders,
     ...destinationProviders,
     ...[FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')),
     BatchDirectory,

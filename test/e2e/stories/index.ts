@@ -1,5 +1,6 @@
 import type { MillraceClient } from '../../support/client.js';
 import { badInputStory } from './bad-input.js';
+import { batchJobsStory } from './batch-jobs.js';
 import { commandsStory } from './commands.js';
 import { everyKindStory } from './every-kind.js';
 import { filesStory } from './files.js';
@@ -52,6 +53,7 @@ export const storiesBetweenModules: readonly Story[] = [
 export const stories: readonly Story[] = [
   ...storiesBetweenModules,
   badInputStory,
+  batchJobsStory,
   filesStory,
   publishingStory,
   queuesStory,

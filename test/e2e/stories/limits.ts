@@ -1,72 +1,18 @@
 import { Client } from 'pg';
 
-import type { Limit, Target } from '../../support/access-table.js';
+import type { Target } from '../../support/access-table.js';
+import { BatchJob } from '../../support/batch-job.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
 import { entryPoints } from '../support/entry-points.js';
-
-/** `own` and `beside` are in one topic, `away` in another. Only `own` belongs to the tenant. */
-const places = ['own', 'beside', 'away'] as const;
-type Place = (typeof places)[number];
-/** `nowhere`: its entities do not exist. */
-type World = Readonly<Record<Place | 'nowhere', Target>>;
+import { places, reaches, type World } from '../support/reaches.js';
 
 const SCOPES = ['publish', 'consume', 'manage'] as const;
 
-/** The places that a limited key can reach, for each kind of entry point. */
-interface Reach {
-  readonly to: string;
-  readonly limits: (world: World) => Readonly<Record<string, unknown>>;
-  readonly opens: Readonly<Record<Exclude<Limit, 'none' | 'list'>, readonly Place[]>>;
-}
-
-/** All except `beside`. */
-const listed = ({ own, away, nowhere }: World): readonly string[] =>
-  [own, away, nowhere].flatMap(({ queue, stream, webhook }) => [queue, stream, webhook]);
-
-const reaches: readonly Reach[] = [
-  {
-    to: 'subscriptions',
-    limits: (world) => ({ subscriptions: listed(world) }),
-    opens: { publish: places, topic: [], catalog: [], create: [], subscription: ['own', 'away'] },
-  },
-  {
-    to: 'subscriptions and no topic',
-    limits: (world) => ({ subscriptions: listed(world), topics: [] }),
-    opens: { publish: [], topic: [], catalog: [], create: [], subscription: ['own', 'away'] },
-  },
-  {
-    to: 'subscriptions and a topic',
-    limits: (world) => ({ subscriptions: listed(world), topics: [world.own.topic] }),
-    opens: {
-      publish: ['own', 'beside'],
-      topic: ['own', 'beside'],
-      catalog: ['own', 'beside'],
-      create: ['own'],
-      subscription: ['own'],
-    },
-  },
-  {
-    to: 'a topic',
-    limits: ({ own }) => ({ topics: [own.topic] }),
-    opens: {
-      publish: ['own', 'beside'],
-      topic: ['own', 'beside'],
-      catalog: ['own', 'beside'],
-      create: ['own', 'beside'],
-      subscription: ['own', 'beside'],
-    },
-  },
-  {
-    to: 'a tenant',
-    limits: () => ({ tenant: 'acme' }),
-    opens: { publish: places, topic: places, catalog: [], create: places, subscription: ['own'] },
-  },
-];
-
 /** Errors for missing entities, or for entities that the key must not see. */
 const HIDDEN = [
+  'JOBS.NOT_FOUND',
   'QUEUES.NOT_FOUND',
   'STREAMS.NOT_FOUND',
   'SUBSCRIPTIONS.NOT_FOUND',
@@ -96,6 +42,8 @@ export function limitsStory(millrace: () => MillraceClient): void {
         topic,
         webhook,
         operation,
+        job: (await BatchJob.create(millrace(), { topic, tenant })).id,
+        spareJob: uniqueName('job'),
         queue: await millrace().createQueue(topic, { tenant }),
         stream: await millrace().createStream(topic, { tenant }),
       };
@@ -111,6 +59,8 @@ export function limitsStory(millrace: () => MillraceClient): void {
         away: await makeTarget(far, null),
         nowhere: {
           topic: uniqueName('topic'),
+          job: uniqueName('job'),
+          spareJob: uniqueName('job'),
           queue: uniqueName('queue'),
           stream: uniqueName('stream'),
           webhook: uniqueName('webhook'),
@@ -148,6 +98,10 @@ export function limitsStory(millrace: () => MillraceClient): void {
 
     it.each(reaches)('restricts a key that is limited to $to', async ({ limits, opens }) => {
       const key = await millrace().createKey({ scopes: SCOPES, ...limits(world) });
+      for (const place of places) {
+        const { spareJob: id, topic } = world[place];
+        await BatchJob.create(millrace(), { id, topic, tenant: place === 'own' ? 'acme' : null });
+      }
       const limited = entries.filter(({ limit }) => limit in opens);
       const opened = await answersOf(limited, async ({ ask }) => {
         const codes = await Promise.all(places.map((place) => ask(key, world[place])));
