@@ -6,6 +6,7 @@ const benchmarks = {
   publish: './publish/run.mjs',
   webhooks: './webhooks/run.mjs',
   queues: './queues/run.mjs',
+  batches: './batches/run.mjs',
   cost: './cost/run.mjs',
   subscriptions: './subscriptions/run.mjs',
   broker: './broker/run.mjs',

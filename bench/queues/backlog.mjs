@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { residentMegabytes } from '../cost/meters.mjs';
 import { Bench } from '../webhooks/bench.mjs';
-import { countLost, countStored, p99 } from '../webhooks/figures.mjs';
+import { countLost, countStored, lagsOfSent, p99 } from '../webhooks/figures.mjs';
 import { against, atLeast, atMost, metric } from '../webhooks/metric.mjs';
 import { HUNDRED } from './comparisons.mjs';
 import { Contender } from './contender.mjs';
@@ -22,13 +22,7 @@ async function drainBeside(topic, { load }) {
   console.log(`backlog: ${drained.counts}`);
   await topic.delivered(countStored(published));
   const [report] = await topic.reports();
-  // By the time of sending, so that an event counts even if the drain held it up until its end.
-  const lagOfSent = (from, to) =>
-    p99(
-      [...published.sentAt].flatMap((at, n) =>
-        at > from && at <= to ? [report.takenAt[n] - at] : [],
-      ),
-    );
+  const lagOfSent = (from, to) => p99(lagsOfSent(published, report, from, to));
   const { from, to } = drained.window;
   return [
     metric('drained', '/s', drained.perSecond, { aim: atLeast(20_000) }),

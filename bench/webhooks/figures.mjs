@@ -68,3 +68,7 @@ export function countDisordered({ order }, keys) {
 
 export const p50 = (numbers) => percentile(numbers, 0.5);
 export const p99 = (numbers) => percentile(numbers, 0.99);
+
+/** Lags of the events that were sent in a period, even if a load held them up beyond its end. */
+export const lagsOfSent = ({ sentAt }, { takenAt }, from, to) =>
+  [...sentAt].flatMap((at, n) => (at > from && at <= to ? [takenAt[n] - at] : []));

@@ -50,6 +50,7 @@ export class Platform {
       ...process.env,
       ...Object.fromEntries(without.map((name) => [name, ''])),
       MILLRACE_DATA_DIR: platform.dataDir,
+      MILLRACE_FILES_DIR: join(platform.dataDir, 'files'),
       MILLRACE_HTTP_PORT: String(await freePort()),
       MILLRACE_KAFKA_PORT: String(await freePort()),
       MILLRACE_KAFKA_PREFIX: `bench-${Date.now()}.`,

@@ -43,7 +43,7 @@ async function once(name, make) {
 }
 
 /** A virtual environment with one package. */
-const environmentWith = (requirement) =>
+export const environmentWith = (requirement) =>
   once(requirement, async (folder) => {
     await run('python3', ['-m', 'venv', folder]);
     await run(join(folder, 'bin/pip'), ['install', '--quiet', requirement]);

@@ -8,15 +8,15 @@ const BATCH = 500;
 const MAX_IN_FLIGHT = 64;
 
 /** The backlog: stored before anybody subscribes, in batches. */
-export async function fill({ platform, name }, count) {
-  for (let first = 0; first < count; first += BATCH) {
-    const events = Array.from({ length: Math.min(BATCH, count - first) }, (_, index) => ({
+export async function fill({ platform, name }, count, { payloadOf = dataOf, batch = BATCH } = {}) {
+  for (let first = 0; first < count; first += batch) {
+    const events = Array.from({ length: Math.min(batch, count - first) }, (_, index) => ({
       specversion: '1.0',
       id: `${name}-${first + index}`,
       source: '/bench',
       type: eventType,
       partitionkey: `key-${(first + index) % 1000}`,
-      data: JSON.parse(dataOf(first + index)),
+      data: JSON.parse(payloadOf(first + index)),
     }));
     const type = 'application/cloudevents-batch+json';
     await platform.call('POST', `/v1/topics/${name}/events`, events, type);

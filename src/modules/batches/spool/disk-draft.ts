@@ -7,7 +7,7 @@ import type { Encoder, EncoderResult } from './encoder.js';
 import type { Room, Share } from './room.js';
 import type { SpoolDirectory } from './spool-directory.js';
 import { SpoolFailed } from './spool.errors.js';
-import { Turns } from './turns.js';
+import { Serial } from './serial.js';
 
 /** Lines of this size become a block. It bounds the encoder's memory. */
 const BLOCK_BYTES = 4 * 1024 * 1024;
@@ -20,7 +20,7 @@ export interface SpoolParts {
   readonly room: Room;
   readonly encoder: Encoder;
   /** Drafts take turns to write, so only one piece is in memory. */
-  readonly writes: Turns;
+  readonly writes: Serial;
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -29,7 +29,7 @@ export interface SpoolParts {
  * unencoded only while the file has room for their worst case.
  */
 export class DiskDraft implements Draft {
-  private readonly calls = new Turns();
+  private readonly calls = new Serial();
   private readonly share: Share;
   private readonly maxBytes: number;
   private path = '';
@@ -71,7 +71,7 @@ export class DiskDraft implements Draft {
   discard(): Promise<void> {
     this.share.isClosed = true;
     this.failure ??= new Error('The draft was discarded.');
-    return this.calls.take(async () => {
+    return this.calls.run(async () => {
       for (const path of this.path === '' ? [] : [this.path, this.linesPath])
         await rm(path, { force: true }).catch(this.spool.onFailure);
       this.spool.room.resize(this.share, 0);
@@ -84,7 +84,7 @@ export class DiskDraft implements Draft {
 
   private call<Result>(work: () => Promise<Result>): Promise<Result> {
     const { signal } = this.options;
-    return this.calls.take(async () => {
+    return this.calls.run(async () => {
       if (this.failure !== undefined) throw this.failure;
       try {
         signal.throwIfAborted();
@@ -103,7 +103,7 @@ export class DiskDraft implements Draft {
     // The first event is taken whatever its size, so it is a piece of its own.
     const isFirst = this.share.bytes === 0;
     const promisedBytes = this.lineBytes;
-    const count = await this.spool.writes.take(() =>
+    const count = await this.spool.writes.run(() =>
       this.write(isFirst ? events.slice(0, 1) : events),
     );
     if (isFirst || count === 0) return count;

@@ -6,7 +6,7 @@ import { DiskDraft, type SpoolParts } from './disk-draft.js';
 import { Encoder } from './encoder.js';
 import { Room } from './room.js';
 import { SpoolDirectory } from './spool-directory.js';
-import { Turns } from './turns.js';
+import { Serial } from './serial.js';
 
 const MAX_BYTES = 1024 ** 3;
 
@@ -19,7 +19,7 @@ export class DiskSpool implements Spool, OnModuleInit, OnApplicationShutdown {
 
   constructor(root: string, maxBytes = MAX_BYTES, encoder = new Encoder(onFailure)) {
     const directory = new SpoolDirectory(root);
-    this.parts = { directory, room: new Room(maxBytes), encoder, writes: new Turns(), onFailure };
+    this.parts = { directory, room: new Room(maxBytes), encoder, writes: new Serial(), onFailure };
   }
 
   /** The size of all drafts and finished files. */

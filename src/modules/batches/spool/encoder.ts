@@ -4,7 +4,7 @@ import type { FileEncoding } from '../../../kafka/contracts/batch-settings.js';
 import type { LocalFile } from '../domain/ports.js';
 import type { Fit } from '../formats/fitting-block.js';
 import type { Encoded } from '../formats/format.js';
-import { Turns } from './turns.js';
+import { Serial } from './serial.js';
 
 /** Adds the lines of one file to another as a block. Repeating a task does no harm. */
 export interface EncoderTask extends FileEncoding, Fit {
@@ -42,7 +42,7 @@ export const startThread = (): Worker => new Worker(program);
 
 /** Runs one task at a time in a thread, which exists only while there is work. */
 export class Encoder {
-  private readonly turns = new Turns();
+  private readonly serial = new Serial();
   private thread: Worker | undefined;
   private idle: NodeJS.Timeout | undefined;
   private asking: { resolve(reply: EncoderReply): void; reject(error: unknown): void } | undefined;
@@ -58,7 +58,7 @@ export class Encoder {
    * @throws the task's error, or the reason of `signal` if the task has not begun
    */
   run(task: EncoderTask, signal: AbortSignal): Promise<EncoderResult> {
-    return this.turns.take(async () => {
+    return this.serial.run(async () => {
       signal.throwIfAborted();
       const reply = await this.ask(task).catch(() => this.ask(task));
       if ('error' in reply) throw Object.assign(reply.error, { code: reply.code });
@@ -68,7 +68,7 @@ export class Encoder {
 
   /** Ends the thread after the waiting tasks. A later task starts a new one. */
   rest(): Promise<void> {
-    return this.turns.take(async () => {
+    return this.serial.run(async () => {
       clearTimeout(this.idle);
       const { thread } = this;
       this.thread = undefined;
