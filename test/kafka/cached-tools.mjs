@@ -12,6 +12,8 @@ const run = promisify(execFile);
 const TYPESCRIPT = ['openapi-typescript@7.13.0', 'typescript@5.9.3'];
 const PYTHON_GENERATOR = 'openapi-python-client==0.29.1';
 const KAFKA_PYTHON = 'kafka-python[lz4,snappy,zstd]==3.0.13';
+/** Flask makes moto a server; `moto[server]` would add the libraries of all other services. */
+const MOTO_AND_DUCKDB = ['moto[s3]==5.2.7', 'flask~=3.1', 'flask-cors~=6.0', 'duckdb==2.0.1'];
 const caches = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
 
 const succeeds = (...command) =>
@@ -42,11 +44,11 @@ async function once(name, make) {
   return folder;
 }
 
-/** A virtual environment with one package. */
-const environmentWith = (requirement) =>
-  once(requirement, async (folder) => {
+/** A virtual environment with one package, and others that go with it. */
+export const environmentWith = (...requirements) =>
+  once(requirements.join('+'), async (folder) => {
     await run('python3', ['-m', 'venv', folder]);
-    await run(join(folder, 'bin/pip'), ['install', '--quiet', requirement]);
+    await run(join(folder, 'bin/pip'), ['install', '--quiet', ...requirements]);
   });
 
 /** A folder whose `node_modules` has these packages, each given as `name@version`. */
@@ -85,3 +87,6 @@ export const pythonGenerator = () => environmentWith(PYTHON_GENERATOR);
 
 /** A virtual environment with kafka-python and all codecs. */
 export const kafkaPython = () => environmentWith(KAFKA_PYTHON);
+
+/** A virtual environment with an S3 server and a reader of files. */
+export const motoAndDuckDb = () => environmentWith(...MOTO_AND_DUCKDB);
