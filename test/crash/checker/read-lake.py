@@ -30,7 +30,7 @@ with tempfile.TemporaryDirectory() as copy:
     duckdb.sql(
         f"CREATE TABLE events AS FROM read_{file_format}('{copy}/**/*.{extension}', filename = true)"
     )
-    (distinct,) = duckdb.sql('SELECT count(DISTINCT (partition, "offset")) FROM events').fetchone()
+    [(distinct,)] = duckdb.sql('SELECT count(DISTINCT (partition, "offset")) FROM events').fetchall()
     rows = duckdb.sql(
         f"""SELECT partition, "offset", lower(hex(data)), replace(filename, '{copy}', 's3://lake')
             FROM events ORDER BY 1, 2"""

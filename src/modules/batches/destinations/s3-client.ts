@@ -111,7 +111,7 @@ export class S3Client {
   }
 }
 
-/** The signature covers the file's hash, so the store rejects a damaged upload. */
+/** The signature covers the file's hash, so the store can reject a damaged upload. */
 async function signedHeaders(request: S3Request): Promise<Record<string, string>> {
   const { method, url, region, credentials, file } = request;
   const headers = {
