@@ -23,6 +23,10 @@ export const webhookBodyOf = (number) =>
 
 const marker = '"n":';
 
+/** The numbers of all events in the body of a batch. */
+export const numbersIn = (body) =>
+  Array.from(body.latin1Slice().matchAll(/"n":(\d+)/g), ([, digits]) => Number(digits));
+
 /** The event's number out of a webhook's body; -1 where there is none. */
 export function numberIn(body) {
   const at = body.indexOf(marker);

@@ -6,7 +6,7 @@
 import { createServer } from 'node:http';
 import { answerCalls } from '../support/worker.mjs';
 import { monotonicMs } from '../support/monotonic.mjs';
-import { numberIn } from './events.mjs';
+import { numberIn, numbersIn } from './events.mjs';
 
 const endpoints = new Map();
 
@@ -22,7 +22,8 @@ class Endpoint {
   failed = 0;
 
   /** @param failShare share of requests that are answered with 500 */
-  constructor({ capacity, hangMs = 0, failShare = 0 }) {
+  constructor({ capacity, hangMs = 0, failShare = 0, batched = false }) {
+    this.batched = batched;
     this.takenAt = new Float64Array(capacity);
     this.counts = new Uint8Array(capacity);
     this.hangMs = hangMs;
@@ -30,24 +31,29 @@ class Endpoint {
   }
 
   /** Notes a request and gives the status to answer. */
-  take(number, at) {
+  take(body, at) {
     this.requests += 1;
     if (this.failShare > 0 && Math.random() < this.failShare) {
       this.failed += 1;
       return 500;
     }
+    if (this.batched) for (const number of numbersIn(body)) this.#note(number, at);
+    else this.#note(numberIn(body), at);
+    return 200;
+  }
+
+  #note(number, at) {
     this.counts[number] += 1;
     if (this.counts[number] === 1) {
       this.takenAt[number] = at;
       this.order.push(number);
     }
-    return 200;
   }
 }
 
 /** Answers a request whose body is complete. */
 function answer(endpoint, response, body) {
-  const status = endpoint.take(numberIn(body), monotonicMs());
+  const status = endpoint.take(body, monotonicMs());
   const end = () => response.writeHead(status, { 'content-length': 0 }).end();
   if (endpoint.hangMs > 0) setTimeout(end, endpoint.hangMs).unref();
   else end();

@@ -14,6 +14,7 @@ import { underLoad } from './load.mjs';
 import { Platform } from './platform.mjs';
 import { formatTable, rowsOf } from './table.mjs';
 import { afterStart } from './scenarios/after-start.mjs';
+import { batched } from './scenarios/batched.mjs';
 import { drain } from './scenarios/drain.mjs';
 import { fanOut } from './scenarios/fan-out.mjs';
 import { isolation } from './scenarios/isolation.mjs';
@@ -22,7 +23,7 @@ import { latency } from './scenarios/latency.mjs';
 import { oneEndpoint } from './scenarios/one-endpoint.mjs';
 import { order } from './scenarios/order.mjs';
 
-const all = [oneEndpoint, fanOut, drain, latency, isolation, order, kill, afterStart];
+const all = [oneEndpoint, fanOut, drain, batched, latency, isolation, order, kill, afterStart];
 const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: {

@@ -8,7 +8,7 @@ import {
 } from './delivery-module.options.js';
 import type { CreateSubscriber, DeliveryEngine } from './engine/delivery-engine.js';
 import type { DeliveryTargets } from './engine/ports.js';
-import { PushSubscriber } from './engine/push-subscriber.js';
+import { BatchingSubscriber } from './engine/batching-subscriber.js';
 import { BulkPace } from './engine/bulk-pace.js';
 
 /** Enough for two subscriptions at the highest limit. */
@@ -28,7 +28,13 @@ export class PushDelivery implements DeliveryMode {
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
     const { targets, listener, extraAttempts, replays } = this;
-    return new PushSubscriber(state, { ...services, targets, listener, extraAttempts, replays });
+    return new BatchingSubscriber(state, {
+      ...services,
+      targets,
+      listener,
+      extraAttempts,
+      replays,
+    });
   };
 
   watch(engine: DeliveryEngine): void {

@@ -10,6 +10,7 @@ import type {
 } from '../../kafka/contracts/delivery-shapes.js';
 import type { RecordHeader } from '../../kafka/log/event-log.js';
 import type { Gap } from '../../kafka/log/position.js';
+import type { StoredBatch } from './batch.js';
 import type { RetryPause } from './retry-schedule.js';
 import type { SettledOffsets } from './settled-offsets.js';
 
@@ -103,6 +104,8 @@ export interface LaneRow {
    * has read nothing. Null: an earlier version of Millrace wrote the row.
    */
   readonly putAt: number | null;
+  /** Its unfinished batches; undefined: none. */
+  readonly batches?: readonly StoredBatch[] | undefined;
 }
 
 /**

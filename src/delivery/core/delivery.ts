@@ -1,4 +1,5 @@
 import type { AttemptFault, EventSummary } from '../../kafka/contracts/delivery-shapes.js';
+import type { Batch } from './batch.js';
 import type { ExceptionName, KeptRecord, LeaseId } from './checkpoint.js';
 import type { Keyed } from './key-table.js';
 import type { RetryPause } from './retry-schedule.js';
@@ -71,6 +72,10 @@ export class Delivery implements Keyed {
   lastLease: LeaseId | null = null;
   /** For its first row, if the record has left memory before that. */
   summary: EventSummary | null = null;
+  /** Maintained by LaneBatches: the batch that it is sent in. */
+  batch: Batch | undefined;
+  /** Its size in a batch; 0: not measured yet. */
+  batchBytes = 0;
   /** Maintained by DeliveryList: the list that it is in, and its neighbours there. */
   list: object | undefined;
   earlier: Delivery | undefined;
@@ -97,12 +102,16 @@ export class Delivery implements Keyed {
 
   /** Whether it starts before its due time. One that never failed may be in flight elsewhere. */
   get isUrgent(): boolean {
-    return this.asked?.state === 'asked' && this.attempts > 0;
+    return this.asked?.state === 'asked' && this.hasFailed;
   }
 
   /** Whether the running attempt is a requested retry, whose failure uses up no attempt. */
   get isExtra(): boolean {
-    return this.asked?.state === 'under-way' && this.attempts > 0;
+    return this.asked?.state === 'under-way' && this.hasFailed;
+  }
+
+  private get hasFailed(): boolean {
+    return this.attempts > 0 || (this.pause !== null && this.batch !== undefined);
   }
 
   /** Changes the state of the requested retry, if there is one. */

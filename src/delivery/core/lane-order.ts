@@ -6,6 +6,11 @@ import { ReadyList } from './ready-list.js';
 /** Unix milliseconds: earlier than every scheduled time. */
 const AT_ONCE = 0;
 
+function start(delivery: Delivery): void {
+  delivery.state = 'in-flight';
+  if (delivery.asked?.state === 'asked') delivery.setAsked('under-way');
+}
+
 /**
  * Decides what a lane may send, and in which order: one delivery per key at a time, by offset,
  * whatever its source; retries when they are due. Pure.
@@ -40,6 +45,11 @@ export class LaneOrder {
   /** The ready delivery that has waited longest. */
   get first(): Delivery | undefined {
     return this.ready.first;
+  }
+
+  /** The ready deliveries, oldest first. */
+  get waiting(): Iterable<Delivery> {
+    return this.ready;
   }
 
   /** When the next retry is due, Unix milliseconds. */
@@ -142,14 +152,22 @@ export class LaneOrder {
     for (const delivery of promoted) this.turnOf(delivery);
   }
 
-  private takeTurn(now: number, waiting: () => Delivery | undefined): Delivery | undefined {
+  /** Takes deliveries that are ready or wait for a time, to send them together. */
+  takeAll(deliveries: readonly Delivery[]): void {
+    for (const delivery of deliveries) {
+      this.dues.delete(delivery);
+      start(delivery);
+    }
+    this.ready.prune(({ state }) => state === 'ready');
+  }
+
+  /** Takes a due retry or a ready delivery, in turns. @param waiting takes the ready one */
+  takeTurn(now: number, waiting: () => Delivery | undefined): Delivery | undefined {
     this.retryTurn = !this.retryTurn;
     const delivery = this.retryTurn
       ? (this.dues.take(now) ?? waiting())
       : (waiting() ?? this.dues.take(now));
-    if (delivery === undefined) return undefined;
-    delivery.state = 'in-flight';
-    if (delivery.asked?.state === 'asked') delivery.setAsked('under-way');
+    if (delivery !== undefined) start(delivery);
     return delivery;
   }
 

@@ -243,6 +243,10 @@ export class Lane {
   retry(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault): void {
     if (delivery.state === 'over') return;
     delivery.attempts += 1;
+    this.schedule(delivery, pause, error);
+  }
+
+  protected schedule(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault): void {
     delivery.error = error;
     delivery.pause = pause;
     const followers = this.queue.followers(delivery);
@@ -573,7 +577,7 @@ export class Lane {
     this.queue.putFirst(delivery);
   }
 
-  private enter(delivery: Delivery): void {
+  protected enter(delivery: Delivery): void {
     this.queue.enter(delivery);
     if (delivery.state === 'queued') this.rows.park(delivery);
   }

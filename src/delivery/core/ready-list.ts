@@ -57,6 +57,10 @@ export class ReadyList {
     this.heldBytes = this.items.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
+  *[Symbol.iterator](): IterableIterator<Delivery> {
+    for (let at = this.start; at < this.items.length; at += 1) yield this.items[at]!;
+  }
+
   private compact(): void {
     this.items = this.items.slice(this.start);
     this.start = 0;

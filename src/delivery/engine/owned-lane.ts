@@ -74,7 +74,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   next(now: number, probe?: number): Delivery | undefined {
     const delivery = this.lane.next(now, probe);
-    if (delivery !== undefined) this.inFlight += 1;
+    if (delivery !== undefined) this.attemptStarted();
     return delivery;
   }
 
@@ -93,6 +93,10 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const due = this.subscriber.firstDue(read);
     this.lane.offer({ offset, recordKey, record: read, due }, readAt);
     return true;
+  }
+
+  attemptStarted(): void {
+    this.inFlight += 1;
   }
 
   /** An attempt ended, with any result. */

@@ -1,8 +1,9 @@
 /** What a delivery kind provides to the engine. */
-import type { AttemptFault } from '../../kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, RejectedEvents } from '../../kafka/contracts/delivery-shapes.js';
 import type { RecordHeader } from '../../kafka/log/event-log.js';
 import type { SubscriptionState } from '../../kafka/contracts/subscriptions.contracts.js';
 import type { CloudEvent } from '../../events/cloud-event.js';
+import type { BatchLimits } from '../core/batch.js';
 import type { LimitRange } from '../core/concurrency-limit.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 
@@ -53,7 +54,7 @@ export interface DeliverableEvent {
  * attempts are pointless, so the event becomes a dead letter.
  */
 export type AttemptOutcome =
-  | { readonly outcome: 'delivered' }
+  | { readonly outcome: 'delivered'; readonly rejected?: RejectedEvents }
   | {
       readonly outcome: 'failed';
       readonly error: AttemptFault;
@@ -64,9 +65,25 @@ export type AttemptOutcome =
   | { readonly outcome: 'gone'; readonly error: AttemptFault }
   | { readonly outcome: 'refused'; readonly error: AttemptFault };
 
+export type DeliveredOutcome = Extract<AttemptOutcome, { outcome: 'delivered' }>;
+export type FailedOutcome = Extract<AttemptOutcome, { outcome: 'failed' }>;
+
+/** Sends several events in one request. */
+export interface BatchTarget {
+  readonly limits: BatchLimits;
+  /** The bytes that an event adds to a batch, whatever the subscription's settings. */
+  sizeOf(event: DeliverableEvent): number;
+  /** The possible cause of a failure: the batch's size, one of its events, or only the receiver. */
+  causeOf(error: AttemptFault): 'size' | 'events' | 'receiver';
+  /** Rejects only with the signal's reason. */
+  deliver(events: readonly DeliverableEvent[], signal: AbortSignal): Promise<AttemptOutcome>;
+}
+
 /** The receiver of one version of a subscription, prepared once and used for each event. */
 export interface DeliveryTarget {
   readonly policy: PushPolicy;
+  /** Set if the subscription asks for batches. */
+  readonly batches?: BatchTarget | undefined;
   /** Rejects only with the signal's reason. */
   deliver(event: DeliverableEvent, signal: AbortSignal): Promise<AttemptOutcome>;
 }

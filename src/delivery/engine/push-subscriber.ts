@@ -14,6 +14,7 @@ import type {
   DeliveryListener,
   DeliveryTarget,
   DeliveryTargets,
+  FailedOutcome,
   PushPolicy,
 } from './ports.js';
 import { RecordMissing } from './record-loader.js';
@@ -33,8 +34,6 @@ export interface PushServices extends SubscriberServices {
   readonly replays: BulkPace;
 }
 
-type Failed = Extract<AttemptOutcome, { outcome: 'failed' }>;
-
 /** The longest time for which one response of a receiver can stop the whole subscription. */
 const LONGEST_HOLD_MS = 300_000;
 /** After a longer time of loading its record, an attempt needs a new start under the rate limit. */
@@ -45,10 +44,10 @@ const REPORT_AGAIN_MS = 1_000;
 
 /** A subscription whose events this process sends to its receiver. */
 export class PushSubscriber extends Subscriber {
-  private readonly breaker = new Breaker();
+  protected readonly breaker = new Breaker();
   private readonly limit: ConcurrencyLimit;
-  private readonly ended = new AbortController();
-  private target: DeliveryTarget;
+  protected readonly ended = new AbortController();
+  protected target: DeliveryTarget;
   private inFlight = 0;
   /** Running attempts beyond where the limit begins. */
   private extra = 0;
@@ -59,7 +58,7 @@ export class PushSubscriber extends Subscriber {
   /** Monotonic: failures to load a record are not logged before this time. */
   private quietUntil = 0;
   /** Whether the receiver said that it is gone. A change of status resets this. */
-  private gone = false;
+  protected gone = false;
 
   constructor(
     state: SubscriptionState,
@@ -157,7 +156,7 @@ export class PushSubscriber extends Subscriber {
     const probe = this.breaker.state === 'closed' ? undefined : Math.random();
     for (const owned of this.lanes) {
       if (!owned.mayDeliver) continue;
-      const delivery = owned.next(now, probe);
+      const delivery = this.take(owned, now, probe);
       if (delivery === undefined) continue;
       this.lanes.delete(owned);
       this.lanes.add(owned);
@@ -173,8 +172,9 @@ export class PushSubscriber extends Subscriber {
     if (this.breaker.state === 'open') this.probe = delivery;
     this.breaker.started();
     try {
-      if (delivery.record === undefined) {
-        await this.services.records.load(owned, delivery);
+      const preparing = this.prepare(owned, delivery);
+      if (preparing !== undefined) {
+        await preparing;
         if (!this.maySendNow(owned, delivery)) return this.takeBack(owned, delivery);
       }
       const startedAt = this.services.clock.monotonicMs();
@@ -183,7 +183,7 @@ export class PushSubscriber extends Subscriber {
         await this.services.replays.turn();
         if (!this.maySendNow(owned, delivery)) return this.takeBack(owned, delivery);
       } else this.services.replays.otherStarted();
-      const outcome = await this.target.deliver(owned.eventOf(delivery), this.ended.signal);
+      const outcome = await this.send(owned, delivery);
       const tookMs = this.services.clock.monotonicMs() - startedAt;
       ended = { delivered: outcome.outcome === 'delivered', tookMs };
       this.services.listener.attempted(this.state, outcome);
@@ -202,6 +202,23 @@ export class PushSubscriber extends Subscriber {
     }
   }
 
+  protected take(owned: SubscriberLane, now: number, probe?: number): Delivery | undefined {
+    return owned.next(now, probe);
+  }
+
+  /** Undefined: the delivery can be sent at once. */
+  protected prepare(owned: SubscriberLane, delivery: Delivery): Promise<void> | undefined {
+    return delivery.record === undefined ? this.services.records.load(owned, delivery) : undefined;
+  }
+
+  protected send(owned: SubscriberLane, delivery: Delivery): Promise<AttemptOutcome> {
+    return this.target.deliver(owned.eventOf(delivery), this.ended.signal);
+  }
+
+  protected putBack(owned: SubscriberLane, delivery: Delivery, due: number): void {
+    owned.lane.putBack(delivery, due);
+  }
+
   private count(change: 1 | -1): void {
     this.inFlight += change;
     const extra = Math.max(0, this.inFlight - this.policy.inFlight.from);
@@ -210,7 +227,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   /** While an attempt waited, another process may have taken over, or a user paused delivery. */
-  private maySendNow(owned: SubscriberLane, { startedAt }: Delivery): boolean {
+  protected maySendNow(owned: SubscriberLane, { startedAt }: Delivery): boolean {
     if (!owned.mayDeliver || this.halted || this.gone) return false;
     // Attempts that all waited for a slow database would otherwise exceed the rate together.
     const loadMs = this.services.clock.monotonicMs() - startedAt;
@@ -218,16 +235,16 @@ export class PushSubscriber extends Subscriber {
   }
 
   /** The attempt ended without a result that says anything about the receiver. */
-  private abandon(delivery: Delivery): void {
+  protected abandon(delivery: Delivery): void {
     if (delivery === this.probe) this.breaker.probeAbandoned();
   }
 
   private takeBack(owned: SubscriberLane, delivery: Delivery): void {
     this.abandon(delivery);
-    owned.lane.putBack(delivery, delivery.due ?? this.services.clock.now().getTime());
+    this.putBack(owned, delivery, delivery.due ?? this.services.clock.now().getTime());
   }
 
-  private judge(owned: SubscriberLane, delivery: Delivery, outcome: AttemptOutcome): void {
+  protected judge(owned: SubscriberLane, delivery: Delivery, outcome: AttemptOutcome): void {
     switch (outcome.outcome) {
       case 'delivered':
         this.breaker.succeeded();
@@ -247,7 +264,7 @@ export class PushSubscriber extends Subscriber {
     }
   }
 
-  private onFailure(owned: SubscriberLane, delivery: Delivery, failed: Failed): void {
+  private onFailure(owned: SubscriberLane, delivery: Delivery, failed: FailedOutcome): void {
     const mono = this.services.clock.monotonicMs();
     if (failed.slowDown) this.slowDown(failed.retryAfterMs ?? 0);
     const wasClosed = this.breaker.state === 'closed';
@@ -264,22 +281,26 @@ export class PushSubscriber extends Subscriber {
   }
 
   /** @param counts whether the failure uses up an attempt; that of a requested retry never does */
-  private waitAgain(
+  protected waitAgain(
     owned: SubscriberLane,
     delivery: Delivery,
-    { error, retryAfterMs = 0 }: Failed,
+    failed: FailedOutcome,
     counts: boolean,
   ): void {
     const now = this.services.clock.now().getTime();
-    if (delivery.isExtra) {
-      return owned.lane.retryFailed(delivery, notBeforeOf(now, retryAfterMs), error);
-    }
+    const { error, retryAfterMs = 0 } = failed;
+    if (delivery.isExtra) return this.extraFailed(owned, delivery, failed);
     if (!counts) return owned.lane.putBack(delivery, now);
     const extra = { random: Math.random(), retryAfterMs };
     const pause = pauseAfter(this.schedule, delivery.attempts + 1, now, extra);
     if (pause !== undefined) return owned.lane.retry(delivery, pause, error);
     owned.lane.die(delivery, error);
     this.services.listener.deadLettered(this.state);
+  }
+
+  protected extraFailed(owned: SubscriberLane, delivery: Delivery, failed: FailedOutcome): void {
+    const notBefore = notBeforeOf(this.services.clock.now().getTime(), failed.retryAfterMs ?? 0);
+    owned.lane.retryFailed(delivery, notBefore, failed.error);
   }
 
   private slowDown(retryAfterMs: number): void {
@@ -312,7 +333,7 @@ export class PushSubscriber extends Subscriber {
       const { id } = this.state;
       this.services.log.warn(`${id}: cannot send offset ${delivery.offset} yet: ${String(error)}`);
     }
-    owned.lane.putBack(delivery, this.services.clock.now().getTime() + LOAD_AGAIN_MS);
+    this.putBack(owned, delivery, this.services.clock.now().getTime() + LOAD_AGAIN_MS);
     this.holdUntil = Math.max(this.holdUntil, mono + LOAD_AGAIN_MS / 10);
   }
 

@@ -43,6 +43,14 @@ export class RecordLoader {
     delivery.record = await this.read(lane, delivery);
   }
 
+  /** Sets the missing records that rows have, with one query. @throws an error of the store */
+  async loadFromRows({ lane, owner }: LoadingLane, deliveries: readonly Delivery[]): Promise<void> {
+    const missing = deliveries.filter(({ record, recordStored }) => recordStored && !record);
+    const names = missing.map((delivery) => delivery.nameFor(lane.subscriptionUid));
+    const records = await this.store.records(owner.name, names);
+    for (const [index, delivery] of missing.entries()) delivery.record = records[index];
+  }
+
   /** Returns the record without keeping it. @throws like `load` */
   read(lane: LoadingLane, delivery: Delivery): Promise<KeptRecord> {
     return delivery.recordStored ? this.fromRow(lane, delivery) : this.fromLog(lane, delivery);

@@ -34,6 +34,8 @@ export interface SubscriberLane extends LoadingLane {
   /** @param probe if set, any delivery will do; this number from 0 to 1 chooses it */
   next(now: number, probe?: number): Delivery | undefined;
   eventOf(delivery: Delivery): DeliverableEvent;
+  /** Counts an attempt whose deliveries did not come from `next`. */
+  attemptStarted(): void;
   attemptEnded(): void;
   deliveryEnded(): void;
   progressed(): void;

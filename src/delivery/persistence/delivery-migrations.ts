@@ -2,6 +2,7 @@ import { AskedRetries1797730000000 } from './asked-retries.migration.js';
 import { DeliveryTables1795500000000 } from './delivery-tables.migration.js';
 import { Endpoints1797740000000 } from './endpoints.migration.js';
 import { KeepPauses1797720000000 } from './keep-pauses.migration.js';
+import { LaneBatches1798600000000 } from './lane-batches.migration.js';
 import { LaneStarts1798500000000 } from './lane-starts.migration.js';
 import { SeekOperations1798510000000 } from './seek-operations.migration.js';
 import { Seeks1798200000000 } from './seeks.migration.js';
@@ -17,4 +18,5 @@ export const deliveryMigrations = [
   Seeks1798200000000,
   LaneStarts1798500000000,
   SeekOperations1798510000000,
+  LaneBatches1798600000000,
 ] as const;

@@ -1,6 +1,7 @@
 import type { EntityManager } from 'typeorm';
 
 import { columnsOf } from '../../database/columns-of.js';
+import type { StoredBatch } from '../core/batch.js';
 import type { LaneRow, PartitionCheckpoint, PartitionName } from '../core/checkpoint.js';
 import { KEEP_SUBSCRIPTIONS, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
 import { namesOf, storeFloors, type Statement, type StoredBefore } from './floors.js';
@@ -44,20 +45,20 @@ function upsertOf(checkpoints: readonly PartitionLanes[], condition: string): St
   return {
     sql: `INSERT INTO lanes
        (subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-         settled_until, unsettled, settled_by, seek, put_at)
+         settled_until, unsettled, settled_by, seek, put_at, batches)
      SELECT subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-       settled_until, unsettled::bigint[], settled_by, seek, put_at
+       settled_until, unsettled::bigint[], settled_by, seek, put_at, batches
      FROM unnest($3::uuid[], $1::text[], $2::int[], $4::bigint[], $5::text[], $6::timestamptz[],
-         $7::int[], $8::bigint[], $9::text[], $10::bigint[], $11::bigint[], $12::bigint[])
+         $7::int[], $8::bigint[], $9::text[], $10::bigint[], $11::bigint[], $12::bigint[], $13::json[])
        AS w (subscription_uid, topic, partition, from_offset, reason, halted_at, filter_revision,
-         settled_until, unsettled, settled_by, seek, put_at)
+         settled_until, unsettled, settled_by, seek, put_at, batches)
      WHERE ${condition} AND ${OF_KNOWN_SUBSCRIPTION}
      ON CONFLICT (subscription_uid, partition) DO UPDATE
      SET topic = excluded.topic, from_offset = excluded.from_offset, reason = excluded.reason,
        halted_at = excluded.halted_at, filter_revision = excluded.filter_revision,
        settled_until = excluded.settled_until, unsettled = excluded.unsettled,
        settled_by = excluded.settled_by, seek = excluded.seek, put_at = excluded.put_at,
-       updated_at = clock_timestamp()`,
+       batches = excluded.batches, updated_at = clock_timestamp()`,
     parameters: [
       ...columnsOf(lanes, 'topic', 'partition', 'subscriptionUid', 'fromOffset', 'reason'),
       lanes.map(({ haltedAt }) => (haltedAt === null ? null : new Date(haltedAt))),
@@ -68,6 +69,7 @@ function upsertOf(checkpoints: readonly PartitionLanes[], condition: string): St
       lanes.map(({ ownerEpoch }) => ownerEpoch),
       lanes.map(({ seek }) => seek),
       lanes.map(({ putAt }) => putAt),
+      lanes.map(({ batches = [] }) => (batches.length === 0 ? null : JSON.stringify(batches))),
     ],
   };
 }
@@ -93,8 +95,8 @@ export async function lanesOf(
        AND l.settled_by = f.owner_epoch - 1`,
     namesOf(partitions),
   );
-  return manager.query<StoredLane[]>(
-    `SELECT topic, partition, json_build_object('subscriptionUid', subscription_uid,
+  const rows = await manager.query<(StoredLane & { batches: StoredBatch[] | null })[]>(
+    `SELECT topic, partition, batches, json_build_object('subscriptionUid', subscription_uid,
        'fromOffset', from_offset, 'reason', reason, 'filterRevision', filter_revision,
        'seek', seek, 'putAt', put_at, 'haltedAt', round(extract(epoch FROM halted_at) * 1000),
        'settled', CASE WHEN settled_by = owner_epoch AND settled_until IS NOT NULL
@@ -102,5 +104,8 @@ export async function lanesOf(
      FROM lanes JOIN partition_floors USING (topic, partition)
        JOIN unnest($1::text[], $2::int[]) AS p (topic, partition) USING (topic, partition)`,
     namesOf(partitions),
+  );
+  return rows.map(({ batches, ...row }) =>
+    batches ? { ...row, lane: { ...row.lane, batches } } : row,
   );
 }

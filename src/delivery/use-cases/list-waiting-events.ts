@@ -57,7 +57,8 @@ export class ListWaitingEvents {
     const policy = this.policies.policyOf(subscription);
     // Where workers ask for events, the stored time is final.
     if ('leaseMs' in policy) return new Date(due).toISOString();
-    if (attempts === 0) return null;
+    // The failure of a batch starts a pause, but uses up no attempt.
+    if (attempts === 0) return pause === null ? null : new Date(due).toISOString();
     const at = pause === null ? due : dueUnder(policy.schedule, attempts, { ...pause, due });
     return new Date(at).toISOString();
   }

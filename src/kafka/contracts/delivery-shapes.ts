@@ -84,8 +84,17 @@ export interface DeadLetterWithEvent {
   readonly headers: readonly RecordHeaderView[];
 }
 
+/** The events of a batch that the receiver has not accepted with the others. */
+export interface RejectedEvents {
+  /** Their places in the batch, from 0. */
+  readonly indexes: ReadonlySet<number>;
+  /** Whether the batch has no other events. */
+  readonly all: boolean;
+  readonly error: AttemptFault;
+}
+
 /** Why a subscription does not follow a partition live, but reads from `fromOffset` itself. */
-export type BehindReason = 'start' | 'full' | 'halted' | 'breaker' | 'filter' | 'seek';
+export type BehindReason = 'start' | 'full' | 'halted' | 'breaker' | 'filter' | 'seek' | 'batch';
 
 /** A subscription's progress in one partition. */
 export interface DeliveryProgress {

@@ -22,6 +22,22 @@ export const webhookLimits = {
   jitter: { minimum: 0, maximum: 1 },
 } as const;
 
+/** The first of these limits closes a batch of a webhook. */
+export interface WebhookBatch {
+  readonly maxEvents: number;
+  /** Of the request's body. A larger event is sent alone. */
+  readonly maxBytes: number;
+  /** How long the first event waits for others. */
+  readonly maxSeconds: number;
+}
+
+/** JSON Schemas of the fields of WebhookBatch. */
+export const webhookBatchLimits = {
+  maxEvents: { type: 'integer', minimum: 1, maximum: 1_000 },
+  maxBytes: { type: 'integer', minimum: 1_024, maximum: 4_194_304 },
+  maxSeconds: { type: 'number', minimum: 0, maximum: 300 },
+} as const;
+
 /** A signing secret, sealed with the installation's encryption key for the subscription's uid. */
 export interface SealedSecret {
   readonly sealed: string;
@@ -50,6 +66,8 @@ export interface WebhookSettings {
     readonly jitter: number;
   };
   readonly payload: WebhookPayload;
+  /** Undefined: one event per request. Earlier releases ignore this field. */
+  readonly batch?: WebhookBatch;
   /** Extra request headers as a JSON object, sealed like the secrets; null: none. */
   readonly sealedHeaders: string | null;
   /** Newest first; never empty. */
@@ -91,6 +109,11 @@ export const webhookSettingsSchema = {
       },
     },
     payload: { enum: [...webhookPayloads] },
+    batch: {
+      type: 'object',
+      required: ['maxEvents', 'maxBytes', 'maxSeconds'],
+      properties: webhookBatchLimits,
+    },
     sealedHeaders: { type: ['string', 'null'] },
     secrets: {
       type: 'array',

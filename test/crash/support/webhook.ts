@@ -7,6 +7,7 @@ export interface WebhookSettings {
   readonly ordering?: 'none' | 'key';
   readonly maxInFlight?: number;
   readonly timeoutSeconds?: number;
+  readonly batch?: { readonly maxEvents: number; readonly maxSeconds: number };
   /** Default: six pauses of a second. */
   readonly scheduleSeconds?: readonly number[];
 }

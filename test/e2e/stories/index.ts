@@ -10,6 +10,7 @@ import { streamsStory } from './streams.js';
 import { topicsStory } from './topics.js';
 import { webhookAddressesStory } from './webhooks-addresses.js';
 import { webhookAskedForStory } from './webhooks-asked-for.js';
+import { webhookBatchesStory } from './webhooks-batches.js';
 import { webhookBreakerStory } from './webhooks-breaker.js';
 import { webhookDeadLettersStory } from './webhooks-dead-letters.js';
 import { webhookGoneStory } from './webhooks-gone.js';
@@ -56,6 +57,7 @@ export const stories: readonly Story[] = [
   queueSettingsStory,
   webhookAddressesStory,
   webhookAskedForStory,
+  webhookBatchesStory,
   webhookBreakerStory,
   webhookDeadLettersStory,
   webhookIsolationStory,

@@ -47,6 +47,7 @@ describe('the definition of a webhook', () => {
       ordering: 'none',
       maxInFlight: null,
       maxPerSecond: null,
+      batch: null,
       timeoutSeconds: 15,
       retry: {
         scheduleSeconds: [5, 300, 1800, 7200, 18000, 36000, 50400, 72000, 86400],

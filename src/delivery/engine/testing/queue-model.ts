@@ -1,7 +1,7 @@
 import type { LeaseReport, ReportResult } from '../../../kafka/contracts/lease-shapes.js';
 import { promise } from '../../core/testing/ledger.js';
 import type { LeasedEvent } from '../lane-leases.js';
-import type { WorldEvent } from './queue-world.js';
+import type { WorldEvent } from './engine-world.js';
 
 export const MAX_DELIVERIES = 3;
 

@@ -6,7 +6,8 @@ import { PARTITION } from '../../core/testing/store-model.js';
 import type { LeasedEvent } from '../lane-leases.js';
 import type { WriteOutcome } from './memory-store.js';
 import { MAX_DELIVERIES, QueueModel } from './queue-model.js';
-import { QueueWorld, TOPIC_ID, type WorldEvent } from './queue-world.js';
+import { TOPIC_ID, type WorldEvent } from './engine-world.js';
+import { QueueWorld } from './queue-world.js';
 
 const LEASE_MS = 3_000;
 const ACK = { verb: 'ack' } as const;

@@ -160,6 +160,7 @@ export class SubscriberWorld {
         return delivery;
       },
       eventOf: () => ({}) as DeliverableEvent,
+      attemptStarted: ignore,
       attemptEnded: ignore,
       deliveryEnded: ignore,
       progressed: ignore,

@@ -65,7 +65,7 @@ describe('the description of progress', () => {
   it('accepts exactly the known reasons for being behind', () => {
     const because = (reason: string): boolean =>
       isStats({ ...webhook, partitions: [{ ...progress, behind: { fromOffset: 1, reason } }] });
-    for (const reason of ['start', 'full', 'halted', 'breaker', 'filter', 'seek'])
+    for (const reason of ['start', 'full', 'halted', 'breaker', 'filter', 'seek', 'batch'])
       expect(because(reason)).toBe(true);
     expect(because('slow')).toBe(false);
   });

@@ -12,6 +12,7 @@ const behindReasons: Readonly<Record<BehindReason, true>> = {
   breaker: true,
   filter: true,
   seek: true,
+  batch: true,
 };
 const gapReasons: Readonly<Record<GapReason, true>> = {
   expired: true,

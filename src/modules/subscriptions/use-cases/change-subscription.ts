@@ -20,6 +20,7 @@ import {
   type SubscriptionChange,
 } from '../domain/subscription.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
+import { requireNoHeadersInBatches } from '../kinds/webhook/domain/webhook-batch.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 import { LogPositions } from './log-positions.js';
 import { requireVisible } from './require-visible.js';
@@ -85,6 +86,7 @@ export class ChangeSubscription {
       present.kind,
       revision.recordHeaders ?? present.recordHeaders,
     );
+    requireNoHeadersInBatches(revised, recordHeaders);
     return isDeepStrictEqual(recordHeaders, present.recordHeaders)
       ? filtered
       : { ...filtered, recordHeaders };

@@ -18,6 +18,7 @@ import { parseStart } from '../domain/start-position.js';
 import type { Subscription } from '../domain/subscription.js';
 import { SubscriptionTopicUnknown } from '../domain/subscription.errors.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
+import { requireNoHeadersInBatches } from '../kinds/webhook/domain/webhook-batch.js';
 import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { LogPositions } from './log-positions.js';
 import { SubscriptionWriter } from './subscription-writer.js';
@@ -70,6 +71,7 @@ export class CreateSubscription {
     if (topic === undefined) throw new SubscriptionTopicUnknown(input.topic);
     const uid = newUid();
     const kindAndSettings = await this.settings.create(uid, kind, input);
+    requireNoHeadersInBatches(kindAndSettings, recordHeaders);
     const { kafkaTopicId, offsets } = await this.positions.fixStart(topic.name, requestedStart);
     const now = this.clock.now();
     return {

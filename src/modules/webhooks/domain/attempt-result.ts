@@ -1,9 +1,14 @@
-import type { AttemptFault } from '../../../kafka/contracts/delivery-shapes.js';
+import type { AttemptFault, RejectedEvents } from '../../../kafka/contracts/delivery-shapes.js';
 
 /** The result of one attempt. */
 export type AttemptResult =
   /** The receiver answered 2xx. */
-  | { readonly outcome: 'delivered'; readonly status: number; readonly durationMs: number }
+  | {
+      readonly outcome: 'delivered';
+      readonly status: number;
+      readonly durationMs: number;
+      readonly rejected?: RejectedEvents;
+    }
   /** It will be retried. */
   | {
       readonly outcome: 'failed';

@@ -11,11 +11,14 @@ export interface WebhookResponse {
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   /** The start of its body. */
   readonly begin: Buffer;
+  /** Whether the body is larger than Millrace reads. */
+  readonly tooLarge?: boolean;
 }
 
 const slowDownStatuses: ReadonlySet<number> = new Set([429, 502, 504]);
 
-const headerOf = ({ headers }: WebhookResponse, name: string): string | undefined => {
+/** The first value of a header. @param name in lower case */
+export const headerOf = ({ headers }: WebhookResponse, name: string): string | undefined => {
   const value = headers[name];
   return typeof value === 'string' ? value : value?.[0];
 };

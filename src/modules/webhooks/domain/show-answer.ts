@@ -11,6 +11,10 @@ const asPlainText = (text: string): string =>
 /** A header's value as safe text, limited in length. */
 export const showHeader = (value: string): string => asPlainText(value.slice(0, answerShownBytes));
 
+/** Whether the header `content-encoding` names a compression. */
+export const isCompressed = (encoding: string | undefined): encoding is string =>
+  encoding !== undefined && !/^(?:identity)?$/i.test(encoding.trim());
+
 /** A decoder for the charset in a content type; UTF-8 if it names no known one. */
 function decoderFor(contentType = ''): TextDecoder {
   const charset = /;\s*charset="?([\w.:-]+)/i.exec(contentType)?.[1];
@@ -31,7 +35,7 @@ export function showBody(
   contentEncoding: string | undefined,
 ): string | undefined {
   if (begin.length === 0) return undefined;
-  if (contentEncoding !== undefined && !/^(?:identity)?$/i.test(contentEncoding.trim()))
+  if (isCompressed(contentEncoding))
     return `(The response is compressed with ${showHeader(contentEncoding)}.)`;
   // Omits a character that is cut at the end.
   return asPlainText(decoderFor(contentType).decode(begin, { stream: true })) || undefined;

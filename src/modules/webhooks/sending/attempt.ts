@@ -1,6 +1,7 @@
 import type { Dispatcher } from 'undici';
 import type { Clock } from '../../../common/clock.js';
 import type { AttemptResult } from '../domain/attempt-result.js';
+import { judgeBatchAnswer } from '../domain/batch-answer.js';
 import { judgeAnswer, type WebhookResponse } from '../domain/judge-answer.js';
 import {
   connectionFailure,
@@ -68,6 +69,8 @@ interface Controller {
  *
  * A body without a length ends with the connection. Some receivers omit the length and keep the
  * connection open, so such a response counts as complete after a moment.
+ *
+ * A 2xx response to a batch counts only with its whole body, which may reject events.
  */
 export class Attempt implements Dispatcher.DispatchHandler {
   /** Maintained by AttemptsUnderWay: its index there. */
@@ -80,15 +83,18 @@ export class Attempt implements Dispatcher.DispatchHandler {
   private readonly startedMs: number;
   private readonly deadline: NodeJS.Timeout;
   private openEnd: NodeJS.Timeout | undefined;
-  private answer = new HeardAnswer();
+  private answer: HeardAnswer;
   /** Status of a response that seemed to belong to another request; 0: it could not be parsed. */
   private doubted: number | undefined;
 
+  /** @param batchEvents how many events the request's batch has; 0: it is no batch */
   constructor(
     timeoutMs: number,
     private readonly clock: Clock,
     private readonly listener: AttemptListener,
+    private readonly batchEvents = 0,
   ) {
+    this.answer = new HeardAnswer(batchEvents > 0);
     this.startedMs = clock.monotonicMs();
     this.deadline = setTimeout(() => this.expire(), timeoutMs);
   }
@@ -130,7 +136,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     this.answer.headers = headers;
     // Complete without a body, whatever length the headers specify (RFC 9110, section 15.3.5).
     if (status === 204) this.finishByStatus();
-    else if (!this.answer.hasEnd)
+    else if (!this.answer.hasEnd && !this.answer.needsBody)
       this.openEnd = setTimeout(() => this.endByStatus(), openEndedBodyMs);
   }
 
@@ -167,7 +173,7 @@ export class Attempt implements Dispatcher.DispatchHandler {
     this.connection = undefined;
     this.controller = undefined;
     this.waitsFor = 'connection';
-    this.answer = new HeardAnswer();
+    this.answer = new HeardAnswer(this.batchEvents > 0);
     this.listener.repeat();
   }
 
@@ -197,7 +203,11 @@ export class Attempt implements Dispatcher.DispatchHandler {
     const answer = this.answer.toAnswer();
     const isBetter = this.doubted !== undefined && this.doubted !== answer.status;
     if (isBetter && !this.done) this.listener.preferSingle();
-    this.finish((durationMs) => judgeAnswer(answer, durationMs, this.clock.now()));
+    this.finish((durationMs) =>
+      this.answer.needsBody
+        ? judgeBatchAnswer(answer, this.batchEvents, durationMs)
+        : judgeAnswer(answer, durationMs, this.clock.now()),
+    );
   }
 
   private fail(code: string, message: string): void {

@@ -2,6 +2,7 @@ import { errors } from 'undici';
 import { errorCode } from '../../../common/errors/error-code.js';
 import { AddressForbidden } from '../../../common/net/guarded-lookup.js';
 import type { AttemptFault } from '../../../kafka/contracts/delivery-shapes.js';
+import { connectionLostText } from '../domain/batch-answer.js';
 
 /** An attempt that ended without a complete response. */
 export interface ConnectionFailure {
@@ -76,8 +77,6 @@ export function connectionFailure(error: Error): ConnectionFailure {
     return failed('WEBHOOKS.TLS_FAILED', `${describeTls(cause)} (${cause}).`);
   if (isInvalidAnswer(error))
     return failed('WEBHOOKS.ANSWER_INVALID', `The response is not valid HTTP (${cause}).`);
-  const what = isLostConnection(error)
-    ? 'The receiver closed the connection before its response was complete'
-    : 'The connection failed';
+  const what = isLostConnection(error) ? connectionLostText : 'The connection failed';
   return failed('WEBHOOKS.CONNECTION_FAILED', `${what} (${cause}).`);
 }

@@ -11,6 +11,14 @@ export class HeardAnswer {
   private received = 0;
   private readonly shown: Buffer[] = [];
 
+  /** @param ofBatch whether the request is a batch */
+  constructor(private readonly ofBatch: boolean) {}
+
+  /** Whether the result depends on the whole body, which may reject events of a batch. */
+  get needsBody(): boolean {
+    return this.ofBatch && this.successful;
+  }
+
   get successful(): boolean {
     return this.status >= 200 && this.status <= 299;
   }
@@ -38,13 +46,16 @@ export class HeardAnswer {
   addBody(chunk: Buffer): boolean {
     const missing = answerShownBytes - this.received;
     // A copy releases the rest of the chunk.
-    if (missing > 0 && !this.successful) this.shown.push(Buffer.from(chunk.subarray(0, missing)));
+    if (this.needsBody) this.shown.push(Buffer.from(chunk));
+    else if (missing > 0 && !this.successful)
+      this.shown.push(Buffer.from(chunk.subarray(0, missing)));
     this.received += chunk.length;
     return this.received > answerBodyBytes;
   }
 
   toAnswer(): WebhookResponse {
     const { status, headers } = this;
-    return { status, headers, begin: Buffer.concat(this.shown) };
+    const tooLarge = this.received > answerBodyBytes;
+    return { status, headers, begin: Buffer.concat(this.shown), tooLarge };
   }
 }

@@ -5,10 +5,11 @@ import { ExpiringSet } from '../../../common/net/expiring-set.js';
 import type { CloudEvent } from '../../../events/cloud-event.js';
 import { traceHeadersOf } from '../../../events/trace-context.js';
 import type { AttemptResult } from '../domain/attempt-result.js';
+import { batchIdOf, batchPayloadOf, type BatchItem } from '../domain/batch-body.js';
 import { payloadOf, type Payload } from '../domain/payload.js';
 import { sign } from '../domain/signature.js';
 import { WebhookSenderClosed } from '../domain/webhooks.errors.js';
-import { Attempt } from './attempt.js';
+import { Attempt, type AttemptListener } from './attempt.js';
 import { AttemptsUnderWay } from './attempts-under-way.js';
 import { guardedConnector } from './guarded-connector.js';
 import { PooledConnections } from './pooled-connections.js';
@@ -27,6 +28,12 @@ export interface WebhookRequest {
   readonly recordedAtMs: number;
   /** Further headers of this request only, names and values in turn. */
   readonly headers?: readonly string[];
+}
+
+/** Events for a target, in one request. */
+export interface WebhookBatchRequest {
+  readonly target: WebhookTarget;
+  readonly items: readonly BatchItem[];
 }
 
 /**
@@ -62,7 +69,10 @@ export class WebhookSender {
    * whether the receiver has the event
    * @throws WebhookSenderClosed
    */
-  send(request: WebhookRequest, signal?: AbortSignal): Promise<AttemptResult> {
+  send(
+    request: WebhookRequest | WebhookBatchRequest,
+    signal?: AbortSignal,
+  ): Promise<AttemptResult> {
     const { target } = request;
     if (this.closing !== undefined) return Promise.reject(new WebhookSenderClosed());
     if (target.refusal !== undefined)
@@ -70,7 +80,7 @@ export class WebhookSender {
     if (signal?.aborted === true) return Promise.reject(signal.reason as Error);
     return new Promise((resolve, reject) => {
       const underWay = signal && this.underWay(signal);
-      const attempt: Attempt = new Attempt(target.timeoutMs, this.clock, {
+      const listener: AttemptListener = {
         settle: (result) => {
           underWay?.delete(attempt);
           resolve(result);
@@ -79,7 +89,9 @@ export class WebhookSender {
         // Signed again, because the timestamp must be the time of sending.
         repeat: () => this.single.send(this.postOf(request, attempt)),
         preferSingle: () => this.singleOrigins.add(target.origin),
-      });
+      };
+      const batchEvents = 'items' in request ? request.items.length : 0;
+      const attempt = new Attempt(target.timeoutMs, this.clock, listener, batchEvents);
       underWay?.add(attempt);
       this.dispatch(this.postOf(request, attempt));
     });
@@ -107,9 +119,12 @@ export class WebhookSender {
     return attempts;
   }
 
-  private postOf(request: WebhookRequest, attempt: Attempt): Post {
-    const { target, event, recordedAtMs } = request;
-    const payload = payloadOf(target.payload, event, recordedAtMs);
+  private postOf(request: WebhookRequest | WebhookBatchRequest, attempt: Attempt): Post {
+    const { target } = request;
+    const payload =
+      'items' in request
+        ? batchPayloadOf(request.items)
+        : payloadOf(target.payload, request.event, request.recordedAtMs);
     return {
       attempt,
       origin: target.origin,
@@ -129,18 +144,21 @@ export class WebhookSender {
     });
   }
 
-  private headersOf(request: WebhookRequest, payload: Payload): string[] {
-    const { target, messageId, event, headers: more = [] } = request;
+  private headersOf(request: WebhookRequest | WebhookBatchRequest, payload: Payload): string[] {
+    const { target } = request;
+    const id = 'items' in request ? batchIdOf(payload.body) : request.messageId;
     const timestamp = Math.floor(this.clock.now().getTime() / 1_000);
     const headers = [
       'webhook-id',
-      messageId,
+      id,
       'webhook-timestamp',
       String(timestamp),
       'webhook-signature',
-      sign(target.secrets, messageId, timestamp, payload.body),
+      sign(target.secrets, id, timestamp, payload.body),
     ];
     if (payload.contentType !== undefined) headers.push('content-type', payload.contentType);
+    if ('items' in request) return headers.concat(target.headers);
+    const { event, headers: more = [] } = request;
     return headers.concat(target.headers, payload.headers, traceHeadersOf(event), more);
   }
 }

@@ -5,6 +5,7 @@ import { MillraceError } from '../../../common/errors/millrace-error.js';
 import { Sealer } from '../../../common/sealing/sealer.js';
 import type {
   AttemptOutcome,
+  BatchTarget,
   DeliverableEvent,
   DeliveryTarget,
   DeliveryTargets,
@@ -15,8 +16,14 @@ import type {
   SubscriptionOf,
   SubscriptionState,
 } from '../../../kafka/contracts/subscriptions.contracts.js';
-import { webhookLimits, type WebhookSettings } from '../../../kafka/contracts/webhook-settings.js';
+import {
+  webhookLimits,
+  type WebhookBatch,
+  type WebhookSettings,
+} from '../../../kafka/contracts/webhook-settings.js';
 import type { AttemptResult } from '../domain/attempt-result.js';
+import { causeOf, resultOfOnly } from '../domain/batch-answer.js';
+import { batchFrameBytes, batchItemBytes } from '../domain/batch-body.js';
 import { passedHeaders } from '../domain/passed-headers.js';
 import { parseSecret } from '../domain/signature.js';
 import { WebhookSender } from './webhook-sender.js';
@@ -29,7 +36,11 @@ const policyOf = ({ retry, ...webhook }: WebhookSettings): PushPolicy => ({
   ordered: webhook.ordering === 'key',
   inFlight: {
     from: webhook.maxInFlight,
-    to: webhook.adaptiveInFlight ? webhookLimits.maxInFlight.maximum : webhook.maxInFlight,
+    // Hundreds of batches at once would take too much memory.
+    to:
+      webhook.adaptiveInFlight && !webhook.batch
+        ? webhookLimits.maxInFlight.maximum
+        : webhook.maxInFlight,
   },
   maxPerSecond: webhook.maxPerSecond ?? null,
   schedule: {
@@ -88,8 +99,12 @@ export class WebhookTargets implements DeliveryTargets {
   }
 }
 
+const failureOf = ({ code, message }: MillraceError): Promise<AttemptResult> =>
+  Promise.resolve({ outcome: 'failed', error: { code, message }, slowDown: false, durationMs: 0 });
+
 class PreparedWebhook implements DeliveryTarget {
   readonly policy: PushPolicy;
+  readonly batches: BatchTarget | undefined;
   private readonly secrets: readonly OpenedSecret[] = [];
   private readonly headers: Readonly<Record<string, string>> = {};
   private readonly broken: MillraceError | undefined;
@@ -103,6 +118,7 @@ class PreparedWebhook implements DeliveryTarget {
   ) {
     const { uid, settings } = subscription;
     this.policy = policyOf(settings);
+    this.batches = settings.batch && this.batchTarget(settings.batch);
     try {
       this.secrets = settings.secrets.map(({ sealed, expiresAt }) => ({
         key: parseSecret(sealer.open(sealed, uid)),
@@ -126,15 +142,29 @@ class PreparedWebhook implements DeliveryTarget {
   }
 
   send(deliverable: DeliverableEvent, signal: AbortSignal): Promise<AttemptResult> {
-    if (this.broken !== undefined) {
-      const { code, message } = this.broken;
-      const error = { code, message };
-      return Promise.resolve({ outcome: 'failed', error, slowDown: false, durationMs: 0 });
-    }
+    if (this.batches !== undefined) return this.sendBatch([deliverable], signal).then(resultOfOnly);
+    if (this.broken !== undefined) return failureOf(this.broken);
     const { event, messageId, timestamp: recordedAtMs } = deliverable;
     const headers = passedHeaders(headersNamed(deliverable, this.recordHeaders));
     const request = { target: this.target(), messageId, event, recordedAtMs, headers };
     return this.sender.send(request, signal);
+  }
+
+  private batchTarget({ maxEvents, maxBytes, maxSeconds }: WebhookBatch): BatchTarget {
+    return {
+      limits: { maxEvents, maxBytes: maxBytes - batchFrameBytes, maxWaitMs: maxSeconds * 1_000 },
+      sizeOf: batchItemBytes,
+      causeOf,
+      deliver: (events, signal) => this.sendBatch(events, signal),
+    };
+  }
+
+  private sendBatch(
+    items: readonly DeliverableEvent[],
+    signal: AbortSignal,
+  ): Promise<AttemptResult> {
+    if (this.broken !== undefined) return failureOf(this.broken);
+    return this.sender.send({ target: this.target(), items }, signal);
   }
 
   /** Headers of the subscription take precedence over those of the record. */

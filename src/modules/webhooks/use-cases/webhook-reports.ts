@@ -57,9 +57,12 @@ export class WebhookReports implements DeliveryReporter {
   }
 
   attempted({ uid }: SubscriptionState, result: AttemptOutcome): void {
-    const { outcome } = result;
-    if (result.outcome === 'delivered') this.endpoints.succeeded(uid);
-    else this.endpoints.failed(uid, result.error);
+    let { outcome } = result;
+    if (result.outcome !== 'delivered') this.endpoints.failed(uid, result.error);
+    else if (result.rejected?.all) {
+      outcome = 'failed';
+      this.endpoints.failed(uid, result.rejected.error);
+    } else this.endpoints.succeeded(uid);
     let counter = this.byOutcome.get(outcome);
     if (counter === undefined)
       this.byOutcome.set(outcome, (counter = this.attempts.labels(outcome)));

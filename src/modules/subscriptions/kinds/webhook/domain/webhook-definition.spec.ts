@@ -12,6 +12,7 @@ describe("a webhook's definition", () => {
       ordering: 'none',
       maxInFlight: null,
       maxPerSecond: null,
+      batch: null,
       timeoutSeconds: 15,
       retry: {
         scheduleSeconds: [5, 300, 1800, 7200, 18000, 36000, 50400, 72000, 86400],

@@ -1,9 +1,11 @@
 import {
   webhookLimits,
+  type WebhookBatch,
   type WebhookOrdering,
   type WebhookPayload,
   type WebhookSettings,
 } from '../../../../../kafka/contracts/webhook-settings.js';
+import { designWebhookBatch, type WebhookBatchInput } from './webhook-batch.js';
 import { requireHeaders } from './webhook-headers.js';
 import { requireWebhookUrl } from './webhook-url.js';
 import { WebhookMissing, WebhookScheduleInvalid } from './webhook.errors.js';
@@ -11,12 +13,14 @@ import { WebhookMissing, WebhookScheduleInvalid } from './webhook.errors.js';
 /** The complete delivery settings of a webhook, without its secret. */
 export interface WebhookDefinition extends Omit<
   WebhookSettings,
-  'maxInFlight' | 'adaptiveInFlight' | 'maxPerSecond' | 'sealedHeaders' | 'secrets'
+  'maxInFlight' | 'adaptiveInFlight' | 'maxPerSecond' | 'batch' | 'sealedHeaders' | 'secrets'
 > {
   /** The maximum number of concurrent requests; null: Millrace finds it. */
   readonly maxInFlight: number | null;
   /** The maximum number of requests per second; null: no limit. */
   readonly maxPerSecond: number | null;
+  /** Null: one event per request. */
+  readonly batch: WebhookBatch | null;
   /** Extra request headers by lower-case name. */
   readonly headers: Readonly<Record<string, string>>;
 }
@@ -33,6 +37,7 @@ export interface WebhookInput {
     readonly jitter?: number | null;
   } | null;
   readonly payload?: WebhookPayload | null;
+  readonly batch?: WebhookBatchInput | null;
   readonly headers?: Readonly<Record<string, unknown>> | null;
   readonly secret?: string;
 }
@@ -62,14 +67,16 @@ function requireSchedule(pauses: readonly number[]): readonly number[] {
 
 /**
  * Completes a definition with the defaults.
- * @throws WebhookMissing, WebhookUrlInvalid, WebhookHeadersInvalid, WebhookScheduleInvalid
+ * @throws WebhookMissing, WebhookUrlInvalid, WebhookHeadersInvalid, WebhookScheduleInvalid,
+ *   WebhookBatchInvalid, WebhookBatchConflict
  */
 export function designWebhook(input: WebhookInput | null): WebhookDefinition {
   if (input === null) throw new WebhookMissing();
   const defaults = webhookDefaults;
+  const ordering = input.ordering ?? defaults.ordering;
   return {
     url: requireWebhookUrl(input.url),
-    ordering: input.ordering ?? defaults.ordering,
+    ordering,
     maxInFlight: input.maxInFlight ?? defaults.maxInFlight,
     maxPerSecond: input.maxPerSecond ?? defaults.maxPerSecond,
     timeoutSeconds: input.timeoutSeconds ?? defaults.timeoutSeconds,
@@ -78,6 +85,7 @@ export function designWebhook(input: WebhookInput | null): WebhookDefinition {
       jitter: input.retry?.jitter ?? defaults.jitter,
     },
     payload: input.payload ?? defaults.payload,
+    batch: designWebhookBatch(input.batch ?? null, ordering),
     headers: requireHeaders(input.headers ?? {}),
   };
 }

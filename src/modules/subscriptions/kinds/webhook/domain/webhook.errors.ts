@@ -77,3 +77,23 @@ export class WebhookScheduleInvalid extends errorClass(
     super(`A retry schedule ${rule}.`);
   }
 }
+
+/** A limit of `webhook.batch` is out of range. */
+export class WebhookBatchInvalid extends errorClass(
+  'SUBSCRIPTIONS.WEBHOOK_BATCH_INVALID',
+  'invalid',
+) {
+  constructor(field: string, rule: string) {
+    super(`webhook.batch.${field} must be ${rule}.`, { field });
+  }
+}
+
+/** A webhook has `batch` and a setting that needs one request per event. */
+export class WebhookBatchConflict extends errorClass(
+  'SUBSCRIPTIONS.WEBHOOK_BATCH_CONFLICT',
+  'invalid',
+) {
+  constructor(setting: string) {
+    super(`A webhook cannot have both \`batch\` and \`${setting}\`. Remove one of them.`);
+  }
+}

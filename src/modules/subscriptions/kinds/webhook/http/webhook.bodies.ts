@@ -22,6 +22,7 @@ import {
   type WebhookPayload,
 } from '../../../../../kafka/contracts/webhook-settings.js';
 import { webhookDefaults } from '../domain/webhook-definition.js';
+import { WebhookBatchBody } from './webhook-batch.body.js';
 
 const { maxInFlight, maxPerSecond, timeoutSeconds, jitter, scheduleSeconds, scheduleEntries } =
   webhookLimits;
@@ -103,6 +104,17 @@ class WebhookOptions {
   @IsOptional()
   @IsIn(webhookPayloads)
   readonly payload?: WebhookPayload | null;
+
+  @ApiPropertyOptional({
+    type: WebhookBatchBody,
+    nullable: true,
+    description: 'Sends many events in one request, whatever `payload` says. Null: one by one.',
+  })
+  @IsOptional()
+  @IsObject()
+  @ValidateNested()
+  @Type(() => WebhookBatchBody)
+  readonly batch?: WebhookBatchBody | null;
 
   @ApiPropertyOptional({
     type: 'object',

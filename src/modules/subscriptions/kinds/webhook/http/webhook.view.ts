@@ -16,6 +16,18 @@ class RetryView {
   readonly jitter!: number;
 }
 
+/** The limits of a webhook's batches. */
+class WebhookBatchView {
+  @ApiProperty({ type: 'integer' })
+  readonly maxEvents!: number;
+
+  @ApiProperty({ type: 'integer' })
+  readonly maxBytes!: number;
+
+  @ApiProperty()
+  readonly maxSeconds!: number;
+}
+
 /** A webhook's settings in a response, without its secret. */
 export class WebhookView {
   @ApiProperty()
@@ -38,6 +50,9 @@ export class WebhookView {
 
   @ApiProperty({ enum: webhookPayloads })
   readonly payload!: WebhookPayload;
+
+  @ApiProperty({ type: WebhookBatchView, nullable: true, description: 'Null: one by one.' })
+  readonly batch!: WebhookBatchView | null;
 
   @ApiProperty({ type: 'object', additionalProperties: { type: 'string' } })
   readonly headers!: Readonly<Record<string, string>>;

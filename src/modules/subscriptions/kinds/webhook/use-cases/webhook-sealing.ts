@@ -19,7 +19,7 @@ export class WebhookSealing {
   /** @param secrets newest first */
   seal(
     uid: string,
-    { headers, maxInFlight, maxPerSecond, ...open }: WebhookDefinition,
+    { headers, maxInFlight, maxPerSecond, batch, ...open }: WebhookDefinition,
     secrets: readonly SigningSecret[],
   ): WebhookSettings {
     const named = Object.keys(headers).length > 0;
@@ -28,6 +28,7 @@ export class WebhookSealing {
       maxInFlight: maxInFlight ?? FIRST_IN_FLIGHT,
       ...(maxInFlight === null ? { adaptiveInFlight: true } : {}),
       ...(maxPerSecond === null ? {} : { maxPerSecond }),
+      ...(batch === null ? {} : { batch }),
       sealedHeaders: named ? this.sealer.seal(JSON.stringify(headers), uid) : null,
       secrets: secrets.map(({ secret, expiresAt }) => ({
         sealed: this.sealer.seal(secret, uid),
@@ -44,6 +45,7 @@ export class WebhookSealing {
       ...open,
       maxInFlight: adaptiveInFlight ? null : open.maxInFlight,
       maxPerSecond: open.maxPerSecond ?? null,
+      batch: open.batch ?? null,
       headers: JSON.parse(headers) as WebhookDefinition['headers'],
     };
   }

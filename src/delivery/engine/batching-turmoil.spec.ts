@@ -1,0 +1,94 @@
+import * as fc from 'fast-check';
+
+import { BatchWorld, range } from './testing/batch-world.js';
+
+/** The receiver always rejects these events: the first fails its batch, the second is listed. */
+const [POISON, LISTED] = [5, 11];
+
+/** A subscription in a world where anything can happen. Each step takes a number from 0 to 11. */
+class Turmoil {
+  readonly world = new BatchWorld(20);
+  /** Whether a crash has happened. Nothing else may repeat an accepted event. */
+  crashed = false;
+  private status = 200;
+  private hangs = false;
+  private readonly hanging: ((status: number) => void)[] = [];
+
+  readonly steps = {
+    publish: (count: number) => this.world.add(count + 1),
+    wait: (steps: number) => this.world.pass(steps * steps * 200),
+    fail: (kind: number) => void (this.status = [200, 413, 500, 503][kind % 4]!),
+    hang: (kind: number) => {
+      this.hangs = kind % 2 === 1;
+      for (const answer of this.hanging.splice(0)) answer(500);
+    },
+    store: (kind: number) => {
+      this.world.store.outcome = (['stored', 'failed', 'lost'] as const)[kind % 3]!;
+    },
+    pause: (kind: number) => this.world.change(kind % 3 === 1 ? 'paused' : 'active'),
+    limit: (maxEvents: number) => {
+      this.world.batch = maxEvents < 2 ? undefined : { maxEvents, maxBytes: 950, maxWaitMs: 3_000 };
+      return this.world.change();
+    },
+    crash: () => {
+      this.crashed = true;
+      this.steps.store(0);
+      return this.world.crash();
+    },
+  };
+
+  constructor() {
+    this.world.reply = (offsets) => {
+      if (this.hangs) return new Promise<number>((resolve) => this.hanging.push(resolve));
+      if (this.status !== 200) return this.status;
+      return offsets.includes(POISON) ? 500 : [LISTED];
+    };
+  }
+
+  /** Events that are neither accepted nor have failed by themselves. */
+  get missing(): readonly number[] {
+    const { accepted, rows, records } = this.world;
+    const failed = rows.filter(([offset, state, attempts]) =>
+      offset === POISON || offset === LISTED ? attempts > 0 : state === 'dead',
+    );
+    const settled = new Set([...accepted, ...failed.map(([offset]) => offset)]);
+    return range(0, records.length).filter((offset) => !settled.has(offset));
+  }
+
+  async calmDown(): Promise<void> {
+    for (const name of ['fail', 'hang', 'store', 'pause'] as const) await this.steps[name](0);
+    await this.steps.limit(8);
+    // A good event closes a breaker that bad ones keep open.
+    await this.world.add(12);
+    for (let round = 0; round < 200 && this.missing.length > 0; round += 1)
+      await this.world.pass(60_000);
+  }
+}
+
+const name = fc.oneof(
+  fc.constantFrom('publish', 'wait'),
+  fc.constantFrom('fail', 'hang', 'store', 'pause', 'limit', 'crash'),
+);
+
+describe('batches', () => {
+  it('lose no event, and repeat an accepted one only after a crash', async () => {
+    const steps = fc.array(fc.tuple(name, fc.nat(11)), { maxLength: 40, size: 'max' });
+    await fc.assert(
+      fc.asyncProperty(steps, async (list) => {
+        const turmoil = new Turmoil();
+        const { world } = turmoil;
+        // Long enough that no dead letters use up the room for rows.
+        world.policy = { ...world.policy, schedule: { pausesMs: range(2_000, 2_050), jitter: 0 } };
+        await world.takeOver();
+        try {
+          for (const [step, number] of list) await turmoil.steps[step](number);
+          await turmoil.calmDown();
+          expect(turmoil.missing).toEqual([]);
+          if (!turmoil.crashed) expect(world.accepted).toEqual([...new Set(world.accepted)]);
+        } finally {
+          await world.kill();
+        }
+      }),
+    );
+  }, 120_000);
+});
