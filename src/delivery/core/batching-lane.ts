@@ -13,6 +13,13 @@ const HOLDS_FLOOR_MS = 100;
 /** How much later a batch is due if its sample has no result yet. */
 const SAMPLE_MS = 250;
 
+/** The present state of a lane's subscription. */
+export interface BatchingSubscription {
+  /** Undefined: events are sent one by one. */
+  readonly batchLimits: BatchLimits | undefined;
+  readonly breakerClosed: boolean;
+}
+
 /** The moment at which a batch is taken. */
 export interface BatchMoment {
   /** Unix milliseconds. */
@@ -31,10 +38,9 @@ export class BatchingLane extends Lane {
   /** When the open batch closes, Unix milliseconds. */
   private closesAt: number | undefined;
 
-  /** @param subscription has the present limits; undefined: events are sent one by one */
   constructor(
     options: LaneOptions,
-    private readonly subscription: { readonly batchLimits: BatchLimits | undefined },
+    private readonly subscription: BatchingSubscription,
   ) {
     super(options);
     this.batches = new LaneBatches(options.row?.batches ?? [], this.journal);
@@ -116,8 +122,12 @@ export class BatchingLane extends Lane {
   }
 
   override canRejoin(liveOffset: number, readBefore: number): boolean {
-    const wouldLeaveAgain = this.subscription.batchLimits !== undefined && this.fresh.size > 0;
-    return !wouldLeaveAgain && super.canRejoin(liveOffset, readBefore);
+    const { batchLimits, breakerClosed } = this.subscription;
+    if (batchLimits === undefined) return super.canRejoin(liveOffset, readBefore);
+    const { followsLive, nextOffset, reason } = this.place;
+    if (followsLive || this.halted || !breakerClosed || nextOffset !== liveOffset) return false;
+    // With events in memory it leaves live again soon, but its former reason has ended.
+    return this.fresh.size === 0 || (reason !== 'batch' && this.hasRoomToCatchUp);
   }
 
   override review(readBefore: number, liveOffset: number): void {

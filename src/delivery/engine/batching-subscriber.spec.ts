@@ -117,11 +117,12 @@ describe('a failed batch', () => {
     await world.add(80);
     await world.pass(60_000, 30);
     expect(world.rows.filter(([, , attempts]) => attempts > 0)).toEqual([]);
+    expect(world.store.model.lane?.reason).toBe('breaker');
     const before = world.requests.length;
     world.reply = () => 200;
     await world.pass(60_000, 2);
     expect(world.accepted).toEqual(range(0, 80));
-    // Ten batches and a probe. A batch whose sample was pending adds two requests.
+    // Ten batches, and after 500 a probe with one event.
     expect(world.requests.length - before).toBeLessThanOrEqual(status === 503 ? 10 : 11);
   });
 
@@ -155,6 +156,8 @@ describe('a failed batch', () => {
     world.reply = () => 200;
     await world.seek(4);
     await world.pass(0);
+    await world.pass(1_000);
+    expect(world.store.model.lane?.reason).toBe('batch');
     await world.pass(10_000, 3);
     expect(world.requests).toEqual([range(0, 8), range(4, 10)]);
   });

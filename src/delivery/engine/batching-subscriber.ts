@@ -22,6 +22,10 @@ export class BatchingSubscriber extends PushSubscriber {
     return this.target.batches?.limits;
   }
 
+  get breakerClosed(): boolean {
+    return this.breaker.state === 'closed';
+  }
+
   /** Also behind an open breaker: a probe needs a whole batch, or events that have not failed. */
   override get readsOn(): boolean {
     return this.target.batches === undefined ? super.readsOn : !this.halted && !this.gone;
