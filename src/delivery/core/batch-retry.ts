@@ -1,5 +1,5 @@
 /** Decides how a failed batch goes on. Pure. */
-import type { Batch } from './batch.js';
+import type { StoredBatch } from './batch.js';
 import type { RetrySchedule } from './retry-schedule.js';
 
 /** After this many failures, Millrace looks for the cause among the events. */
@@ -20,7 +20,7 @@ export interface BatchFailure {
  * @param batch its `failures` include this one
  */
 export function stepAfter(
-  { failures, suspected }: Pick<Batch, 'failures' | 'suspected'>,
+  { failures, suspected }: Pick<StoredBatch, 'failures' | 'suspected'>,
   { blamesEvents, receiverWorks }: BatchFailure,
   schedule: RetrySchedule,
 ): 'wait' | 'sample' | 'halve' {

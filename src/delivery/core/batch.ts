@@ -1,5 +1,3 @@
-import type { Delivery } from './delivery.js';
-
 /** The first of these limits closes a batch. */
 export interface BatchLimits {
   readonly maxEvents: number;
@@ -18,10 +16,15 @@ export interface StoredBatch {
   readonly suspected: boolean;
 }
 
+/** The part of a delivery that a batch uses. */
+interface Stateful {
+  readonly state: string;
+}
+
 /** Events of one lane that are sent in one request, the same ones at each attempt. */
-export class Batch {
+export class Batch<Member extends Stateful> {
   /** By ascending offset. Undefined, or a delivery that is `over`: the lane must read it again. */
-  readonly members = new Map<number, Delivery | undefined>();
+  readonly members = new Map<number, Member | undefined>();
   /** Failed attempts. They do not count for its events. */
   failures = 0;
   /** Whether it is a half of a batch that failed repeatedly. */
@@ -31,12 +34,17 @@ export class Batch {
   /** How many requests the receiver had accepted at the last failure. Infinity: unknown. */
   acceptedBefore = Infinity;
   /** The member that is sent alone next, to show whether the receiver works. */
-  sample: Delivery | undefined;
+  sample: Member | undefined;
 
   constructor(readonly topicId: string) {}
 
-  static restore({ topicId, runs, failures, suspected }: StoredBatch): Batch {
-    const batch = Object.assign(new Batch(topicId), { failures, suspected, saved: true });
+  static restore<Member extends Stateful>({
+    topicId,
+    runs,
+    failures,
+    suspected,
+  }: StoredBatch): Batch<Member> {
+    const batch = Object.assign(new Batch<Member>(topicId), { failures, suspected, saved: true });
     for (const [first, last] of runs) {
       for (let offset = first; offset <= last; offset += 1) batch.members.set(offset, undefined);
     }
@@ -44,9 +52,9 @@ export class Batch {
   }
 
   /** The members that wait to be sent. */
-  get waiting(): readonly Delivery[] {
+  get waiting(): readonly Member[] {
     return [...this.members.values()].filter(
-      (each): each is Delivery => each?.state === 'ready' || each?.state === 'retrying',
+      (each): each is Member => each?.state === 'ready' || each?.state === 'retrying',
     );
   }
 

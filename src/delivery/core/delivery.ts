@@ -73,7 +73,7 @@ export class Delivery implements Keyed {
   /** For its first row, if the record has left memory before that. */
   summary: EventSummary | null = null;
   /** Maintained by LaneBatches: the batch that it is sent in. */
-  batch: Batch | undefined;
+  batch: Batch<Delivery> | undefined;
   /** Its size in a batch; 0: not measured yet. */
   batchBytes = 0;
   /** Maintained by DeliveryList: the list that it is in, and its neighbours there. */

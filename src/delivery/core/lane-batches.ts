@@ -4,7 +4,7 @@ import type { LaneJournal } from './lane-journal.js';
 
 /** The unfinished batches of a lane. Each change is stored with the lane's row. Pure. */
 export class LaneBatches {
-  private batches: Batch[];
+  private batches: Batch<Delivery>[];
   /** No batch has a higher offset, so new events need no search. */
   private highest = -1;
 
@@ -16,7 +16,7 @@ export class LaneBatches {
     for (const { runs } of stored) this.highest = Math.max(this.highest, runs.at(-1)?.[1] ?? -1);
   }
 
-  get all(): readonly Batch[] {
+  get all(): readonly Batch<Delivery>[] {
     return this.batches;
   }
 
@@ -29,8 +29,8 @@ export class LaneBatches {
   }
 
   /** Makes a new batch of deliveries, which must have one topic id and ascending offsets. */
-  seal(members: readonly Delivery[]): Batch {
-    const batch = new Batch(members[0]!.topicId);
+  seal(members: readonly Delivery[]): Batch<Delivery> {
+    const batch = new Batch<Delivery>(members[0]!.topicId);
     for (const member of members) {
       this.remove(member);
       member.batch = batch;

@@ -29,7 +29,7 @@ export const rulesOf = (owned: SubscriberLane, target: BatchTarget): BatchRules 
 /** One attempt of a batched subscription: a whole batch, or one event that is sent alone. */
 export class BatchRequest {
   /** The batch that its events belong to, if any. */
-  readonly batch: Batch | undefined;
+  readonly batch: Batch<Delivery> | undefined;
   /** Whether its one event tests the receiver for the rest of the batch. */
   readonly isSample: boolean;
   private readonly lane: BatchingLane;
@@ -125,7 +125,7 @@ export class BatchRequest {
     }
   }
 
-  private halve(members: readonly Delivery[]): readonly Batch[] {
+  private halve(members: readonly Delivery[]): readonly Batch<Delivery>[] {
     const middle = Math.ceil(members.length / 2);
     const halves = [members.slice(0, middle), members.slice(middle)];
     return halves.filter(({ length }) => length > 0).map((half) => this.lane.batches.seal(half));

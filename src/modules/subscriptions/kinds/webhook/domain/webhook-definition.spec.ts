@@ -35,6 +35,7 @@ describe("a webhook's definition", () => {
       timeoutSeconds: 60,
       retry: { scheduleSeconds: [0, 604_800], jitter: 0 },
       payload: 'cloudevents-binary',
+      batch: null,
       headers: { 'x-a': 'b' },
     } as const;
     expect(designWebhook(said)).toEqual(said);
