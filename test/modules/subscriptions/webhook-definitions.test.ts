@@ -70,6 +70,7 @@ describe('the definition of a webhook', () => {
       timeoutSeconds: 1,
       retry: { scheduleSeconds: [], jitter: 1 },
       payload: 'cloudevents-structured',
+      batch: null,
       headers: { 'x-a': 'b' },
     };
     expect((await created(said)).webhook).toEqual(said);
