@@ -4,6 +4,8 @@ import { DatabaseModule } from '../../database/database.module.js';
 import { PlaceNames } from '../../delivery/place-names.js';
 import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
 import { TransportModule } from '../../kafka/transport/transport.module.js';
+import { destinationProviders } from './destinations/file-destinations.js';
+import { CreateDirectoryMarkers1798170300000 } from './persistence/migrations/1798170300000-create-directory-markers.js';
 import { spoolProvider } from './spool/spool.provider.js';
 import { storeOf } from '../../delivery/persistence/delivery-stores.js';
 import { GapList } from '../../delivery/persistence/gap-list.js';
@@ -27,12 +29,17 @@ import { WritingProcess } from './writing/writing-process.js';
     DatabaseModule.forModule({
       module: 'batches',
       entities: [],
-      migrations: [...transportMigrations, CreateBatches1798170000000],
+      migrations: [
+        ...transportMigrations,
+        CreateDirectoryMarkers1798170300000,
+        CreateBatches1798170000000,
+      ],
     }),
     TransportModule.forModule({ module: 'batches' }),
   ],
   controllers: [BatchesHandlers],
   providers: [
+    ...destinationProviders,
     ...[FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')),
     BatchDirectory,
     FileMetrics,
