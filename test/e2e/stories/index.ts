@@ -12,6 +12,7 @@ import { streamsStory } from './streams.js';
 import { topicsStory } from './topics.js';
 import { webhookAddressesStory } from './webhooks-addresses.js';
 import { webhookAskedForStory } from './webhooks-asked-for.js';
+import { webhookBatchesStory } from './webhooks-batches.js';
 import { webhookBreakerStory } from './webhooks-breaker.js';
 import { webhookDeadLettersStory } from './webhooks-dead-letters.js';
 import { webhookGoneStory } from './webhooks-gone.js';
@@ -60,6 +61,7 @@ export const stories: readonly Story[] = [
   queueSettingsStory,
   webhookAddressesStory,
   webhookAskedForStory,
+  webhookBatchesStory,
   webhookBreakerStory,
   webhookDeadLettersStory,
   webhookIsolationStory,
