@@ -1,4 +1,4 @@
-"""Writes a topic to files with Quix Streams, and prints its own figures as JSON."""
+"""Writes a topic to the working directory with Quix Streams, and prints its own figures as JSON."""
 
 import json
 import resource
@@ -10,7 +10,7 @@ from quixstreams import Application
 from quixstreams.sinks.community.file.formats import JSONFormat, ParquetFormat
 from quixstreams.sinks.community.file.local import LocalFileSink
 
-brokers, topic, count, file_format, directory = sys.argv[1:]
+brokers, topic, count, file_format = sys.argv[1:]
 began = None
 
 
@@ -33,14 +33,13 @@ app = Application(
     broker_address=brokers,
     consumer_group=str(uuid.uuid4()),
     auto_offset_reset="earliest",
-    state_dir=f"{directory}/state",
     loglevel="ERROR",
     # By default, librdkafka pauses for a second whenever its queue is full.
     consumer_extra_config={"fetch.queue.backoff.ms": 10},
 )
 encoding = JSONFormat(compress=True) if file_format == "ndjson" else ParquetFormat()
 events = app.dataframe(app.topic(topic, value_deserializer="str"))
-events.apply(row_of, metadata=True).sink(LocalFileSink(directory=directory, format=encoding))
+events.apply(row_of, metadata=True).sink(LocalFileSink(format=encoding))
 before = meters()
 app.run(count=int(count), collect=False)
 before["seconds"] = began

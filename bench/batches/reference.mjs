@@ -23,8 +23,9 @@ export async function writeWithReference(python, { platform, name, count }, form
   const { KAFKA_BROKERS, MILLRACE_KAFKA_PORT } = platform.environment;
   const brokers = KAFKA_BROKERS || `127.0.0.1:${MILLRACE_KAFKA_PORT}`;
   const directory = await mkdtemp(join(platform.dataDir, 'reference-'));
-  const args = [join(import.meta.dirname, 'quix_sink.py'), brokers, name, count, format, directory];
+  const args = [join(import.meta.dirname, 'quix_sink.py'), brokers, name, count, format];
   const { stdout } = await promisify(execFile)(python, args, {
+    cwd: directory,
     timeout: PATIENCE_MS,
     killSignal: 'SIGKILL',
   });
