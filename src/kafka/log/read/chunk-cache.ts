@@ -90,7 +90,6 @@ export class PartitionChunks {
     this.chunks = [];
   }
 
-  /** @internal */
   remove(chunk: Chunk): void {
     this.cache.release(chunk);
     const at = this.lastFrom(chunk.from);

@@ -75,10 +75,10 @@ describe('a slice', () => {
     shared.endOffset = epochs.length;
     return shared;
   };
-  const slicesOf = async (shared: SharedPartition, count: number) => {
+  const slicesOf = async (shared: SharedPartition, count: number, once = false) => {
     const { home, release } = heldHome(shared);
     release();
-    const reader = new PulledReader(options, home);
+    const reader = new PulledReader({ ...options, once }, home);
     const slices = [];
     for (let n = 0; n < count; n += 1) {
       const { records, nextOffset, leaderEpoch } = await reader.next();
@@ -93,6 +93,20 @@ describe('a slice', () => {
       { offsets: [10, 11, 12, 13], nextOffset: 14, leaderEpoch: 0 },
     ]);
   });
+
+  it.each([
+    { once: true, others: 0, cached: 4 },
+    { once: true, others: 1, cached: 14 },
+    { once: false, others: 0, cached: 14 },
+  ])(
+    'leaves the cache only if a sole reader reads it once: %j',
+    async ({ once, others, cached }) => {
+      const shared = singles(Array.from({ length: 14 }, () => 0));
+      if (others > 0) shared.attach({ offset: 0 });
+      await slicesOf(shared, 1, once);
+      expect(shared.chunks.bytesAfter(0)).toBe(cached * 100);
+    },
+  );
 
   it('ends where the leader epoch changes, so the caller can detect a truncated log', async () => {
     expect(await slicesOf(singles([1, 1, 2, 2]), 2)).toEqual([

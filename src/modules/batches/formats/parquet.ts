@@ -13,6 +13,8 @@ type RowGroups = ParquetWriter['row_groups'];
 const MAGIC_BYTES = 4;
 /** The numbers of rows and of row groups take more bytes in the footer as they grow. */
 const COUNTER_BYTES = 16;
+/** The library doubles the buffer of a page as it grows. With its lengths, this fits 256 KiB. */
+const PAGE_BYTES = 224 * 1024;
 
 /** Node has zstd from 22.15 on. Without it, the library rejects the codec. */
 const compressors = {
@@ -51,7 +53,11 @@ export const parquet = (codec: 'SNAPPY' | 'ZSTD'): Format => ({
     const writer = new ByteWriter();
     const file = new ParquetWriter({ writer, schema, codec, compressors });
     if (!isFirst) writer.offset = before.bytes;
-    void file.write({ columnData: columnsOf(rowsOf(lines)), rowGroupSize: Infinity });
+    void file.write({
+      columnData: columnsOf(rowsOf(lines)),
+      rowGroupSize: Infinity,
+      pageSize: PAGE_BYTES,
+    });
     const rest = isFirst ? COUNTER_BYTES : before.footerBytes - EMPTY_FOOTER_BYTES;
     return {
       content: writer.getBytes().subarray(isFirst ? 0 : MAGIC_BYTES),

@@ -2,7 +2,7 @@ import { appendFile, rm } from 'node:fs/promises';
 
 import type { Draft, DraftOptions, FileEvent, LocalFile } from '../domain/ports.js';
 import { isNear, NOTHING_ENCODED, sizeOf, worstCase } from '../formats/format.js';
-import { rowOf } from '../formats/row.js';
+import { linesOf } from '../formats/row.js';
 import type { Encoder, EncoderResult } from './encoder.js';
 import type { Room, Share } from './room.js';
 import type { SpoolDirectory } from './spool-directory.js';
@@ -11,16 +11,15 @@ import { Serial } from './serial.js';
 
 /** Lines of this size become a block. It bounds the encoder's memory. */
 const BLOCK_BYTES = 4 * 1024 * 1024;
-/** A draft writes about this many characters in one turn. It bounds the event loop's delay. */
-const PIECE_LENGTH = 256 * 1024;
 
 /** The parts of a spool that its drafts share. */
 export interface SpoolParts {
   readonly directory: SpoolDirectory;
   readonly room: Room;
   readonly encoder: Encoder;
-  /** Drafts take turns to write, so only one piece is in memory. */
+  /** Drafts take turns to write, so they share the memory for a `piece` of lines. */
   readonly writes: Serial;
+  readonly piece: Buffer;
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -117,10 +116,7 @@ export class DiskDraft implements Draft {
   /** Writes the lines of the first events. @returns their number; 0: others took the room first */
   private async write(events: readonly FileEvent[]): Promise<number> {
     if (!this.spool.room.admits(this.share)) return 0;
-    let [text, count] = ['', 0];
-    for (; count < events.length && text.length < PIECE_LENGTH; count += 1)
-      text += `${JSON.stringify(rowOf(events[count]!, this.options.recordHeaders))}\n`;
-    const lines = Buffer.from(text);
+    const { lines, count } = linesOf(events, this.options.recordHeaders, this.spool.piece);
     await appendFile(this.linesPath, lines);
     this.lineBytes += lines.length;
     this.spool.room.resize(this.share, sizeOf(this.encoded) + this.lineBytes);

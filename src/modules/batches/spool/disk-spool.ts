@@ -7,8 +7,11 @@ import { Encoder } from './encoder.js';
 import { Room } from './room.js';
 import { SpoolDirectory } from './spool-directory.js';
 import { Serial } from './serial.js';
+import { tuneHeaps } from './tune-heaps.js';
 
 const MAX_BYTES = 1024 ** 3;
+/** A draft writes this much in one turn. It bounds the event loop's delay. */
+const PIECE_BYTES = 512 * 1024;
 
 const logger = new Logger('Spool');
 const onFailure = (error: unknown): void => logger.warn(`The spool failed: ${messageOf(error)}`);
@@ -19,7 +22,14 @@ export class DiskSpool implements Spool, OnModuleInit, OnApplicationShutdown {
 
   constructor(root: string, maxBytes = MAX_BYTES, encoder = new Encoder(onFailure)) {
     const directory = new SpoolDirectory(root);
-    this.parts = { directory, room: new Room(maxBytes), encoder, writes: new Serial(), onFailure };
+    this.parts = {
+      directory,
+      room: new Room(maxBytes),
+      encoder,
+      writes: new Serial(),
+      piece: Buffer.alloc(PIECE_BYTES),
+      onFailure,
+    };
   }
 
   /** The size of all drafts and finished files. */
@@ -28,6 +38,7 @@ export class DiskSpool implements Spool, OnModuleInit, OnApplicationShutdown {
   }
 
   open(options: DraftOptions): Draft {
+    tuneHeaps();
     return new DiskDraft(this.parts, options);
   }
 

@@ -30,23 +30,35 @@ function requireSize(actual: number, expected: number): void {
     throw new Error(`A file of the spool has ${actual} bytes instead of ${expected}.`);
 }
 
-function sha256Of(path: string): string {
-  const hash = createHash('sha256');
-  const buffer = Buffer.allocUnsafe(64 * 1024);
+/** All tasks read into it. New buffers of this size would pile up between garbage collections. */
+const scratch = Buffer.allocUnsafe(5 * 1024 * 1024);
+
+/** Reads a file in parts. Each part is valid until the next one is read. */
+function* partsOf(path: string): Generator<Buffer> {
   const descriptor = openSync(path, 'r');
   try {
-    for (let read; (read = readSync(descriptor, buffer)) > 0;)
-      hash.update(buffer.subarray(0, read));
-    return hash.digest('hex');
+    for (let read; (read = readSync(descriptor, scratch)) > 0;) yield scratch.subarray(0, read);
   } finally {
     closeSync(descriptor);
   }
 }
 
+function readLines({ linesPath, lineBytes }: EncoderTask): Buffer {
+  if (lineBytes >= scratch.length) return readFileSync(linesPath);
+  const [lines = Buffer.alloc(0)] = lineBytes === 0 ? [] : partsOf(linesPath);
+  return lines;
+}
+
+function sha256Of(path: string): string {
+  const hash = createHash('sha256');
+  for (const part of partsOf(path)) hash.update(part);
+  return hash.digest('hex');
+}
+
 async function run(task: EncoderTask): Promise<EncoderResult> {
-  const { path, linesPath, lineBytes, before, isLast } = task;
+  const { path, lineBytes, before, isLast } = task;
   const format = await formatOf(task);
-  const lines = lineBytes === 0 ? Buffer.alloc(0) : readFileSync(linesPath);
+  const lines = readLines(task);
   requireSize(lines.length, lineBytes);
   const { content, encoded, taken } = fittingBlock(format, lines, before, task);
   const added = isLast ? Buffer.concat([content, format.footer(encoded)]) : content;

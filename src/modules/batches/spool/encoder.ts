@@ -38,7 +38,8 @@ const program = new URL(
 );
 
 /** Starts the thread of an encoder. */
-export const startThread = (): Worker => new Worker(program);
+export const startThread = (): Worker =>
+  new Worker(program, { resourceLimits: { maxYoungGenerationSizeMb: 12 } });
 
 /** Runs one task at a time in a thread, which exists only while there is work. */
 export class Encoder {

@@ -69,7 +69,7 @@ export class Collector implements LoopOwner {
     const { services, partition } = this.owned;
     const { topicId, offset } = this.builder.place;
     // An empty slice shows that the end is reached, so the turn can go to another partition.
-    const limits = { maxBytes: SLICE_BYTES, maxWaitMs: this.atEnd ? this.dueInMs : 0 };
+    const limits = { maxBytes: SLICE_BYTES, once: true, maxWaitMs: this.atEnd ? this.dueInMs : 0 };
     return { topic: services.subscription.topic, partition, topicId, offset, ...limits };
   }
 
