@@ -7,6 +7,7 @@ import {
   rememberDeleted,
 } from '../../../delivery/persistence/deleted-subscriptions.js';
 import type { EndpointHealth } from '../../../kafka/contracts/delivery-shapes.js';
+import { forgetMarkers } from '../destinations/persistence/marker.store.js';
 import { movedTo, type Progress } from '../domain/progress.js';
 import type { BatchSubscription } from '../writing/writer-ports.js';
 
@@ -82,6 +83,7 @@ export async function progressOf(
 /** Deletes all rows of a subscription, and rejects later ones. Its files stay where they are. */
 export async function forgetSubscription(manager: EntityManager, uid: string): Promise<void> {
   await rememberDeleted(manager, uid);
+  await forgetMarkers(manager, uid);
   for (const table of ['subscriptions', 'gaps', 'operations'])
     await manager.query(`DELETE FROM ${table} WHERE subscription_uid = $1`, [uid]);
 }

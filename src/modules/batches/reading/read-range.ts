@@ -32,7 +32,7 @@ export interface RangePart {
 
 /** The log, as a reader of ranges uses it. */
 export interface RangeLog extends Pick<EventLog, 'read'> {
-  readonly admin: Pick<LogAdmin, 'epochEnd'>;
+  readonly admin: Pick<LogAdmin, 'epochEnd' | 'describeTopic'>;
 }
 
 /**
@@ -80,7 +80,9 @@ async function* readIntact(
       yield { records: slice.records.filter((each) => each.offset < nextOffset), nextOffset };
     }
     if (offset >= to) return;
-    yield { records: [], gap: { reason: 'truncated', topicId, from: offset, to }, nextOffset: to };
+    // A recreated topic has epochs of its own.
+    const reason = (await log.admin.describeTopic(topic))?.id === topicId ? 'truncated' : 'deleted';
+    yield { records: [], gap: { reason, topicId, from: offset, to }, nextOffset: to };
   } finally {
     await reader.close();
   }

@@ -125,7 +125,9 @@ describe('an attempt at a receiver', () => {
   it('that stops responding fails at the timeout, without other effects', async () => {
     const silent = manners.filter(([what]) => isSilent(what));
     world.receiver.respond(({ path }) => silent[Number(path.slice(1))]![1]);
-    const results = silent.map((_, index) => world.send({ url: `${world.receiver.url}/${index}` }));
+    const results = silent.map((_, index) =>
+      world.send({ url: `${world.receiver.url}/${index}`, timeoutSeconds: 2 }),
+    );
     expect(await Promise.all(results)).toMatchObject(silent.map(([, , code]) => failed(code)));
     await expectNoHarm();
   });
@@ -162,6 +164,7 @@ describe('an attempt at a receiver', () => {
     );
     await world.receiver.received(100);
     expect(await world.send()).toMatchObject({ outcome: 'delivered' });
+    await world.receiver.close();
     const results = await Promise.all(hanging);
     expect(new Set(results.map(({ outcome }) => outcome))).toEqual(new Set(['failed']));
   });

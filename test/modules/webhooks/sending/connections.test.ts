@@ -197,6 +197,7 @@ describe('the connections of a sender', () => {
     await world.receiver.received(100);
     for (let sent = 0; sent < 20; sent += 1)
       expect(await world.send()).toMatchObject({ outcome: 'delivered' });
+    await world.receiver.close();
     await Promise.all(hanging);
   });
 });
