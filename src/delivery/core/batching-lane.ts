@@ -31,7 +31,8 @@ export interface BatchMoment {
 
 /**
  * A lane that can send its events in batches. Events that wait for a batch, or for its response, get
- * no rows: the lane leaves live and keeps them in memory. Without limits it is a plain lane. Pure.
+ * no rows: the lane leaves live and keeps them in memory. Without limits it is a plain lane, which
+ * reads further ahead and stays behind while the breaker is open. Pure.
  */
 export class BatchingLane extends Lane {
   readonly batches: LaneBatches;
@@ -52,9 +53,10 @@ export class BatchingLane extends Lane {
   }
 
   protected override get hasRoomToCatchUp(): boolean {
-    const limits = this.subscription.batchLimits;
-    if (limits === undefined) return super.hasRoomToCatchUp;
-    return !this.place.followsLive && !this.rows.full && !this.isCrowded(limits);
+    const { batchLimits, breakerClosed } = this.subscription;
+    if (batchLimits === undefined && breakerClosed) return super.hasRoomToCatchUp;
+    const crowded = batchLimits === undefined ? this.overflows : this.isCrowded(batchLimits);
+    return !this.place.followsLive && !this.rows.full && !crowded;
   }
 
   /** Takes the deliveries of the next request, by ascending offset; none: nothing is due. */
@@ -123,9 +125,10 @@ export class BatchingLane extends Lane {
 
   override canRejoin(liveOffset: number, readBefore: number): boolean {
     const { batchLimits, breakerClosed } = this.subscription;
+    if (!breakerClosed) return false;
     if (batchLimits === undefined) return super.canRejoin(liveOffset, readBefore);
     const { followsLive, nextOffset, reason } = this.place;
-    if (followsLive || this.halted || !breakerClosed || nextOffset !== liveOffset) return false;
+    if (followsLive || this.halted || nextOffset !== liveOffset) return false;
     // With events in memory it leaves live again soon, but its former reason has ended.
     return this.fresh.size === 0 || (reason !== 'batch' && this.hasRoomToCatchUp);
   }

@@ -50,6 +50,8 @@ export class Delivery implements Keyed {
   state: DeliveryState = 'ready';
   /** Failed attempts. */
   attempts = 0;
+  /** Maintained by ProbeSearch: how many events were accepted before its first failure. */
+  acceptedBefore = 0;
   /** Time of the next attempt in Unix milliseconds; null: none is scheduled. */
   due: number | null = null;
   /** The pause since the last failed attempt, if known. */

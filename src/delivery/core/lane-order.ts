@@ -47,6 +47,11 @@ export class LaneOrder {
     return this.ready.first;
   }
 
+  /** The delivery that became ready last. */
+  get last(): Delivery | undefined {
+    return this.ready.last;
+  }
+
   /** The ready deliveries, oldest first. */
   get waiting(): Iterable<Delivery> {
     return this.ready;

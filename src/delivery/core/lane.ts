@@ -223,6 +223,24 @@ export class Lane {
     return probe === undefined ? this.queue.next(now, fits) : this.queue.any(now, probe, fits);
   }
 
+  /** The delivery that became ready last, unless there is no room for its row. */
+  get newest(): Delivery | undefined {
+    return this.rows.full ? undefined : this.queue.last;
+  }
+
+  /** Takes `newest` to send it out of turn. */
+  takeNewest(): Delivery | undefined {
+    const { newest } = this;
+    if (newest !== undefined) this.queue.takeAll([newest]);
+    return newest;
+  }
+
+  /** Gives a running delivery a row if the lane needs its place in memory to read further. */
+  setAside(delivery: Delivery): void {
+    if (delivery.state !== 'in-flight') return;
+    if (this.overflows && this.options.budget.mayPark) this.rows.keep(delivery);
+  }
+
   /** Takes back a delivery whose attempt does not count. One with a row waits until `due`. */
   putBack(delivery: Delivery, due: number): void {
     if (delivery.state !== 'in-flight') return;
@@ -527,7 +545,8 @@ export class Lane {
     return state === 'in-flight' && waitedMs > this.options.limits.settleWithinMs / 2;
   }
 
-  private get overflows(): boolean {
+  /** Whether more events wait in memory than a live lane may have. */
+  get overflows(): boolean {
     const { maxWaiting, maxWaitingBytes } = this.options.limits;
     return this.fresh.size > maxWaiting || this.queue.bytes > maxWaitingBytes;
   }

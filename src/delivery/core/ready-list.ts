@@ -18,6 +18,10 @@ export class ReadyList {
     return this.items[this.start];
   }
 
+  get last(): Delivery | undefined {
+    return this.size > 0 ? this.items.at(-1) : undefined;
+  }
+
   put(delivery: Delivery): void {
     this.items.push(delivery);
     this.heldBytes += delivery.bytes;

@@ -26,11 +26,6 @@ export class BatchingSubscriber extends PushSubscriber {
     return this.breaker.state === 'closed';
   }
 
-  /** Also behind an open breaker: a probe needs a whole batch, or events that have not failed. */
-  override get readsOn(): boolean {
-    return this.target.batches === undefined ? super.readsOn : !this.halted && !this.gone;
-  }
-
   override createLane(options: LaneOptions): Lane {
     return new BatchingLane(options, this);
   }
@@ -132,7 +127,7 @@ export class BatchingSubscriber extends PushSubscriber {
     { rejected }: DeliveredOutcome,
   ): void {
     this.accepted += 1;
-    this.breaker.succeeded();
+    this.succeeded();
     request.members.forEach((member, index) => {
       if (rejected?.indexes.has(index) !== true) return owned.lane.delivered(member);
       // From now on it is retried alone, even if this was a requested retry of its batch.

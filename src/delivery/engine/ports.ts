@@ -84,6 +84,7 @@ export interface DeliveryTarget {
   readonly policy: PushPolicy;
   /** Set if the subscription asks for batches. */
   readonly batches?: BatchTarget | undefined;
+  readonly causeOf: BatchTarget['causeOf'];
   /** Rejects only with the signal's reason. */
   deliver(event: DeliverableEvent, signal: AbortSignal): Promise<AttemptOutcome>;
 }

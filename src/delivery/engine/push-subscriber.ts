@@ -8,6 +8,7 @@ import { ConcurrencyLimit } from '../core/concurrency-limit.js';
 import type { Delivery } from '../core/delivery.js';
 import type { EndedAttempt } from '../core/limit-search.js';
 import type { ExtraAttempts } from '../core/extra-attempts.js';
+import { ProbeSearch } from '../core/probe-search.js';
 import { notBeforeOf, pauseAfter } from '../core/retry-schedule.js';
 import type {
   AttemptOutcome,
@@ -34,6 +35,11 @@ export interface PushServices extends SubscriberServices {
   readonly replays: BulkPace;
 }
 
+interface Taken {
+  readonly owned: SubscriberLane;
+  readonly delivery: Delivery;
+}
+
 /** The longest time for which one response of a receiver can stop the whole subscription. */
 const LONGEST_HOLD_MS = 300_000;
 /** After a longer time of loading its record, an attempt needs a new start under the rate limit. */
@@ -45,6 +51,7 @@ const REPORT_AGAIN_MS = 1_000;
 /** A subscription whose events this process sends to its receiver. */
 export class PushSubscriber extends Subscriber {
   protected readonly breaker = new Breaker();
+  private readonly search = new ProbeSearch();
   private readonly limit: ConcurrencyLimit;
   protected readonly ended = new AbortController();
   protected target: DeliveryTarget;
@@ -81,8 +88,9 @@ export class PushSubscriber extends Subscriber {
     return this.inFlight;
   }
 
+  /** Also behind an open breaker: a probe needs a whole batch, or events that have not failed. */
   get readsOn(): boolean {
-    return !this.halted && !this.gone && this.breaker.allows(this.services.clock.monotonicMs());
+    return !this.halted && !this.gone;
   }
 
   /** The receiver or the rate limit may delay the next attempt. */
@@ -103,6 +111,7 @@ export class PushSubscriber extends Subscriber {
   retryNow(): void {
     this.holdUntil = 0;
     this.breaker.probeNow();
+    this.search.passTurn();
     this.goOn();
   }
 
@@ -150,10 +159,10 @@ export class PushSubscriber extends Subscriber {
   }
 
   /** Lanes take turns: a lane that returned a delivery moves to the end. */
-  private nextOf(
-    now: number,
-  ): { readonly owned: SubscriberLane; readonly delivery: Delivery } | undefined {
+  private nextOf(now: number): Taken | undefined {
     const probe = this.breaker.state === 'closed' ? undefined : Math.random();
+    const newest = probe === undefined ? undefined : this.takeNewest(probe);
+    if (newest !== undefined) return newest;
     for (const owned of this.lanes) {
       if (!owned.mayDeliver) continue;
       const delivery = this.take(owned, now, probe);
@@ -163,6 +172,16 @@ export class PushSubscriber extends Subscriber {
       return { owned, delivery };
     }
     return undefined;
+  }
+
+  private takeNewest(random: number): Taken | undefined {
+    if (this.target.batches !== undefined) return undefined;
+    const lanes = [...this.lanes].filter(({ mayDeliver }) => mayDeliver);
+    const owned = this.search.choose(lanes, random);
+    const delivery = owned?.lane.takeNewest();
+    if (owned === undefined || delivery === undefined) return undefined;
+    owned.attemptStarted();
+    return { owned, delivery };
   }
 
   private async attempt(owned: SubscriberLane, delivery: Delivery): Promise<void> {
@@ -247,7 +266,7 @@ export class PushSubscriber extends Subscriber {
   protected judge(owned: SubscriberLane, delivery: Delivery, outcome: AttemptOutcome): void {
     switch (outcome.outcome) {
       case 'delivered':
-        this.breaker.succeeded();
+        this.succeeded();
         owned.lane.delivered(delivery);
         return;
       case 'failed':
@@ -264,13 +283,23 @@ export class PushSubscriber extends Subscriber {
     }
   }
 
+  /** The receiver accepted a request. */
+  protected succeeded(): void {
+    this.breaker.succeeded();
+    this.search.succeeded();
+    this.budget.reserved = 0;
+  }
+
   private onFailure(owned: SubscriberLane, delivery: Delivery, failed: FailedOutcome): void {
     const mono = this.services.clock.monotonicMs();
     if (failed.slowDown) this.slowDown(failed.retryAfterMs ?? 0);
     const wasClosed = this.breaker.state === 'closed';
     // An attempt from before the breaker opened says nothing about the receiver's present state.
     const isLate = !wasClosed && delivery !== this.probe;
-    const isOpen = isLate || this.breaker.failed(mono);
+    const rejected = this.isRejection(failed);
+    const isBadEvent = this.search.failed(delivery) && rejected && wasClosed;
+    const isOpen = isLate || (!isBadEvent && this.breaker.failed(mono));
+    if (isOpen) this.makeRoom(owned, delivery, rejected && delivery === this.probe);
     const decides = delivery.isExtra || delivery === this.probe;
     this.waitAgain(owned, delivery, failed, wasClosed);
     if (!isOpen) return;
@@ -278,6 +307,19 @@ export class PushSubscriber extends Subscriber {
     this.limit.restrict(0);
     for (const each of this.lanes) each.goBehind('breaker');
     if (decides) for (const each of this.lanes) each.lane.giveUpRetries();
+  }
+
+  /** Whether the receiver answered a single event with a status that the event may have caused. */
+  private isRejection({ error }: FailedOutcome): boolean {
+    if (this.target.batches !== undefined || error.status === undefined) return false;
+    return this.target.causeOf(error) !== 'receiver';
+  }
+
+  /** Behind an open breaker, waiting events get rows only if they may hide good ones. */
+  private makeRoom(owned: SubscriberLane, delivery: Delivery, isRejectedProbe: boolean): void {
+    const mayHide = isRejectedProbe && [...this.lanes].some(({ lane }) => lane.overflows);
+    this.budget.reserved = mayHide ? this.budget.maximum / 2 : Infinity;
+    owned.lane.setAside(delivery);
   }
 
   /** @param counts whether the failure uses up an attempt; that of a requested retry never does */

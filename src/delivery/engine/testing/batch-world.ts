@@ -3,6 +3,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import type { SubscriptionState } from '../../../kafka/contracts/subscriptions.contracts.js';
 import type { BatchLimits } from '../../core/batch.js';
 import { ExtraAttempts } from '../../core/extra-attempts.js';
+import type { LaneLimits } from '../../core/lane.js';
 import { BatchingSubscriber } from '../batching-subscriber.js';
 import { BulkPace } from '../bulk-pace.js';
 import { defaultDeliveryLimits } from '../delivery-engine.js';
@@ -13,6 +14,8 @@ import { EngineWorld } from './engine-world.js';
 /** A status, the rejected offsets of a 200, or a promise of a status. */
 export type Reply = number | readonly number[] | Promise<number>;
 
+const causeOf: DeliveryTarget['causeOf'] = ({ status }) =>
+  status === 413 ? 'size' : status === 503 ? 'receiver' : 'events';
 const QUIET_ROUNDS = 4;
 const ignore = (): void => undefined;
 
@@ -31,8 +34,8 @@ export class BatchWorld extends EngineWorld<BatchingSubscriber> {
   readonly requests: (readonly number[])[] = [];
   private readonly taken: number[] = [];
 
-  constructor(maxExceptions = 1_000) {
-    const lane = { ...defaultDeliveryLimits.lane, catchUpWaiting: 4 };
+  constructor(maxExceptions = 1_000, limits: Partial<LaneLimits> = {}) {
+    const lane = { ...defaultDeliveryLimits.lane, catchUpWaiting: 4, ...limits };
     super({ ...defaultDeliveryLimits, lane, maxExceptions });
   }
 
@@ -56,15 +59,15 @@ export class BatchWorld extends EngineWorld<BatchingSubscriber> {
     return this.pass(0);
   }
 
-  /** Moves the clock, and lets the engine work until it sends no more. */
+  /** Moves the clock, and lets the engine work until it reads and sends no more. */
   async pass(ms: number, times = 1): Promise<void> {
     this.now += ms;
     for (let quiet = 0; quiet < QUIET_ROUNDS; quiet += 1) {
-      const { length } = this.requests;
+      const work = this.requests.length + this.reads;
       this.owner.subscriber.pump();
       await this.owner.save();
       await turn();
-      if (this.requests.length > length) quiet = 0;
+      if (this.requests.length + this.reads > work) quiet = 0;
     }
     if (times > 1) await this.pass(ms, times - 1);
   }
@@ -101,6 +104,7 @@ export class BatchWorld extends EngineWorld<BatchingSubscriber> {
   private get target(): DeliveryTarget {
     return {
       policy: this.policy,
+      causeOf,
       deliver: async (event) => {
         const result = await this.receive([event]);
         if (result.outcome !== 'delivered' || !result.rejected?.all) return result;
@@ -109,7 +113,7 @@ export class BatchWorld extends EngineWorld<BatchingSubscriber> {
       batches: this.batch && {
         limits: this.batch,
         sizeOf: () => 100,
-        causeOf: ({ status }) => (status === 413 ? 'size' : status === 503 ? 'receiver' : 'events'),
+        causeOf,
         deliver: (events) => this.receive(events),
       },
     };

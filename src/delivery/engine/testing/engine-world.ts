@@ -49,6 +49,8 @@ export abstract class EngineWorld<Kind extends Subscriber> {
   owner!: WorldProcess<Kind>;
   private readonly appends = new EventEmitter();
   private seeks = 0;
+  /** How many slices were read from the log. */
+  protected reads = 0;
 
   constructor(private readonly limits: DeliveryLimits) {}
 
@@ -132,6 +134,7 @@ export abstract class EngineWorld<Kind extends Subscriber> {
       if (nextOffset === this.records.length) await once(this.appends, 'append', { signal });
       const records = this.records.slice(nextOffset, nextOffset + SLICE_RECORDS);
       nextOffset += records.length;
+      this.reads += 1;
       return {
         records,
         nextOffset,

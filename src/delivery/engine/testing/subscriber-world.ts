@@ -55,7 +55,7 @@ export class SubscriberWorld {
     const services: PushServices = {
       clock: { now: () => new Date(this.nowMs), monotonicMs: () => (this.nowMs += this.lookMs) },
       targets: {
-        prepare: () => ({ policy: this.policy, deliver }),
+        prepare: () => ({ policy: this.policy, deliver, causeOf: () => 'events' }),
         policyOf: () => this.policy,
         close: () => Promise.resolve(),
       },
@@ -148,7 +148,8 @@ export class SubscriberWorld {
     });
   }
 
-  private owned(): SubscriberLane {
+  /** Its lane. The subscriber of another world can attach it as a further partition. */
+  owned(): SubscriberLane {
     const ignore = (): void => undefined;
     return {
       lane: this.lane,

@@ -103,6 +103,7 @@ const failureOf = ({ code, message }: MillraceError): Promise<AttemptResult> =>
   Promise.resolve({ outcome: 'failed', error: { code, message }, slowDown: false, durationMs: 0 });
 
 class PreparedWebhook implements DeliveryTarget {
+  readonly causeOf = causeOf;
   readonly policy: PushPolicy;
   readonly batches: BatchTarget | undefined;
   private readonly secrets: readonly OpenedSecret[] = [];
