@@ -115,7 +115,9 @@ export function filesStory(millrace: () => MillraceClient): void {
       await flush();
       expect(inFolder().slice(2)).toEqual([`${folder}_SUCCESS`]);
       const rows = (await list()).data.flatMap(({ url }) => rowsOf(s3.objects.get(url)!));
-      expect(rows).toMatchObject(Array(4).fill({ key: 'k', data: null, timestamp: time }));
+      expect(rows).toMatchObject(
+        Array.from({ length: 4 }, () => ({ key: 'k', data: null, timestamp: time })),
+      );
       expect((await stats()).completeBefore! > time).toBe(true);
     });
 

@@ -33,11 +33,7 @@ export class FileStore {
       [subscriptionUid, afterId(after), limit + 1],
     );
     const { data, nextCursor: next } = pageOf(rows, limit, ({ id }) => [id]);
-    const files = data.map(({ id: _, ...row }) => ({
-      ...row,
-      writtenAt: row.writtenAt.toISOString(),
-    }));
-    return { files, next };
+    return { files: data.map(fileOf), next };
   }
 
   /** The progress of a subscription by partition, and its totals, which are not older. */
@@ -92,4 +88,9 @@ export class FileStore {
       [LISTED_FILES],
     );
   }
+}
+
+function fileOf(row: FileRow): WrittenFile {
+  const { id: _, writtenAt, ...file } = row;
+  return { ...file, writtenAt: writtenAt.toISOString() };
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { cases } from '../../../../test/support/property-cases.js';
 import type { LogRecord } from '../../../kafka/log/event-log.js';
@@ -99,6 +99,7 @@ describe('the files of a partition', () => {
         const world = new WriterWorld({ maxEvents: 3 });
         await play(world, [...Array<Happening>(step).fill('nothing'), fault]);
         expectTiled(world);
+        expect(world.files.length).toBeGreaterThan(1);
       }
     },
     TIMEOUT_MS,
