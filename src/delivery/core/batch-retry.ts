@@ -24,8 +24,10 @@ export function stepAfter(
   { blamesEvents, receiverWorks }: BatchFailure,
   schedule: RetrySchedule,
 ): 'wait' | 'sample' | 'halve' {
-  if (failures > schedule.pausesMs.length) return blamesEvents || receiverWorks ? 'halve' : 'wait';
-  if (!blamesEvents || (failures < REPEATED && !suspected)) return 'wait';
+  const usedUp = failures > schedule.pausesMs.length;
+  if (usedUp && (blamesEvents || receiverWorks)) return 'halve';
+  const searches = suspected || (failures >= REPEATED && (blamesEvents || usedUp));
+  if (!searches) return 'wait';
   return receiverWorks ? 'halve' : 'sample';
 }
 

@@ -87,12 +87,17 @@ export class BatchRequest {
     for (const member of rest) this.lane.setDue(member, now);
   }
 
-  /** The sample waits with its batch again. */
-  sampleFailed(now: number): void {
+  /** The sample waits with its batch again. Its Retry-After applies to the whole batch. */
+  sampleFailed({ error, retryAfterMs = 0 }: FailedOutcome, now: number): void {
     const batch = this.batch!;
     batch.sample = undefined;
     const due = batch.waiting[0]?.due ?? now;
     this.putBack(due);
+    const notBefore = notBeforeOf(now, retryAfterMs);
+    if (notBefore === null) return;
+    for (const member of batch.waiting) {
+      if (member.state === 'retrying') this.lane.retryFailed(member, notBefore, error);
+    }
   }
 
   /** Counts the failure of a batch of several events, and schedules its next step. */

@@ -112,6 +112,38 @@ describe('a failed batch', () => {
     expect([world.accepted, world.requests.length]).toEqual([range(0, 8), 5]);
   });
 
+  it('waits as long as the response to its sample asks', async () => {
+    world.reply = ({ length }) => {
+      world.retryAfterMs = length === 1 ? 600_000 : 0;
+      return length === 1 ? 503 : 500;
+    };
+    await world.add(8);
+    await world.pass(5_000);
+    world.reply = () => 200;
+    await world.change();
+    await world.pass(599_000);
+    expect(world.requests.map(({ length }) => length)).toEqual([8, 8, 1]);
+    await world.pass(1_000);
+    expect(world.requests.slice(3)).toEqual([range(0, 8)]);
+  });
+
+  it('goes through the schedule only once if an event causes 503', async () => {
+    world.reply = failsWith([2], 503);
+    await world.add(8);
+    await world.pass(60_000, 2);
+    await world.add(8);
+    await world.pass(60_000);
+    await world.pass(5_000, 3);
+    expect(world.accepted).toEqual([0, 1, ...range(3, 16)]);
+  });
+
+  it('finds an event that causes 503 without other traffic', async () => {
+    world.reply = failsWith([2], 503);
+    await world.add(8);
+    await world.pass(60_000, 30);
+    expect(world.accepted).toEqual([0, 1, ...range(3, 8)]);
+  });
+
   it.each([503, 500])('stays whole through an outage with %i', async (status) => {
     world.reply = () => status;
     await world.add(80);

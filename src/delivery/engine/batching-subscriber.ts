@@ -102,7 +102,7 @@ export class BatchingSubscriber extends PushSubscriber {
     counts: boolean,
   ): void {
     const request = this.requests?.get(first);
-    if (request?.isSample) return request.sampleFailed(this.requestEnd.now);
+    if (request?.isSample) return request.sampleFailed(failed, this.requestEnd.now);
     if (request === undefined || request.members.length === 1) {
       return super.waitAgain(owned, first, failed, counts);
     }

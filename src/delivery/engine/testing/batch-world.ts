@@ -27,6 +27,8 @@ export class BatchWorld extends EngineWorld<BatchingSubscriber> {
     attemptTimeoutMs: 15_000,
   };
   reply: (offsets: readonly number[]) => Reply = () => 200;
+  /** The delay that each failure asks for. */
+  retryAfterMs = 0;
   /** The offsets of each request. */
   readonly requests: (readonly number[])[] = [];
   private readonly taken: number[] = [];
@@ -122,7 +124,8 @@ export class BatchWorld extends EngineWorld<BatchingSubscriber> {
     const [status, listed] = typeof reply === 'number' ? [reply, []] : [200, reply];
     const error = { code: 'failed', message: '', status };
     if (status === 410) return { outcome: 'gone', error };
-    if (status !== 200) return { outcome: 'failed', error, slowDown: false };
+    const { retryAfterMs } = this;
+    if (status !== 200) return { outcome: 'failed', error, slowDown: false, retryAfterMs };
     const indexes = new Set(listed.map((each) => offsets.indexOf(each)).filter((at) => at >= 0));
     this.taken.push(...offsets.filter((_, index) => !indexes.has(index)));
     return {

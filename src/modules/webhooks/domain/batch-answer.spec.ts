@@ -26,6 +26,8 @@ describe('a 2xx response to a batch', () => {
     '{"batchItemFailures":[1]}',
     '{"batchItemFailures":{}}',
     '{"BatchItemFailures":[]}',
+    '{"batch-item-failures":[]}',
+    '{"batchItemFailure":[]}',
     '{"batchItem',
     JSON.stringify(listOf(1)),
   ])('fails the batch with %s', (body) => {
@@ -42,6 +44,7 @@ describe('the cause of a failure', () => {
   it.each([
     [{ status: 413 }, 'size'],
     [{ status: 400 }, 'events'],
+    [{ status: 404 }, 'events'],
     [{ status: 500 }, 'events'],
     [{ code: 'WEBHOOKS.TIMEOUT_HEADERS' }, 'events'],
     [{ message: `${connectionLostText} (EPIPE).` }, 'events'],

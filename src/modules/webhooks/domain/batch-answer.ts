@@ -23,7 +23,7 @@ function rejectionsIn(text: string, events: number): Rejections {
   }
   const list = json['batchItemFailures'];
   // Ignoring a misplaced list would lose the events that it names.
-  if (list === undefined && /batch_?item_?failures/i.test(text)) {
+  if (list === undefined && /batch[-_]?item[-_]?failure/i.test(text)) {
     return 'must have batchItemFailures, spelled like this, at the top of a JSON object';
   }
   if (list == null) return new Set();
@@ -74,8 +74,8 @@ export function resultOfOnly(result: AttemptResult): AttemptResult {
   return { outcome: 'failed', error: rejected.error, slowDown: false, durationMs };
 }
 
-/** These say nothing about the body: credentials, route, media type, load. */
-const receiverStatuses: ReadonlySet<number> = new Set([401, 404, 405, 407, 415, 429, 503]);
+/** These say nothing about the body: credentials, method, media type, load. */
+const receiverStatuses: ReadonlySet<number> = new Set([401, 405, 407, 415, 429, 503]);
 
 /** Begins the message of a connection that broke while the receiver had the request. */
 export const connectionLostText =

@@ -51,11 +51,17 @@ export function workingCases(app: () => JobsApp): void {
       await expect(job.post(opposite, { lease })).rejects.toThrow(LOST);
     });
 
+    it('read from the saved progress if `from` is empty', async () => {
+      const { job, lease } = await leased();
+      await job.post('progress', { lease, nextOffset: 5 });
+      expect((await job.read(lease, '&from=')).events).toMatchObject([{ offset: 5 }]);
+    });
+
     it('get any result back as they sent it', async () => {
       const { job, lease } = await leased();
       const result = { constructor: 1, toString: 2, text: '\0' };
-      for (const verb of ['progress', 'complete'])
-        expect(JSON.stringify((await job.post(verb, { lease, result })).result)).toBe(
+      for (const [verb, more] of Object.entries({ progress: { nextOffset: 1 }, complete: {} }))
+        expect(JSON.stringify((await job.post(verb, { lease, result, ...more })).result)).toBe(
           JSON.stringify(result),
         );
     });
@@ -94,7 +100,8 @@ export function workingCases(app: () => JobsApp): void {
         [{ lease: 'none' }, 'JOBS.LEASE_INVALID'],
         [{ nextOffset: 7 }, 'JOBS.OFFSET_OUTSIDE_SLICE'],
         [{ offset: 3 }, 'REQUEST.UNKNOWN_FIELD'],
-        [{ result: 'x'.repeat(17_000) }, 'JOBS.RESULT_TOO_LARGE'],
+        [{ result: 0 }, 'REQUEST.INVALID'],
+        [{ nextOffset: 3, result: 'x'.repeat(17_000) }, 'JOBS.RESULT_TOO_LARGE'],
       ] as const)
         await expect(job.post('progress', { lease, ...fault })).rejects.toThrow(code);
     });

@@ -1,5 +1,5 @@
 import { ApiProperty, ApiPropertyOptional } from '@nestjs/swagger';
-import { Type } from 'class-transformer';
+import { Transform, Type } from 'class-transformer';
 import { Allow, IsString } from 'class-validator';
 
 import { OptionalInteger, OptionalText } from '../../../../common/http/fields.js';
@@ -16,7 +16,9 @@ class WithLease {
 
 /** Query of GET /v1/batch-jobs/{id}/events. */
 export class SliceEventsQuery extends WithLease {
-  @Type(() => Number)
+  // An empty text would become offset 0, and the worker would count saved events again.
+  @Type(() => String)
+  @Transform(({ value }) => (value === '' ? undefined : Number(value)))
   @OptionalInteger({
     ...offset,
     description: '`nextOffset` of the previous page. Default: the saved progress.',
@@ -42,7 +44,8 @@ export class CompleteSliceBody extends WithLease {
 export class SliceProgressBody extends CompleteSliceBody {
   @OptionalInteger({
     ...offset,
-    description: 'All events before it are done. Default: the saved progress.',
+    description:
+      'All events before it are done. Required with `result`. Default: the saved progress.',
   })
   readonly nextOffset?: number;
 }

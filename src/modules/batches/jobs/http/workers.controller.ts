@@ -4,6 +4,7 @@ import type { FastifyReply } from 'fastify';
 
 import { CurrentPrincipal } from '../../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../../auth/principal.js';
+import { RequestInvalid } from '../../../../common/http/request-errors.js';
 import { RequireScope } from '../../../../auth/require-scope.decorator.js';
 import { leaseText } from '../domain/lease.js';
 import { WorkOnSlice } from '../use-cases/work-on-slice.js';
@@ -62,6 +63,9 @@ export class JobWorkersController {
     @Param('id') id: string,
     @Body(keepResult(SliceProgressBody)) body: Readonly<SliceProgressBody>,
   ): Promise<SliceView> {
+    // Without its offset, a delayed request would replace a newer result.
+    if (body.result !== undefined && body.nextOffset == null)
+      throw new RequestInvalid('result needs the nextOffset that it belongs to');
     return sliceView(await this.work.saveProgress(principal, id, body));
   }
 
