@@ -119,6 +119,28 @@ export function filesStory(millrace: () => MillraceClient): void {
       expect((await stats()).completeBefore! > time).toBe(true);
     });
 
+    it('ends the failure and the flush of a partition that a recreated topic lacks', async () => {
+      s3.script = ({ isFile }, serve) => (isFile ? s3Error(403, 'AccessDenied') : serve());
+      await produceTombstones(millrace(), topic, new Date().toISOString());
+      await subscribe({});
+      const flushing = await millrace().call('POST', `${path}/flush`);
+      await eventually(
+        () => new Set(s3.uploads.map(({ url }) => url)),
+        ({ size }) => size === 2,
+      );
+      await health(true);
+      await millrace().must('POST', `${path}/pause`);
+      await recreateWithOnePartition(millrace(), topic);
+      s3.script = ({ url }, serve) =>
+        url.includes('/p1-') ? s3Error(403, 'AccessDenied') : serve();
+      await millrace().must('POST', `${path}/resume`);
+      await finished(millrace(), flushing);
+      await health(false);
+      expect((await millrace().must<Page<object>>('GET', `${path}/gaps`)).data).toContainEqual(
+        expect.objectContaining({ partition: 1, fromOffset: 0, toOffset: 1, reason: 'deleted' }),
+      );
+    });
+
     it('refuses a flush while it is paused', async () => {
       await subscribe({});
       await millrace().must('POST', `${path}/pause`);
@@ -131,13 +153,28 @@ export function filesStory(millrace: () => MillraceClient): void {
   });
 }
 
+const kafkaOf = ({ installation }: MillraceClient): Kafka =>
+  new Kafka({ brokers: [...installation.kafka.brokers], logLevel: logLevel.NOTHING });
+
+async function recreateWithOnePartition(millrace: MillraceClient, topic: string) {
+  const admin = kafkaOf(millrace).admin();
+  await admin.connect();
+  try {
+    await admin.deleteTopics({ topics: [topic] });
+    await eventually(
+      () => admin.createTopics({ topics: [{ topic, numPartitions: 1 }], waitForLeaders: false }),
+      Boolean,
+    );
+  } finally {
+    await admin.disconnect();
+  }
+}
+
 /** Writes one into each partition, with a timestamp of the producer's choice. */
 async function produceTombstones(millrace: MillraceClient, topic: string, time: string) {
-  const kafka = new Kafka({
-    brokers: [...millrace.installation.kafka.brokers],
-    logLevel: logLevel.NOTHING,
+  const producer = kafkaOf(millrace).producer({
+    createPartitioner: Partitioners.DefaultPartitioner,
   });
-  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   const message = { key: 'k', value: null, timestamp: String(Date.parse(time)) };
   await producer.connect();
   try {

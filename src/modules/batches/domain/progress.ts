@@ -36,6 +36,8 @@ export interface Progress {
   readonly place: Place;
   /** Where the range of the next file starts. No event from here to `place` matches. */
   readonly rangeFrom: number;
+  /** The number of the newest filter that was known when those events were judged. */
+  readonly filterRevision: number;
   /** No further file goes to an earlier hour. */
   readonly hour: number;
   /** When the open batch got its first event, so that restarts do not delay it; null: none. */
@@ -49,12 +51,13 @@ export const floorOf = ({ place, seal }: Progress): number =>
 
 /** The progress after a start, a seek or a gap. A sealed range is still written. */
 export const movedTo = (
-  { hour, seal }: Pick<Progress, 'hour' | 'seal'>,
+  { hour, seal, filterRevision = 0 }: Pick<Progress, 'hour' | 'seal'> & Partial<Progress>,
   { topicId, offset }: Position,
   leaderEpoch = -1,
 ): Progress => ({
   place: { topicId, offset, leaderEpoch },
   rangeFrom: offset,
+  filterRevision,
   hour,
   openedAt: null,
   seal,

@@ -1,7 +1,9 @@
 /** The optional parts of a writer's transaction. */
+import { joinGaps } from '../../../delivery/persistence/gaps.js';
 import { stepOperations } from '../../../delivery/persistence/operation-steps.js';
 import { batchHealthChanged, fileWritten } from '../../../kafka/contracts/batches.contracts.js';
 import type { UnitOfWorkTransaction } from '../../../kafka/transport/outbox/transaction.js';
+import { floorOf, type Progress } from '../domain/progress.js';
 import type { BatchSubscription, Change } from '../writing/writer-ports.js';
 import type { SubscriptionRow } from './subscription-rows.js';
 
@@ -59,6 +61,37 @@ export async function finishFlushes(
     );
     await stepOperations(manager, [{ operationId, delivered, failed: 0 }]);
   }
+}
+
+/**
+ * Ends the flushes and failures of the partitions that a recreated topic lacks, and records their
+ * gaps. They have no writer that could do it.
+ */
+export async function retirePartitions(
+  saving: Saving,
+  topicId: string,
+  count: number,
+): Promise<void> {
+  const { manager } = saving.transaction;
+  const { uid: subscriptionUid, topic } = saving.subscription;
+  const rows = await manager.query<{ partition: number; progress: Progress; flushes: string[] }[]>(
+    `SELECT partition, progress, flushes FROM partitions
+     WHERE subscription_uid = $1 AND partition >= $2`,
+    [subscriptionUid, count],
+  );
+  for (const { partition, progress, flushes } of rows) {
+    const { topicId: former, offset: to } = progress.place;
+    if (former === topicId) continue;
+    const gap = { reason: 'deleted', topicId: former, from: floorOf(progress), to } as const;
+    await joinGaps(manager, [{ topic, partition, gaps: [{ subscriptionUid, gap }] }]);
+    await finishFlushes({ ...saving, partition }, flushes);
+    await manager.query(
+      `UPDATE partitions SET epoch = epoch + 1, failing = false, sought = false
+       WHERE subscription_uid = $1 AND partition = $2`,
+      [subscriptionUid, partition],
+    );
+  }
+  await setHealth(saving, { conditionalWrites: saving.row.conditionalWrites });
 }
 
 /** A subscription fails while one of its partitions does. A new state or reason is announced. */

@@ -9,7 +9,7 @@ import type { Progress } from '../domain/progress.js';
 import { FileMetrics } from '../file-metrics.js';
 import { Turns } from '../writing/turns.js';
 import type { BatchSubscription, Change, Claim, ProgressStore } from '../writing/writer-ports.js';
-import { addFile, finishFlushes, setHealth } from './change-parts.js';
+import { addFile, finishFlushes, retirePartitions, setHealth } from './change-parts.js';
 import { ensurePartitions, lockSubscription } from './subscription-rows.js';
 
 /** Hundreds of writers may save at one moment. They leave the other connections to requests. */
@@ -44,7 +44,7 @@ export class PostgresProgressStore implements ProgressStore {
     subscription: BatchSubscription,
     partition: number,
     epoch: number,
-    { progress, gaps = [], file, flushed = [], health }: Change,
+    { progress, gaps = [], file, flushed = [], health, recreatedWith }: Change,
   ): Promise<boolean> {
     const { uid: subscriptionUid, topic } = subscription;
     const saved = await this.transaction(async (transaction) => {
@@ -67,6 +67,8 @@ export class PostgresProgressStore implements ProgressStore {
       await joinGaps(manager, [{ topic, partition, gaps: met }]);
       if (file !== undefined) await addFile(saving, file);
       if (health !== undefined) await setHealth(saving, health);
+      if (recreatedWith !== undefined && partition === 0)
+        await retirePartitions(saving, progress.place.topicId, recreatedWith);
       await finishFlushes(saving, flushed);
       return true;
     });

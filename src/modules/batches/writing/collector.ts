@@ -28,7 +28,11 @@ export class Collector implements LoopOwner {
   private lost: PositionLost | undefined;
   private failure: { readonly error: unknown } | undefined;
 
-  constructor(private readonly owned: OwnedPartition) {
+  /** @param onHeadway called after a file, and whenever all events of the log are collected */
+  constructor(
+    private readonly owned: OwnedPartition,
+    private readonly onHeadway: () => Promise<void>,
+  ) {
     this.loop = new PartitionLoop(owned.services.eventLog, this, owned.progress.place);
     this.builder = new BatchBuilder(owned, () => this.loop.restart());
     this.chores = new Chores(owned, this.builder);
@@ -74,9 +78,11 @@ export class Collector implements LoopOwner {
   }
 
   async ready(signal: AbortSignal): Promise<boolean> {
+    const { rangeFrom } = this.owned.progress;
     try {
       await this.addSlice();
       await this.chores.run();
+      if (this.atEnd || this.owned.progress.rangeFrom !== rangeFrom) await this.onHeadway();
     } catch (error) {
       this.failure = { error };
       return false;

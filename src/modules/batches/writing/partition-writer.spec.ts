@@ -1,5 +1,6 @@
 import { folderOf, HOUR_MS } from '../domain/layout.js';
 import { floorOf } from '../domain/progress.js';
+import { SpoolFailed } from '../spool/spool.errors.js';
 import { until, WriterWorld, type Step } from './testing/writer-world.js';
 
 describe('a partition writer', () => {
@@ -89,6 +90,18 @@ describe('a partition writer', () => {
     expect(world.contents).toEqual([['a0', 'a2'], ['b4'], ['b5']]);
   });
 
+  it('applies a filter that it learns late to the events after its last file', async () => {
+    start({ maxEvents: 1 });
+    world.log.append('babb');
+    await until(() => floorOf(world.progress) === 4);
+    await world.stop();
+    const filters = [...world.subscription.filters, { number: 2, from: { 0: 0 }, filter: null }];
+    world.subscription = { ...world.subscription, filters };
+    world.startWriter();
+    await world.flush();
+    expect(world.contents).toEqual([['a1'], ['b2'], ['b3']]);
+  });
+
   it.each([
     ['before write', ['a2'], [{ reason: 'expired', from: 0, to: 2 }]],
     ['after write', ['a0', 'a1', 'a2'], []],
@@ -135,6 +148,19 @@ describe('a partition writer', () => {
     world.onStep = () => undefined;
     await world.flush();
     expect([world.contents.flat().length, world.health]).toEqual([6, { conditionalWrites: true }]);
+  });
+
+  it('reports no recovery until the spool works again', async () => {
+    start();
+    const isFailing = () => 'error' in world.health!;
+    const seen: boolean[] = [];
+    world.onStep = (step) => {
+      if (step !== 'before append') return;
+      if (seen.push(isFailing()) < 4) throw new SpoolFailed({ code: 'ENOSPC' });
+    };
+    world.log.append('a');
+    await until(() => seen.length === 4 && !isFailing());
+    expect(seen).toEqual([false, true, true, true]);
   });
 
   it('closes a batch early when the spool asks for it', async () => {

@@ -6,7 +6,8 @@ import { LogError } from '../../../kafka/log/log.errors.js';
 import { sleep, unlessAborted } from '../../../kafka/log/waiting.js';
 import { FilesNotWritten } from '../domain/writer.errors.js';
 import { floorOf } from '../domain/progress.js';
-import { checkPlace } from './check-place.js';
+import { SpoolFailed } from '../spool/spool.errors.js';
+import { checkPlace, rejudged, requirePartition } from './check-place.js';
 import { Collector } from './collector.js';
 import { Fenced, OwnedPartition } from './owned-partition.js';
 import { writeAgain } from './sealed-files.js';
@@ -25,6 +26,8 @@ export class PartitionWriter {
   private owned: OwnedPartition | undefined;
   private collector: Collector | undefined;
   private failures = 0;
+  /** A probe says nothing about the spool. Only collecting shows that it works again. */
+  private doubtsSpool = false;
 
   /** Starts in the background. @param after the end of the writer that this one replaces */
   constructor(
@@ -78,6 +81,9 @@ export class PartitionWriter {
     const { services, partition } = this;
     const { signal } = this.stopped;
     this.owned = undefined;
+    await requirePartition(services, partition);
+    // A late claim would fence the next writer.
+    signal.throwIfAborted();
     const claim = await services.store.claim(services.subscription, partition);
     if (claim === undefined) return this.stopped.abort();
     const owned = new OwnedPartition(services, partition, claim, signal, this.abandoned.signal);
@@ -86,22 +92,24 @@ export class PartitionWriter {
     const health = await unlessAborted(services.destination.probe(), signal);
     if (owned.progress.seal !== null) await writeAgain(owned, owned.progress.seal);
     await checkPlace(owned);
-    await owned.save({}, { health });
-    await this.collect(owned);
+    await owned.save(rejudged(owned), this.doubtsSpool ? {} : { health });
+    await this.collect(owned, async () => {
+      if (this.doubtsSpool) await owned.save({}, { health });
+      this.doubtsSpool = false;
+      this.failures = 0;
+    });
   }
 
-  private async collect(owned: OwnedPartition): Promise<void> {
-    const { offset } = owned.progress.place;
+  private async collect(owned: OwnedPartition, onHeadway: () => Promise<void>): Promise<void> {
     try {
       while (!owned.stopped.aborted) {
-        this.collector = new Collector(owned);
+        this.collector = new Collector(owned, onHeadway);
         const lost = await this.collector.run();
         if (lost === undefined) return;
         if (!(await checkPlace(owned, lost))) throw lost;
       }
     } finally {
       this.collector = undefined;
-      if (owned.progress.place.offset !== offset) this.failures = 0;
     }
   }
 
@@ -109,6 +117,7 @@ export class PartitionWriter {
   private async report(error: unknown): Promise<void> {
     const { owned, services } = this;
     this.failures += 1;
+    this.doubtsSpool ||= error instanceof SpoolFailed;
     services.warn(`Writing files will be retried: ${messageOf(error)}`);
     if (!owned?.canSave || error instanceof LogError) return;
     const { code, message } = error instanceof MillraceError ? error : new FilesNotWritten();

@@ -19,8 +19,11 @@ export interface Change {
   readonly file?: Omit<WrittenFile, 'writtenAt'> & { readonly folder: Folder };
   /** Ids of the flushes that are done in this partition. */
   readonly flushed?: readonly string[];
+  /** The topic was recreated, and has this many partitions now. */
+  readonly recreatedWith?: number;
   /** The writer has failed, or it works and has probed the destination. */
-  readonly health?: { readonly error: AttemptFault } | { readonly conditionalWrites: boolean };
+  readonly health?:
+    { readonly error: AttemptFault } | { readonly conditionalWrites: boolean | null };
 }
 
 /** The ownership of a subscription's partition. */

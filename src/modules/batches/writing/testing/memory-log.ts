@@ -25,7 +25,11 @@ export class MemoryLog {
   private readonly readers = new WaitingLine<null, true>();
 
   readonly admin: WriterServices['eventLog']['admin'] = {
-    describeTopic: async (name) => ({ name, id: this.topicId, partitions: [] }),
+    describeTopic: async (name) => ({
+      name,
+      id: this.topicId,
+      partitions: [{ partition: 0, leader: 0, leaderEpoch: 0, replicas: [0], isr: [0] }],
+    }),
     knownOffsets: async () => new Map([[0, this.endOffset]]),
     epochEnd: async (_topic, _partition, leaderEpoch) => ({
       leaderEpoch,
