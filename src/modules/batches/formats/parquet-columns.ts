@@ -39,6 +39,11 @@ const collection = (name: string, type: 'MAP' | 'LIST'): SchemaElement => ({
 const toBytes = (value: string | null, encoding: BufferEncoding): Buffer | null =>
   value === null ? null : Buffer.from(value, encoding);
 
+const NONE: readonly unknown[] = [];
+
+/** Most lists are empty. Sharing one saves garbage collection. */
+const orNone = (list: readonly unknown[]): readonly unknown[] => (list.length === 0 ? NONE : list);
+
 /** Text that may repeat: the library decides on a dictionary. */
 const repeating = (name: TextName, repetition?: Repetition): Column => ({
   elements: [text(name, repetition)],
@@ -106,7 +111,7 @@ const columns: readonly Column[] = [
       text('key', 'REQUIRED'),
       text('value'),
     ],
-    read: (row) => row.extensions,
+    read: (row) => orNone(Object.entries(row.extensions)),
   },
   {
     elements: [
@@ -118,7 +123,9 @@ const columns: readonly Column[] = [
       bytes('value_bytes'),
     ],
     read: (row) =>
-      row.headers.map((each) => ({ ...each, value_bytes: toBytes(each.value_base64, 'base64') })),
+      orNone(
+        row.headers.map((each) => ({ ...each, value_bytes: toBytes(each.value_base64, 'base64') })),
+      ),
   },
   repeating('key'),
   binary('key'),

@@ -8,7 +8,7 @@ import {
 import { skippedAfter, type Gap } from '../../../kafka/log/position.js';
 
 /** Small, because a hundred partitions may each hold a slice. */
-export const SLICE_BYTES = 256 * 1024;
+export const SLICE_BYTES = 128 * 1024;
 const MAX_WAIT_MS = 10_000;
 
 /** Offsets from `from` (inclusive) to `to` (exclusive) that the log has had. */

@@ -11,8 +11,8 @@ import { SubscriptionWriters } from './subscription-writers.js';
 import { Turns } from './turns.js';
 import type { BatchSubscription, WriterServices } from './writer-ports.js';
 
-/** While one partition waits for Kafka or the encoder, the other one works. */
-const READERS_PER_SUBSCRIPTION = 2;
+/** With more, fetched records live long enough to reach the old generation: two cost 40 MB more. */
+const READERS_PER_SUBSCRIPTION = 1;
 const NEXT_WARNING_AFTER_MS = 60_000;
 
 /** Dependencies of the engine. */
