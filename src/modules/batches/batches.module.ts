@@ -1,22 +1,23 @@
 import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '../../database/database.module.js';
-import { PlaceNames } from '../../delivery/place-names.js';
-import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
-import { TransportModule } from '../../kafka/transport/transport.module.js';
-import { destinationProviders } from './destinations/file-destinations.js';
-import { CreateDirectoryMarkers1798170300000 } from './persistence/migrations/1798170300000-create-directory-markers.js';
-import { spoolProvider } from './spool/spool.provider.js';
 import { storeOf } from '../../delivery/persistence/delivery-stores.js';
 import { GapList } from '../../delivery/persistence/gap-list.js';
 import { OperationStore } from '../../delivery/persistence/operation.store.js';
+import { PlaceNames } from '../../delivery/place-names.js';
+import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
+import { TransportModule } from '../../kafka/transport/transport.module.js';
 import { BatchDirectory } from './batch-directory.js';
+import { destinationProviders } from './destinations/file-destinations.js';
 import { FileMetrics } from './file-metrics.js';
+import { jobControllers, jobMigrations, jobProviders } from './jobs/jobs.parts.js';
 import { BatchesHandlers } from './kafka/batches.handlers.js';
 import { FileStore } from './persistence/file.store.js';
 import { CreateBatches1798170000000 } from './persistence/migrations/1798170000000-create-batches.js';
+import { CreateDirectoryMarkers1798170300000 } from './persistence/migrations/1798170300000-create-directory-markers.js';
 import { PostgresProgressStore } from './persistence/progress.store.js';
 import { RequestStore } from './persistence/request.store.js';
+import { spoolProvider } from './spool/spool.provider.js';
 import { FlushBatches } from './use-cases/flush-batches.js';
 import { GetBatchStats } from './use-cases/get-batch-stats.js';
 import { MarkFolders } from './use-cases/mark-folders.js';
@@ -31,14 +32,16 @@ import { WritingProcess } from './writing/writing-process.js';
       entities: [],
       migrations: [
         ...transportMigrations,
+        ...jobMigrations,
         CreateDirectoryMarkers1798170300000,
         CreateBatches1798170000000,
       ],
     }),
     TransportModule.forModule({ module: 'batches' }),
   ],
-  controllers: [BatchesHandlers],
+  controllers: [...jobControllers, BatchesHandlers],
   providers: [
+    ...jobProviders,
     ...destinationProviders,
     ...[FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')),
     BatchDirectory,

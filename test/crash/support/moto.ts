@@ -36,8 +36,10 @@ export class Moto {
       );
       const url = listening.exec(log)![1]!;
       const client = new AwsClient({ accessKeyId: 'a', secretAccessKey: 'b', service: 's3' });
-      for (const [path, body] of [['/lake'], ['/lake?versioning', VERSIONING]])
-        expect((await client.fetch(url + path, { method: 'PUT', body })).status).toBe(200);
+      for (const [path, body] of [['/lake'], ['/lake?versioning', VERSIONING]]) {
+        const { ok, status } = await client.fetch(url + path, { method: 'PUT', body });
+        if (!ok) throw new Error(`moto answered ${status} to PUT ${path}`);
+      }
       return new Moto(child, url);
     } catch (error) {
       child.kill('SIGKILL');

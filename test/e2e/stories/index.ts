@@ -1,5 +1,6 @@
 import type { MillraceClient } from '../../support/client.js';
 import { badInputStory } from './bad-input.js';
+import { batchJobsStory } from './batch-jobs.js';
 import { commandsStory } from './commands.js';
 import { everyKindStory } from './every-kind.js';
 import { filesStory } from './files.js';
@@ -11,6 +12,7 @@ import { streamsStory } from './streams.js';
 import { topicsStory } from './topics.js';
 import { webhookAddressesStory } from './webhooks-addresses.js';
 import { webhookAskedForStory } from './webhooks-asked-for.js';
+import { webhookBatchesStory } from './webhooks-batches.js';
 import { webhookBreakerStory } from './webhooks-breaker.js';
 import { webhookDeadLettersStory } from './webhooks-dead-letters.js';
 import { webhookGoneStory } from './webhooks-gone.js';
@@ -52,12 +54,14 @@ export const storiesBetweenModules: readonly Story[] = [
 export const stories: readonly Story[] = [
   ...storiesBetweenModules,
   badInputStory,
+  batchJobsStory,
   filesStory,
   publishingStory,
   queuesStory,
   queueSettingsStory,
   webhookAddressesStory,
   webhookAskedForStory,
+  webhookBatchesStory,
   webhookBreakerStory,
   webhookDeadLettersStory,
   webhookIsolationStory,

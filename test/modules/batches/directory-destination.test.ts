@@ -15,7 +15,7 @@ import {
 } from '../../../src/modules/batches/destinations/persistence/marker.store.js';
 import { CreateDirectoryMarkers1798170300000 } from '../../../src/modules/batches/persistence/migrations/1798170300000-create-directory-markers.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
-import { localFiles } from './local-files.js';
+import { localFiles } from './support/local-files.js';
 
 const { fileWith, newPath } = localFiles();
 const file = fileWith('first');
@@ -129,7 +129,7 @@ describe('a directory as destination', () => {
     await symlink(real, root);
     await open().probe();
     await symlink(file.path, path('a'));
-    await failsWith('DIRECTORY_UNWRITABLE', open().write('a', file));
+    await expect(open().write('a', file)).rejects.toThrow('is not a file');
   });
 
   it('names the missing setting in a process without a root', async () => {

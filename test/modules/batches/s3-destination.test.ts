@@ -6,7 +6,7 @@ import { S3Client } from '../../../src/modules/batches/destinations/s3-client.js
 import { S3Folder } from '../../../src/modules/batches/destinations/s3-folder.js';
 import { eventually } from '../../support/eventually.js';
 import { s3Error, S3StandIn, type S3Reply } from '../../support/s3-stand-in.js';
-import { localFiles } from './local-files.js';
+import { localFiles } from './support/local-files.js';
 
 const { fileWith, newPath } = localFiles();
 const { signal } = new AbortController();

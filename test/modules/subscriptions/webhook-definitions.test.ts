@@ -47,6 +47,7 @@ describe('the definition of a webhook', () => {
       ordering: 'none',
       maxInFlight: null,
       maxPerSecond: null,
+      batch: null,
       timeoutSeconds: 15,
       retry: {
         scheduleSeconds: [5, 300, 1800, 7200, 18000, 36000, 50400, 72000, 86400],
@@ -69,6 +70,7 @@ describe('the definition of a webhook', () => {
       timeoutSeconds: 1,
       retry: { scheduleSeconds: [], jitter: 1 },
       payload: 'cloudevents-structured',
+      batch: null,
       headers: { 'x-a': 'b' },
     };
     expect((await created(said)).webhook).toEqual(said);

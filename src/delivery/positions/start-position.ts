@@ -1,7 +1,7 @@
-import { isJsonObject } from '../../../common/json/json-object.js';
-import { parseTimestamp } from '../../../common/timestamp.js';
-import type { PartitionOffsets } from '../../../kafka/contracts/subscriptions.contracts.js';
-import { StartInvalid } from './subscription.errors.js';
+import { isJsonObject } from '../../common/json/json-object.js';
+import { parseTimestamp } from '../../common/timestamp.js';
+import type { PartitionOffsets } from '../../kafka/contracts/subscriptions.contracts.js';
+import { StartInvalid } from './position.errors.js';
 
 /** Where a new subscription starts to read, as requested. */
 export type StartPosition =
@@ -34,7 +34,7 @@ function parseOffsets(offsets: unknown): StartPosition {
  * @param field its name, for errors
  * @throws StartInvalid
  */
-export function parseStart(value: unknown, field: 'start' | 'to' = 'start'): StartPosition {
+export function parseStart(value: unknown, field = 'start'): StartPosition {
   if (value === undefined) return 'latest';
   if (value === 'earliest' || value === 'latest') return value;
   if (isJsonObject(value) && Object.keys(value).length === 1) {
