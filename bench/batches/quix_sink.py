@@ -1,10 +1,11 @@
 """Writes a topic to the working directory with Quix Streams, and prints its own figures as JSON."""
 
 import json
-import resource
+import re
 import sys
 import time
 import uuid
+from pathlib import Path
 
 from quixstreams import Application
 from quixstreams.sinks.community.file.formats import JSONFormat, ParquetFormat
@@ -15,10 +16,11 @@ began = None
 
 
 def meters():
+    status = Path("/proc/self/status").read_text()
     return {
         "seconds": time.monotonic(),
         "cpuSeconds": time.process_time(),
-        "megabytes": resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024,
+        "megabytes": int(re.search(r"VmHWM:\s+(\d+)", status)[1]) / 1024,
     }
 
 
