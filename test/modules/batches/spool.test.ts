@@ -44,6 +44,17 @@ describe('a full spool', () => {
     ).rejects.toThrow('second');
   });
 
+  it('has room for others while the destination of one owner takes no file', async () => {
+    const spool = world.spool(20_000);
+    const stuck = await draftWith(spool, 1);
+    await eventually(
+      () => stuck.append(eventsOf(1)),
+      (taken) => taken === 0,
+    );
+    expect(spool.usedBytes).toBeLessThan(16_000);
+    expect(await spool.open(optionsOf({ owner: 'other' })).append(eventsOf(3))).toBe(3);
+  });
+
   it('lets drafts of fixed ranges pass its limit one at a time', async () => {
     const spool = world.spool(10_000);
     let most = 0;

@@ -32,6 +32,8 @@ export interface Draft {
 
 /** How to collect a file. */
 export interface DraftOptions extends FileEncoding {
+  /** The uid of the subscription or job. No owner gets the whole spool. */
+  readonly owner: string;
   /** Headers of Kafka records to keep, in lower case. */
   readonly recordHeaders: readonly string[];
   /** Makes waiting calls reject. */

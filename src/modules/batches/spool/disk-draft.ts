@@ -42,7 +42,12 @@ export class DiskDraft implements Draft {
     private readonly spool: SpoolParts,
     private readonly options: DraftOptions,
   ) {
-    this.share = { bytes: 0, isClosed: false, onCrowded: options.limit?.onCrowded };
+    this.share = {
+      owner: options.owner,
+      bytes: 0,
+      isClosed: false,
+      onCrowded: options.limit?.onCrowded,
+    };
     this.maxBytes = options.limit?.maxBytes ?? Infinity;
   }
 

@@ -2,9 +2,12 @@ import { WaitingLine } from '../../../common/waiting-line.js';
 
 /** A closed draft may wait for a destination that is down. After this time, the next one closes. */
 const PATIENCE_MS = 1000;
+/** An owner may hold this many times the free room, so a slow destination leaves room for others. */
+const HELD_PER_FREE = 3;
 
 /** The part of the room that one draft holds. */
 export interface Share {
+  readonly owner: string;
   bytes: number;
   /** The draft takes no more events. */
   isClosed: boolean;
@@ -15,6 +18,7 @@ export interface Share {
 /** Counts the spool's bytes, and decides which draft may grow and which one closes. */
 export class Room {
   private used = 0;
+  private readonly held = new Map<string, number>();
   private readonly shares = new Set<Share>();
   private readonly waiting = new WaitingLine<void, true>();
   private leaving: { readonly share: Share; readonly since: number } | undefined;
@@ -29,7 +33,7 @@ export class Room {
 
   /** Whether a draft may grow now. */
   admits(share: Share): boolean {
-    return this.used < this.maxBytes || this.exempt === share;
+    return this.hasRoom(share) || this.exempt === share;
   }
 
   /** Waits until the draft may grow or is closed. @throws the reason of `signal` */
@@ -46,11 +50,18 @@ export class Room {
   resize(share: Share, bytes: number): void {
     const growth = bytes - share.bytes;
     this.used += growth;
+    const held = (this.held.get(share.owner) ?? 0) + growth;
+    if (held > 0) this.held.set(share.owner, held);
+    else this.held.delete(share.owner);
     share.bytes = bytes;
     if (bytes > 0) this.shares.add(share);
     else this.remove(share);
-    if (this.used < this.maxBytes) this.exempt = undefined;
+    if (this.exempt && this.hasRoom(this.exempt)) this.exempt = undefined;
     if (growth <= 0) this.waiting.serve(() => true);
+  }
+
+  private hasRoom({ owner }: Share): boolean {
+    return (this.held.get(owner) ?? 0) < HELD_PER_FREE * (this.maxBytes - this.used);
   }
 
   private remove(share: Share): void {
@@ -63,7 +74,7 @@ export class Room {
     const now = performance.now();
     if (this.leaving !== undefined && now - this.leaving.since < PATIENCE_MS) return;
     const [largest] = [...this.shares]
-      .filter((each) => !each.isClosed && each.onCrowded !== undefined)
+      .filter((each) => !each.isClosed && each.onCrowded !== undefined && !this.hasRoom(each))
       .toSorted((a, b) => b.bytes - a.bytes);
     if (largest === undefined) {
       if (share.bytes > 0) this.exempt ??= share;

@@ -91,7 +91,7 @@ export class BatchBuilder {
   private open({ offset, timestamp }: LogRecord): OpenBatch {
     const { services, progress, stopped: signal } = this.owned;
     const { subscription, spool, clock } = services;
-    const { recordHeaders = [], settings } = subscription;
+    const { uid: owner, recordHeaders = [], settings } = subscription;
     const { format, compression } = settings.files;
     const onCrowded = (): void => {
       batch.dueAt = -Infinity;
@@ -100,7 +100,7 @@ export class BatchBuilder {
     const limit = { maxBytes: settings.maxBytes, onCrowded };
     const now = clock.now().getTime();
     const batch: OpenBatch = {
-      draft: spool.open({ format, compression, recordHeaders, signal, limit }),
+      draft: spool.open({ owner, format, compression, recordHeaders, signal, limit }),
       firstOffset: offset,
       hour: hourOf(timestamp, now, progress.hour),
       events: 0,

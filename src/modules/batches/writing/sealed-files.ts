@@ -62,9 +62,15 @@ export async function writeBatch(owned: OwnedPartition, batch: Batch, end: Place
  */
 export async function writeAgain(owned: OwnedPartition, sealed: Seal): Promise<void> {
   const { format, compression, recordHeaders } = sealed;
-  const { spool, turns } = owned.services;
+  const { spool, turns, subscription } = owned.services;
   const turn = await turns.take(REREAD_TURN_MS, owned.stopped);
-  const draft = spool.open({ format, compression, recordHeaders, signal: owned.stopped });
+  const draft = spool.open({
+    owner: subscription.uid,
+    format,
+    compression,
+    recordHeaders,
+    signal: owned.stopped,
+  });
   try {
     const { events, gaps } = await readAgain(owned, sealed, draft);
     const file = await draft.finish();

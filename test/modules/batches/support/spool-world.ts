@@ -37,6 +37,7 @@ export const eventsOf = (count: number, bytes = 300): FileEvent[] =>
 
 /** By default: NDJSON without a limit. */
 export const optionsOf = (more: Partial<DraftOptions> = {}): DraftOptions => ({
+  owner: 'lake',
   format: 'ndjson',
   compression: 'gzip',
   recordHeaders: [],

@@ -54,7 +54,14 @@ export class ExportFiles {
       crowded = true;
     };
     const limit = slice.sealed ? undefined : { maxBytes: job.definition.maxFileBytes, onCrowded };
-    const draft = this.spool.open({ format, compression, recordHeaders: [], signal, limit });
+    const draft = this.spool.open({
+      owner: job.uid,
+      format,
+      compression,
+      recordHeaders: [],
+      signal,
+      limit,
+    });
     const writing = slice.sealed
       ? this.writeSealed(work, slice, draft, slice.sealed)
       : this.writeNew(work, slice, draft, () => crowded);
