@@ -12,8 +12,9 @@ const run = promisify(execFile);
 const TYPESCRIPT = ['openapi-typescript@7.13.0', 'typescript@5.9.3'];
 const PYTHON_GENERATOR = 'openapi-python-client==0.29.1';
 const KAFKA_PYTHON = 'kafka-python[lz4,snappy,zstd]==3.0.13';
+const DUCKDB = 'duckdb==2.0.1';
 /** Flask makes moto a server; `moto[server]` would add the libraries of all other services. */
-const MOTO_AND_DUCKDB = ['moto[s3]==5.2.7', 'flask~=3.1', 'flask-cors~=6.0', 'duckdb==2.0.1'];
+const MOTO_AND_DUCKDB = ['moto[s3]==5.2.7', 'flask~=3.1', 'flask-cors~=6.0', DUCKDB];
 const caches = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
 
 const succeeds = (...command) =>
@@ -90,3 +91,6 @@ export const kafkaPython = () => environmentWith(KAFKA_PYTHON);
 
 /** A virtual environment with an S3 server and a reader of files. */
 export const motoAndDuckDb = () => environmentWith(...MOTO_AND_DUCKDB);
+
+/** A virtual environment with the readers of files that the docs show. */
+export const fileReaders = () => environmentWith(DUCKDB, 'pyarrow~=21.0');

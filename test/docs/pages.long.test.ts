@@ -1,0 +1,31 @@
+import { spawnSync } from 'node:child_process';
+import { delimiter, join } from 'node:path';
+
+import { fileReaders, hasPython } from '../kafka/cached-tools.mjs';
+import { readPages, type Block } from './support/blocks.js';
+import { runPage } from './support/run-page.js';
+
+const PAGE_MS = 600_000;
+const isPythonHere = await hasPython();
+
+function canRun({ notes: { needs } }: Block): boolean {
+  if (needs === 'python') return isPythonHere;
+  return needs === undefined || spawnSync('sh', ['-c', `command -v ${needs}`]).status === 0;
+}
+
+async function variablesFor(blocks: readonly Block[]): Promise<Record<string, string>> {
+  const usesPython = blocks.some(({ notes }) => notes['needs'] === 'python');
+  const python = usesPython ? [join(await fileReaders(), 'bin')] : [];
+  return { PATH: [...python, process.env['PATH']].join(delimiter) };
+}
+
+describe.each(readPages())('$path', ({ blocks }) => {
+  const runnable = blocks.filter(canRun);
+
+  it('works as written', async () => {
+    await expect(runPage(runnable, await variablesFor(runnable))).resolves.toBeUndefined();
+  }, PAGE_MS);
+
+  for (const { place, notes } of blocks.filter((block) => !runnable.includes(block)))
+    it.skip(`${place} needs ${notes['needs']}`, () => undefined);
+});

@@ -1,0 +1,50 @@
+/** Reads the code blocks of the docs with their annotations. CONTRIBUTING.md has the convention. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+export const ROOT = resolve(import.meta.dirname, '../../..');
+
+/** A fenced block, or the commands of a `test-only` comment. */
+export interface Block {
+  /** `docs/page.md:12` */
+  readonly place: string;
+  readonly language: string;
+  readonly code: string;
+  /** Each annotation's argument, by its first word. */
+  readonly notes: Readonly<Record<string, string | undefined>>;
+}
+
+const HIDDEN = /<!-- test-only:?(?<hiddenNotes>.*)\n(?<commands>[^]*?)^ *-->/;
+const FENCED =
+  /(?:<!-- test:(?<notes>.*)-->\s*)?^(?<indent>[ >]*)(?<fence>`{3,}|~{3,})(?<language>\w*).*\n(?<code>[^]*?)^[ >]*\k<fence>/;
+const BLOCK = new RegExp(`${HIDDEN.source}|${FENCED.source}`, 'gm');
+
+function notesIn(text = ''): Block['notes'] {
+  const notes = [...text.matchAll(/([^\s;]+)([^;]*)/g)];
+  return Object.fromEntries(notes.map(([, word, argument]) => [word!, argument!.trim()]));
+}
+
+/** The blocks of a page, in order. */
+export function blocksIn(path: string, text: string): readonly Block[] {
+  return [...text.matchAll(BLOCK)].map(({ groups, index }) => {
+    const { hiddenNotes, commands, notes, indent, language = 'sh', code } = groups!;
+    return {
+      place: `${path}:${text.slice(0, index).split('\n').length}`,
+      language,
+      code: commands ?? code!.replaceAll(new RegExp(`^${indent}`, 'gm'), ''),
+      notes: notesIn(hiddenNotes ?? notes),
+    };
+  });
+}
+
+/** README and all pages below docs/ that have blocks. */
+export function readPages(): readonly { path: string; blocks: readonly Block[] }[] {
+  const docs = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' });
+  return ['README.md', ...docs.filter((name) => name.endsWith('.md')).map((name) => `docs/${name}`)]
+    .map((path) => ({ path, blocks: blocksIn(path, readFileSync(join(ROOT, path), 'utf8')) }))
+    .filter(({ blocks }) => blocks.length > 0);
+}
+
+/** Whether the page's shell runs the block. */
+export const isCommand = ({ language, notes }: Block): boolean =>
+  language === 'sh' && !['file', 'output', 'not-run'].some((word) => word in notes);

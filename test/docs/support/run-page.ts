@@ -1,0 +1,58 @@
+import { eventually } from '../../support/eventually.js';
+import { isCommand, type Block } from './blocks.js';
+import { fits, hasLines } from './expected-output.js';
+import { Ports } from './ports.js';
+import { Session } from './session.js';
+
+async function succeed(session: Session, code: string): Promise<void> {
+  if (!(await session.run(code)).ok) throw new Error('The command failed.');
+}
+
+async function runCommand(session: Session, { code, notes }: Block, next?: Block): Promise<void> {
+  const { background, prints = '' } = notes;
+  const isExpected = (output: string): boolean =>
+    hasLines(output, prints) && (next?.notes['output'] === undefined || fits(output, next));
+  if (background !== undefined) {
+    await succeed(session, `background ${background} source ${session.save(code)}`);
+    await eventually(() => isExpected(session.logOf(background)), Boolean);
+    return;
+  }
+  const passes = async (): Promise<boolean> => {
+    const mayFail = 'retry' in notes || 'fails' in notes;
+    const { ok, output } = await (mayFail ? session.attempt(code) : session.run(code));
+    return ('fails' in notes ? !ok : ok) && isExpected(output);
+  };
+  if ('retry' in notes) await eventually(passes, Boolean);
+  else if (!(await passes())) throw new Error('The exit code or the output is not as expected.');
+}
+
+async function runBlock(session: Session, block: Block, next?: Block): Promise<void> {
+  const { file } = block.notes;
+  if (isCommand(block)) await runCommand(session, block, next);
+  else if (file !== undefined)
+    await succeed(session, `mkdir -p "$(dirname ${file})"; cp ${session.save(block.code)} ${file}`);
+}
+
+/** Runs a page's blocks in order. Rejects with the place and the output of the first failure. */
+export async function runPage(
+  written: readonly Block[],
+  variables: Readonly<Record<string, string>> = {},
+): Promise<void> {
+  const ports = new Ports();
+  const blocks = JSON.parse(await ports.replaceIn(JSON.stringify(written))) as Block[];
+  blocks.push({ place: 'the end of the page', language: 'sh', code: 'stop_all', notes: {} });
+  const session = new Session({
+    MILLRACE_HTTP_PORT: await ports.of('8080'),
+    MILLRACE_KAFKA_PORT: await ports.of('9092'),
+    MILLRACE_URL: await ports.replaceIn('http://127.0.0.1:8080'),
+    ...variables,
+  });
+  try {
+    for (const [index, block] of blocks.entries())
+      await runBlock(session, block, blocks[index + 1]).catch((cause: unknown) => {
+        throw new Error(`${block.place}\n${block.code}\n${session.report()}`, { cause });
+      });
+  } finally {
+    await session.close();
+  }
+}

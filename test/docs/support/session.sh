@@ -1,0 +1,77 @@
+# The shell of one page. $SESSION is the test's folder, and $CHECKOUT stands for the repository.
+set -e -o pipefail
+
+# An HTTP error fails the block, even where the shell ignores an exit code.
+curl() {
+  local status=0 fail=--fail-with-body own=' (--fail|-[a-zA-Z]*f[a-zA-Z]*) '
+  if [[ " $* " =~ $own ]]; then fail=--fail; fi
+  command curl "$fail" --no-progress-meter --noproxy '*' "$@" || status=$?
+  if [ "$status" = 22 ]; then touch "$SESSION/http-error"; fi
+  return "$status"
+}
+
+# `npm ci` ran before the tests. Another run would remove their packages.
+npm() { [ "$1" = ci ] || command npm "$@"; }
+
+# background NAME COMMAND…: runs the command as in another terminal.
+background() {
+  [ ! -e "$SESSION/$1.pid" ] || { echo "Stop $1 first."; return 1; }
+  : > "$SESSION/$1.log"
+  set -m
+  ("${@:2}") >> "$SESSION/$1.log" 2>&1 < /dev/null &
+  set +m
+  echo $! > "$SESSION/$1.pid"
+}
+
+is_running() {
+  ps -A -o pgid= -o stat= | grep -E "^ *$(< "$SESSION/$1.pid") +[^Z ]" > /dev/null
+}
+
+# stop NAME [SIGNAL]: presses Ctrl-C and waits. Fails if the command had already failed.
+stop() {
+  local pid status=0 deadline=$((SECONDS + 40))
+  pid=$(< "$SESSION/$1.pid")
+  if is_running "$1"; then kill -s "${2:-INT}" -- "-$pid" || :; else wait "$pid" || status=$?; fi
+  while is_running "$1"; do
+    if ((SECONDS > deadline)); then status=1; kill -s KILL -- "-$pid" || :; fi
+    sleep 0.1
+  done
+  rm "$SESSION/$1.pid"
+  [ "$status" = 0 ] || { echo "$1 failed, or did not stop."; return 1; }
+}
+
+# Stops the newest first, because services need Millrace while they drain.
+stop_all() {
+  local name status=0
+  for name in $(ls -t "$SESSION" | sed -n '/^millrace\.pid$/d; s/\.pid$//p') millrace; do
+    if [ -e "$SESSION/$name.pid" ]; then stop "$name" || status=1; fi
+  done
+  return "$status"
+}
+trap stop_all EXIT
+
+logs() { cat "$SESSION/$1.log"; }
+
+# admin METHOD PATH [BODY]: calls /v1/PATH with the admin key.
+admin() {
+  curl -X "$1" "http://127.0.0.1:$MILLRACE_HTTP_PORT/v1/$2" \
+    -H "Authorization: Bearer $(< "$CHECKOUT/.millrace/admin.key")" \
+    ${3:+-H 'Content-Type: application/json' -d "$3"}
+}
+
+# pick EXPRESSION: prints a part of the JSON on stdin, such as `data[0].id`.
+pick() {
+  node -p "const part = JSON.parse(fs.readFileSync(0)).$1; assert(part !== undefined);
+    typeof part === 'string' ? part : JSON.stringify(part)"
+}
+
+# start_millrace [TOPIC…]: runs `npm start` as `millrace`, and creates the topics.
+start_millrace() {
+  background millrace npm --prefix "$CHECKOUT" start
+  until grep -q 'listens on' "$SESSION/millrace.log"; do
+    is_running millrace
+    sleep 0.2
+  done
+  local topic
+  for topic; do admin PUT "topics/$topic" '{}'; done
+}
