@@ -93,4 +93,4 @@ export const kafkaPython = () => environmentWith(KAFKA_PYTHON);
 export const motoAndDuckDb = () => environmentWith(...MOTO_AND_DUCKDB);
 
 /** A virtual environment with the readers of files that the docs show. */
-export const fileReaders = () => environmentWith(DUCKDB, 'pyarrow~=21.0');
+export const fileReaders = () => environmentWith(DUCKDB, 'pyarrow==27.0.0');
