@@ -10,7 +10,9 @@ const shared = {
   extensionsToTreatAsEsm: ['.ts'],
   // Sources first: most imports name one.
   moduleFileExtensions: ['ts', 'js', 'mjs', 'cjs', 'json', 'node'],
-  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
+  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1',
+'^@millrace/client$': '<rootDir>/packages/client/src/index.ts',
+'^@millrace/client/(webhooks|outbox)$': '<rootDir>/packages/client/src/$1.ts' },
   setupFiles: ['<rootDir>/test/support/property-cases.ts'],
   transform: { '^.+\\.ts$': ['@swc/jest', swcOptions] },
 };
@@ -34,7 +36,7 @@ export default {
   // No test is judged by it: a busy machine may take several times as long as an idle one.
   testTimeout: 180_000,
   projects: [
-    project('unit', ['src/**/*.spec.ts']),
+    project('unit', ['src/**/*.spec.ts', 'packages/*/src/**/*.spec.ts']),
     project('architecture', ['test/architecture/**/*.test.ts']),
     project('conformance', ['test/conformance/**/!(*.long).test.ts']),
     project('modules', ['test/modules/**/*.test.ts'], withServers),

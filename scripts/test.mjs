@@ -15,6 +15,7 @@ const bin = (path) => join(root, 'node_modules', path);
 const build = [join(root, 'scripts/build.mjs')];
 /** `npm start` runs the bundle, so tests of whole programs must not run anything else. */
 const bundle = [join(root, 'scripts/bundle.mjs')];
+const packages = [join(root, 'scripts/packages.mjs'), '--build'];
 const checks = [
   ['typecheck', [bin('typescript/bin/tsc'), '-p', 'tsconfig.json']],
   ['lint', [bin('oxlint/bin/oxlint')]],
@@ -81,6 +82,7 @@ async function runJest(args) {
 
 count({ name: 'build', ...(await run(build)) });
 count({ name: 'bundle', ...(await run(bundle)) });
+count({ name: 'packages', ...(await run(packages)) });
 const checking = runChecks();
 const tests = await runJest(given.length > 0 ? given : ['--ignoreProjects', 'long', 'clients']);
 // Printed at the end, so that a failure does not get lost among the tests' output.

@@ -5,8 +5,8 @@
 import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
-import ts from 'typescript';
 import { compile, planCompilation } from '../../scripts/compile.mjs';
+import { declarations } from '../../scripts/declarations.mjs';
 
 const here = import.meta.dirname;
 const root = resolve(here, '../..');
@@ -24,37 +24,10 @@ async function bundle() {
   await build.close();
 }
 
-/** Declarations of the entry point and of what it names, directly or not, by path. */
-function declarations() {
-  const host = { ...ts.sys, onUnRecoverableConfigFileDiagnostic: (fault) => fail([fault]) };
-  const config = join(here, 'tsconfig.json');
-  const { fileNames, options, errors } = ts.getParsedCommandLineOfConfigFile(config, {}, host);
-  const program = ts.createProgram(fileNames, options);
-  const written = new Map();
-  const { diagnostics } = program.emit(undefined, (path, text) => written.set(resolve(path), text));
-  const faults = [...errors, ...ts.getPreEmitDiagnostics(program), ...diagnostics];
-  if (faults.length > 0) fail(faults);
-  const needed = new Map();
-  const add = (path) => {
-    if (needed.has(path)) return;
-    needed.set(path, written.get(path));
-    for (const { fileName } of ts.preProcessFile(written.get(path)).importedFiles)
-      if (fileName.startsWith('.')) add(join(dirname(path), fileName.replace(/\.js$/, '.d.ts')));
-  };
-  add(join(here, BROKER, 'index.d.ts'));
-  return needed;
-}
-
-function fail(diagnostics) {
-  const host = { ...ts.sys, getCanonicalFileName: (path) => path, getNewLine: () => '\n' };
-  process.stderr.write(ts.formatDiagnostics(diagnostics, host));
-  process.exit(1);
-}
-
 await compile(await planCompilation());
 await rm(join(target, 'dist'), { recursive: true, force: true });
 await bundle();
-for (const [path, text] of declarations()) {
+for (const [path, text] of declarations(join(here, 'tsconfig.json'))) {
   const file = join(target, relative(here, path));
   await mkdir(dirname(file), { recursive: true });
   await writeFile(file, text);

@@ -1,2 +1,9 @@
 #!/usr/bin/env node
-import '../dist/main.js';
+import { existsSync } from 'node:fs';
+
+// Only a checkout has the sources. There the command builds itself when they have changed.
+if (existsSync(new URL('../src/main.ts', import.meta.url))) {
+  const { bundlePackages } = await import('../../../scripts/bundle-packages.mjs');
+  await bundlePackages();
+}
+await import('../dist/main.js');

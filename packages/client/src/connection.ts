@@ -1,0 +1,170 @@
+import { connectionFailed, errorOf, MillraceError, unexpectedResponse, warn } from './errors.js';
+import { onAbort, sleep, within } from './signals.js';
+
+/** A failed attempt that the client is about to repeat. */
+export interface Retry {
+  readonly error: MillraceError;
+  /** The number of attempts that have failed in a row. */
+  readonly attempt: number;
+  readonly delayMs: number;
+}
+
+/** Settings for reaching Millrace. */
+export interface ConnectionOptions {
+  /** May have a path. Default: `MILLRACE_URL`, else `http://127.0.0.1:8080`. */
+  readonly url?: string;
+  /** Default: `MILLRACE_API_KEY`. */
+  readonly apiKey?: string;
+  /** Called before each retry; throw to give up. Default: a warning, at most every 10 s. */
+  readonly onRetry?: (retry: Retry) => void;
+  readonly fetch?: (url: string, init: RequestInit) => Promise<Response>;
+}
+
+/** One HTTP request. */
+export interface Call {
+  /** Default: GET. */
+  readonly method?: string;
+  /** May contain `{name}` for each of `params`. */
+  readonly path: string;
+  readonly params?: Readonly<Record<string, unknown>>;
+  /** Dates are sent in RFC 3339, objects as JSON, and undefined values not at all. */
+  readonly query?: object;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** JSON text. */
+  readonly body?: string;
+  /** A read token, sent instead of the key. */
+  readonly token?: string;
+  readonly signal?: AbortSignal;
+  /** The time limit of one attempt. Default: 30 s. */
+  readonly timeoutMs?: number;
+}
+
+const MAX_BACKOFF_MS = 5_000;
+const MAX_RETRY_AFTER_MS = 3_600_000;
+const WARN_EVERY_MS = 10_000;
+
+const invalid = (message: string) => new MillraceError('CLIENT.ARGUMENT_INVALID', message);
+
+function textOf(value: unknown): string {
+  if (value instanceof Date) return value.toISOString();
+  return typeof value === 'object' ? JSON.stringify(value) : String(value);
+}
+
+function addressOf({ path, params, query, token }: Call): string {
+  const filled = path.replaceAll(/\{(\w+)\}/g, (_, name: string) => {
+    const value = String(params?.[name] ?? '');
+    // These would lead to another route.
+    if (/^\.{0,2}$/.test(value)) throw invalid(`${path} needs a valid "${name}".`);
+    return encodeURIComponent(value);
+  });
+  const search = new URLSearchParams();
+  for (const [name, value] of Object.entries({ access_token: token, ...query }))
+    if (value !== undefined) search.set(name, textOf(value));
+  return `${filled}?${search}`.replace(/\?$/, '');
+}
+
+function retryWarning(): (retry: Retry) => void {
+  let last = -Infinity;
+  return ({ error, attempt }) => {
+    if (performance.now() - last < WARN_EVERY_MS) return;
+    last = performance.now();
+    warn(`${error.message} Retrying after attempt ${attempt} (${error.code}).`);
+  };
+}
+
+/** Sends requests to one Millrace, and holds the rules for repeating them. */
+export class Connection {
+  readonly url: string;
+  /** Private at run time, so that logging a client does not show it. */
+  readonly #apiKey: string | undefined;
+  private readonly onRetry: (retry: Retry) => void;
+  private readonly fetch: NonNullable<ConnectionOptions['fetch']>;
+
+  /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
+  constructor(options: ConnectionOptions = {}) {
+    const env = globalThis.process?.env ?? {};
+    this.url = (options.url ?? (env['MILLRACE_URL'] || 'http://127.0.0.1:8080')).replace(/\/$/, '');
+    if (!/^https?:\/\/[^@?#]+$/.test(this.url) || !URL.canParse(this.url))
+      throw invalid('The address of Millrace must look like http://host:8080 or https://host/path.');
+    this.#apiKey = (options.apiKey ?? env['MILLRACE_API_KEY'])?.trim();
+    if (/[^!-~]/.test(this.#apiKey ?? '')) throw invalid('The API key has invalid characters.');
+    this.onRetry = options.onRetry ?? retryWarning();
+    this.fetch = (url, init) => (options.fetch ?? fetch)(url, init);
+  }
+
+  /**
+   * Makes one attempt without a time limit, and leaves the body unread.
+   * @throws MillraceError unless the status is 2xx
+   */
+  async open(call: Call): Promise<Response> {
+    const { method = 'GET', body, signal } = call;
+    const headers: Record<string, string> = {};
+    if (this.#apiKey && !call.token) headers['authorization'] = `Bearer ${this.#apiKey}`;
+    if (body !== undefined) headers['content-type'] = 'application/json';
+    for (const [name, value] of Object.entries(call.headers ?? {}))
+      headers[name.toLowerCase()] = value;
+    // A redirect would turn a POST into a GET that succeeds.
+    const init = { method, headers, body, signal, redirect: 'manual' } as const;
+    const response = await this.fetch(this.url + addressOf(call), init).catch((error) => {
+      throw connectionFailed(this.url, error);
+    });
+    if (!response.ok) throw await errorOf(this.url, response);
+    return response;
+  }
+
+  /**
+   * Makes one attempt and returns the response's body.
+   * @throws MillraceError, or the signal's reason
+   */
+  async attempt<Result>(call: Call): Promise<Result> {
+    call.signal?.throwIfAborted();
+    const limit = new AbortController();
+    const cancel = onAbort(call.signal, () => limit.abort());
+    try {
+      const body = this.open({ ...call, signal: limit.signal }).then((got) => this.bodyOf(got));
+      return (await within(call.timeoutMs ?? 30_000, limit, body)) as Result;
+    } catch (error) {
+      call.signal?.throwIfAborted();
+      throw connectionFailed(this.url, error);
+    } finally {
+      cancel();
+    }
+  }
+
+  /**
+   * Makes attempts until one succeeds.
+   * @throws MillraceError that is not transient, or the signal's reason
+   */
+  async retrying<Result>(call: Call): Promise<Result> {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await this.attempt<Result>(call);
+      } catch (error) {
+        call.signal?.throwIfAborted();
+        await this.backOff(error, attempt, call.signal);
+      }
+    }
+  }
+
+  /**
+   * Reports a failed attempt, and waits until the next one is due or the signal aborts.
+   * @throws the error if it is not transient, or the error of `onRetry`
+   */
+  async backOff(error: unknown, attempt: number, signal?: AbortSignal): Promise<void> {
+    if (!(error instanceof MillraceError && error.transient)) throw error;
+    const backoff = (Math.min(MAX_BACKOFF_MS, 50 * 2 ** attempt) * (1 + Math.random())) / 2;
+    const asked = Math.min(error.retryAfterMs ?? 0, MAX_RETRY_AFTER_MS);
+    const delayMs = Math.round(Math.max(asked, backoff));
+    this.onRetry({ error, attempt, delayMs });
+    await sleep(delayMs, signal);
+  }
+
+  private async bodyOf(response: Response): Promise<unknown> {
+    const { status, headers } = response;
+    const type = headers.get('content-type') ?? '';
+    if (/[/+]json/.test(type) && status !== 204) return response.json();
+    const text = await response.text();
+    if (type.includes('html')) throw unexpectedResponse(this.url, { status, mayBeStored: true });
+    return text || undefined;
+  }
+}

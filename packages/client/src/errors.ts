@@ -1,0 +1,86 @@
+/** Optional facts about an error. */
+export interface ErrorFacts {
+  readonly status?: number;
+  readonly problem?: Readonly<Record<string, unknown>>;
+  readonly retryAfterMs?: number;
+  readonly transient?: boolean;
+  readonly mayBeStored?: boolean;
+  readonly cause?: unknown;
+}
+
+/** An error that Millrace returned, or one of the client itself, whose code begins with `CLIENT.`. */
+export class MillraceError extends Error {
+  override readonly name = 'MillraceError';
+  /** The HTTP status, if there was a response. */
+  readonly status?: number;
+  /** The response's problem document, with `requestId` and the details of the code. */
+  readonly problem: Readonly<Record<string, unknown>>;
+  readonly retryAfterMs?: number;
+  /** Whether the same request may succeed later. */
+  readonly transient: boolean;
+  /** False if the write certainly had no effect. */
+  readonly mayBeStored: boolean;
+
+  constructor(
+    readonly code: string,
+    message: string,
+    facts: ErrorFacts = {},
+  ) {
+    super(message, facts.cause === undefined ? undefined : { cause: facts.cause });
+    this.status = facts.status;
+    this.problem = facts.problem ?? {};
+    this.retryAfterMs = facts.retryAfterMs;
+    this.transient = facts.transient ?? false;
+    this.mayBeStored = facts.mayBeStored ?? false;
+  }
+}
+
+/** The message of anything that was thrown. */
+export const messageOf = (error: unknown): string =>
+  (error as Error | undefined)?.message ?? String(error);
+
+/** Reports a problem for which the application gave no callback. */
+// oxlint-disable-next-line no-console
+export const warn = (text: string): void => console.warn(`Millrace: ${text}`);
+
+/** The error for a request without a complete response. */
+export function connectionFailed(url: string, cause: unknown): MillraceError {
+  if (cause instanceof MillraceError) return cause;
+  const code = (cause as { cause?: { code?: string } } | undefined)?.cause?.code;
+  const mayBeStored = !['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN'].includes(code ?? '');
+  const message = `The connection to ${url} failed: ${code ?? messageOf(cause)}.`;
+  return new MillraceError('CLIENT.CONNECTION_FAILED', message, {
+    transient: true,
+    mayBeStored,
+    cause,
+  });
+}
+
+/** The error for a response that Millrace does not give, such as the page of a proxy. */
+export const unexpectedResponse = (url: string, facts: ErrorFacts): MillraceError =>
+  new MillraceError(
+    'CLIENT.UNEXPECTED_RESPONSE',
+    `The response from ${url}${facts.status ? ` (${facts.status})` : ''} is not Millrace's. Check the address and the proxy.`,
+    facts,
+  );
+
+/** The error that a response with another status than 2xx stands for. */
+export async function errorOf(url: string, response: Response): Promise<MillraceError> {
+  const { status, headers } = response;
+  const problem = (await response.json().catch(() => undefined)) as ErrorFacts['problem'];
+  const { code, detail } = problem ?? {};
+  // Only a new schema cures this 500, and Millrace returns it before it stores anything.
+  const mayBeStored = status >= 500 && code !== 'INGEST.SCHEMA_UNUSABLE';
+  const transient =
+    mayBeStored || status === 408 || status === 429 || code === 'REQUEST.BODY_INCOMPLETE';
+  const retryAfterMs = delayOf(headers.get('retry-after') ?? '');
+  const facts = { status, problem, retryAfterMs, transient, mayBeStored };
+  return typeof code === 'string' && typeof detail === 'string'
+    ? new MillraceError(code, detail, facts)
+    : unexpectedResponse(url, facts);
+}
+
+function delayOf(retryAfter: string): number | undefined {
+  const ms = /^\d+$/.test(retryAfter) ? +retryAfter * 1000 : Date.parse(retryAfter) - Date.now();
+  return ms >= 0 ? ms : undefined;
+}

@@ -1,0 +1,101 @@
+import { messageOf, MillraceError } from './errors.js';
+
+/** An event to publish. */
+export interface NewEvent<Data = unknown> {
+  /** Default: the topic's name. */
+  readonly type?: string;
+  /** Anything that `JSON.stringify` accepts, or bytes in a `Uint8Array`. */
+  readonly data?: Data;
+  /** Events with the same key stay in order. */
+  readonly key?: string;
+  /** Default: a random UUID. The same topic, source and id give the same message id. */
+  readonly id?: string;
+  /** Default: `/topics/{topic}`. */
+  readonly source?: string;
+  readonly subject?: string;
+  /** Default: the time when Millrace receives the event. */
+  readonly time?: string | Date;
+  readonly tenant?: string;
+  /** Further attributes, such as `traceparent` or `datacontenttype`. */
+  readonly extensions?: Readonly<Record<string, string | number | boolean>>;
+}
+
+/** A CloudEvent in JSON format. */
+export interface CloudEvent<Data = unknown> {
+  readonly specversion: string;
+  readonly id: string;
+  readonly source: string;
+  readonly type: string;
+  readonly subject?: string;
+  readonly time?: string;
+  /** The `key` of the publisher. */
+  readonly partitionkey?: string;
+  readonly tenant?: string;
+  readonly datacontenttype?: string;
+  readonly data: Data;
+  readonly data_base64?: string;
+  readonly [extension: string]: unknown;
+}
+
+/** The place of a stored event. */
+export interface Place {
+  /** The same for every delivery of an event. Use it to detect duplicates. */
+  readonly messageId: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+/** The result of publishing an event. */
+export interface Published extends Place {
+  readonly id: string;
+}
+
+/** A delivered event. */
+export interface Message<Data = unknown> extends Place {
+  readonly event: CloudEvent<Data>;
+  /** Headers of the Kafka record. */
+  readonly headers?: readonly { name: string; value?: string; valueBase64?: string }[];
+}
+
+/** Events that were gone before they were read. */
+export interface Gap {
+  readonly partition: number;
+  readonly fromOffset: number;
+  readonly toOffset: number;
+  readonly reason: 'expired' | 'truncated' | 'deleted' | 'unreadable';
+}
+
+const invalid = (reason: string, cause?: unknown) =>
+  new MillraceError('CLIENT.EVENT_INVALID', `The event is invalid: ${reason}.`, { cause });
+
+const base64 = (bytes: Uint8Array): string =>
+  btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+
+/**
+ * Writes an event in the JSON format of CloudEvents.
+ * @throws MillraceError CLIENT.EVENT_INVALID
+ */
+export function encodeEvent(topic: string, event: NewEvent, id: string): string {
+  const { id: _, type, source, data, key, subject, time, tenant, extensions, ...rest } = event;
+  const [unknown] = Object.keys(rest);
+  if (unknown) throw invalid(`"${unknown}" is unknown. Put it into "data" or "extensions"`);
+  try {
+    const own = {
+      specversion: '1.0',
+      id,
+      source: source ?? `/topics/${topic}`,
+      type: type ?? topic,
+      subject,
+      time: time instanceof Date ? time.toISOString() : time,
+      tenant,
+      partitionkey: key,
+      ...(data instanceof Uint8Array ? { data_base64: base64(data) } : { data }),
+    };
+    const taken = Object.keys(extensions ?? {}).find((name) => Object.hasOwn(own, name));
+    if (taken) throw new Error(`"${taken}" has its own field and cannot be an extension`);
+    return JSON.stringify(Object.assign(own, extensions));
+  } catch (error) {
+    throw invalid(messageOf(error), error);
+  }
+}

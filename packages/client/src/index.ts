@@ -1,0 +1,9 @@
+export type { Retry } from './connection.js';
+export type { ReadOptions } from './control.js';
+export { MillraceError } from './errors.js';
+export type { CloudEvent, Gap, Message, NewEvent, Published } from './events.js';
+export { Millrace, type MillraceOptions } from './millrace.js';
+export type { components, paths } from './openapi.generated.js';
+export { PublishError } from './publisher.js';
+export type { Method, PathOf, RequestOptions, ResponseOf } from './request.js';
+export type { WatchOptions } from './watch.js';

@@ -1,0 +1,67 @@
+import { Connection, type ConnectionOptions } from './connection.js';
+import type { ReadOptions } from './control.js';
+import type { Message, NewEvent, Published } from './events.js';
+import { Publisher } from './publisher.js';
+import { request, type Method, type PathOf, type RequestOptions, type ResponseOf } from './request.js';
+import { subscribe } from './subscribe.js';
+import { watch, type WatchOptions } from './watch.js';
+
+/** Settings of a client. */
+export interface MillraceOptions extends ConnectionOptions {
+  /** The memory for events that wait to be published. Default: 64 MiB. */
+  readonly maxPendingBytes?: number;
+}
+
+/** A client of one Millrace. Create one and share it; it needs no closing. */
+export class Millrace {
+  private readonly connection: Connection;
+  private readonly publisher: Publisher;
+
+  /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
+  constructor(options: MillraceOptions = {}) {
+    this.connection = new Connection(options);
+    this.publisher = new Publisher(this.connection, options.maxPendingBytes);
+  }
+
+  /**
+   * Calls any route and returns the response's body. It retries GET, PUT and DELETE.
+   * @throws MillraceError, or the signal's reason
+   */
+  request<M extends Method, P extends PathOf<M>>(
+    method: M,
+    path: P,
+    options: RequestOptions<M, P> = {},
+  ): Promise<ResponseOf<M, P>> {
+    return request(this.connection, method, path, options);
+  }
+
+  /**
+   * Resolves when the event is stored. It retries with the same id until Millrace accepts or
+   * rejects the event, or the signal aborts. Calls that come together share a request.
+   * @throws PublishError
+   */
+  publish(
+    topic: string,
+    event: NewEvent,
+    options: { readonly signal?: AbortSignal } = {},
+  ): Promise<Published> {
+    return this.publisher.publish(topic, event, options.signal);
+  }
+
+  /**
+   * Reads a stream subscription through restarts and outages. An event counts as handled when the
+   * loop asks for the next one. After `break` or an error, the event in hand is delivered again.
+   * @throws MillraceError that a retry cannot cure
+   */
+  subscribe<Data = unknown>(id: string, options: ReadOptions = {}): AsyncGenerator<Message<Data>, void> {
+    return subscribe(this.connection, id, options);
+  }
+
+  /**
+   * Reads a stream with read tokens, for browsers. Each watcher gets every event and commits nothing.
+   * @throws MillraceError that a retry cannot cure
+   */
+  watch<Data = unknown>(id: string, options: WatchOptions): AsyncGenerator<Message<Data>, void> {
+    return watch(this.connection, id, options);
+  }
+}

@@ -1,0 +1,42 @@
+const callbacks = new WeakMap<AbortSignal, Set<() => void>>();
+
+/**
+ * Calls back when the signal aborts, or at once if it has. All calls share one listener, because
+ * Node warns about more than ten.
+ * @returns a function that cancels the callback
+ */
+export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
+  if (signal?.aborted) callback();
+  if (signal === undefined || signal.aborted) return () => {};
+  const waiting = callbacks.get(signal) ?? new Set();
+  if (!callbacks.has(signal)) {
+    callbacks.set(signal, waiting);
+    signal.addEventListener('abort', () => waiting.forEach((call) => call()), { once: true });
+  }
+  waiting.add(callback);
+  return () => void waiting.delete(callback);
+}
+
+/** Resolves after the time, or as soon as the signal aborts. */
+export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => {
+      cancel();
+      resolve();
+    }, ms);
+    const cancel = onAbort(signal, () => {
+      clearTimeout(timer);
+      resolve();
+    });
+  });
+}
+
+/** Awaits work that ends with the controller's signal, and aborts it if it takes too long. */
+export async function within<T>(ms: number, limit: AbortController, work: Promise<T>): Promise<T> {
+  const timer = setTimeout(() => limit.abort(new Error(`no data for ${ms / 1000} s`)), ms);
+  try {
+    return await work;
+  } finally {
+    clearTimeout(timer);
+  }
+}

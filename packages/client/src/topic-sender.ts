@@ -1,0 +1,143 @@
+import type { Connection } from './connection.js';
+import { MillraceError, unexpectedResponse } from './errors.js';
+import type { Published } from './events.js';
+
+/** An event whose caller waits. */
+export interface Pending {
+  readonly json: string;
+  readonly bytes: number;
+  readonly key: string | undefined;
+  /** The number of attempts that may have stored it. */
+  doubts: number;
+  resolve(published: Published): void;
+  reject(reason: unknown): void;
+}
+
+type Outcome = Published & { readonly error?: { readonly code: string; readonly detail: string } };
+
+/** Millrace's limit. */
+const MAX_BATCH_EVENTS = 1_000;
+/** Below nginx's default limit of 1 MiB. A larger event is sent alone. */
+const MAX_BATCH_BYTES = 512 * 1024;
+
+/**
+ * Sends the events of one topic in the order of the calls, until none is left. Only one request is
+ * under way, so no event overtakes one that needs a retry.
+ */
+export class TopicSender {
+  private readonly waiting = new Set<Pending>();
+  private readonly abandoned = new AbortController();
+  private maxBytes = MAX_BATCH_BYTES;
+  /** Falls while the sender searches for an event that Millrace rejects without naming it. */
+  private maxEvents = MAX_BATCH_EVENTS;
+  private failures = 0;
+
+  /** @param onEmpty is called when the last event has left; add none after that */
+  constructor(
+    private readonly connection: Connection,
+    private readonly topic: string,
+    private readonly onEmpty: () => void,
+  ) {
+    void Promise.resolve()
+      .then(() => this.run())
+      .catch((error) => this.waiting.forEach((pending) => this.fail(pending, error)));
+  }
+
+  /** Puts an event behind all others. */
+  add(pending: Pending): void {
+    this.waiting.add(pending);
+  }
+
+  /** Rejects an event's call, and sends the event no more. */
+  fail(pending: Pending, reason: unknown): void {
+    this.remove(pending);
+    pending.reject(reason);
+    if (this.waiting.size === 0) this.abandoned.abort();
+  }
+
+  private remove(pending: Pending): void {
+    if (this.waiting.delete(pending) && this.waiting.size === 0) this.onEmpty();
+  }
+
+  private async run(): Promise<void> {
+    while (this.waiting.size > 0) {
+      const batch = this.nextBatch();
+      for (const pending of batch) pending.doubts += 1;
+      try {
+        this.settle(batch, await this.send(batch));
+        this.failures = 0;
+        this.maxEvents = Math.min(MAX_BATCH_EVENTS, this.maxEvents * 2);
+      } catch (error) {
+        if (!(error instanceof MillraceError)) throw error;
+        await this.recover(batch, error);
+      }
+    }
+  }
+
+  private nextBatch(): Pending[] {
+    const batch: Pending[] = [];
+    let bytes = 0;
+    for (const pending of this.waiting) {
+      bytes += pending.bytes;
+      if (batch.length >= this.maxEvents || (batch.length > 0 && bytes > this.maxBytes)) break;
+      batch.push(pending);
+    }
+    return batch;
+  }
+
+  private async send(batch: readonly Pending[]): Promise<readonly Outcome[]> {
+    const answer = await this.connection.attempt<{ events?: Outcome[] } | undefined>({
+      method: 'POST',
+      path: '/v1/topics/{topic}/events',
+      params: { topic: this.topic },
+      headers: { 'content-type': 'application/cloudevents-batch+json' },
+      body: `[${batch.map(({ json }) => json).join(',')}]`,
+      signal: this.abandoned.signal,
+    });
+    if (answer?.events?.length === batch.length) return answer.events;
+    throw unexpectedResponse(this.connection.url, { mayBeStored: true });
+  }
+
+  /** An event behind a failed one of its key is sent again too, so the key ends with its newest. */
+  private settle(batch: readonly Pending[], outcomes: readonly Outcome[]): void {
+    const failedKeys = new Set<string | undefined>();
+    batch.forEach((pending, index) => {
+      const outcome = outcomes[index]!;
+      const { error } = outcome;
+      if (error?.code === 'LOG.RECORD_TOO_LARGE') {
+        pending.doubts -= 1;
+        this.fail(pending, new MillraceError('INGEST.EVENT_TOO_LARGE', error.detail, { status: 413 }));
+      } else if (error) {
+        failedKeys.add(pending.key);
+        // Millrace returns the true status of this error for an event that comes alone.
+        if (error.code !== 'LOG.UNAVAILABLE') this.maxEvents = 1;
+      } else if (pending.key === undefined || !failedKeys.has(pending.key)) {
+        this.remove(pending);
+        pending.resolve(outcome);
+      }
+    });
+  }
+
+  private async recover(batch: readonly Pending[], error: MillraceError): Promise<void> {
+    if (!error.mayBeStored) for (const pending of batch) pending.doubts -= 1;
+    if (!error.transient) return this.blame(batch, error);
+    if (error.code === 'INGEST.PARTLY_STORED')
+      this.settle(batch, error.problem['events'] as Outcome[]);
+    if (batch.some((pending) => this.waiting.has(pending)) || error.code !== 'INGEST.PARTLY_STORED')
+      await this.connection.backOff(error, ++this.failures, this.abandoned.signal);
+  }
+
+  /** Fails the events that caused a rejection, or makes the next batch smaller to find them. */
+  private blame(batch: readonly Pending[], error: MillraceError): void {
+    const guilty = batch[batch.length === 1 ? 0 : (error.problem['index'] as number)];
+    const half = Math.ceil(batch.length / 2);
+    if (guilty) {
+      this.fail(guilty, error);
+      // More may be invalid, and each costs a request.
+      this.maxEvents = half;
+    } else if (error.status === 413)
+      this.maxBytes = batch.reduce((sum, { bytes }) => sum + bytes, 0) / 2;
+    else if (error.status === 400 || error.status === 500) this.maxEvents = half;
+    else for (const pending of batch) this.fail(pending, error);
+  }
+}

@@ -1,0 +1,62 @@
+import type { Call, Connection } from './connection.js';
+import { obey, type Line, type ReadOptions } from './control.js';
+import { messageOf, MillraceError } from './errors.js';
+import type { Message } from './events.js';
+import { readLines } from './lines.js';
+import { onAbort } from './signals.js';
+
+/** Options of `watch`. */
+export interface WatchOptions extends ReadOptions {
+  /** Gets a new read token from your server. Called for each connection, and again if it throws. */
+  readonly token: () => string | Promise<string>;
+  /** `earliest`, a time, or offsets. Default: new events only. */
+  readonly from?: string | Date;
+}
+
+async function tokenOf({ token, signal }: WatchOptions): Promise<string> {
+  let cancel: (() => void) | undefined;
+  try {
+    return await new Promise<string>((resolve, reject) => {
+      cancel = onAbort(signal, reject);
+      Promise.resolve(token()).then(resolve, reject);
+    });
+  } catch (cause) {
+    const message = `Getting a read token failed: ${messageOf(cause)}.`;
+    throw new MillraceError('CLIENT.TOKEN_FAILED', message, { cause, transient: true });
+  } finally {
+    cancel?.();
+  }
+}
+
+/** See `Millrace.watch`. */
+export async function* watch<Data>(
+  connection: Connection,
+  id: string,
+  options: WatchOptions,
+): AsyncGenerator<Message<Data>, void> {
+  const { signal, from } = options;
+  let cursor: string | undefined;
+  const call = async (): Promise<Call> => {
+    const token = await tokenOf(options);
+    // Without a token the request would use the key, and take partitions from other readers.
+    if (!token || typeof token !== 'string')
+      throw new MillraceError('CLIENT.ARGUMENT_INVALID', '"token" must return the token as text.');
+    const query = cursor ? { cursor } : { from };
+    return { path: '/v1/streams/{id}/events', params: { id }, query, token };
+  };
+  while (!signal?.aborted) {
+    let expired = false;
+    for await (const lines of readLines(connection, call, signal)) {
+      for (const text of lines) {
+        if (signal?.aborted) return;
+        const line = JSON.parse(text) as Line<Data>;
+        cursor = line.cursor;
+        if (line.control === undefined) yield line;
+        else await obey(line, id, options);
+        expired = line.control === 'end' && line.reason === 'expired';
+      }
+      // The end of a token is no failure, so it needs neither a warning nor a pause.
+      if (expired) break;
+    }
+  }
+}

@@ -1,0 +1,56 @@
+/** Builds the JavaScript of the client and the command line. */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { replaceFile } from './compile.mjs';
+
+const packages = join(import.meta.dirname, '../packages');
+
+/** The entry points in each package's src/. */
+export const ENTRIES = { client: ['index', 'webhooks', 'outbox'], cli: ['main'] };
+const FORMATS = { client: { esm: 'js', cjs: 'cjs' }, cli: { esm: 'js' } };
+
+/** The paths of a package's entry points. */
+export const entriesOf = (name) =>
+  ENTRIES[name].map((entry) => join(packages, name, 'src', `${entry}.ts`)).filter(existsSync);
+
+/** Writes a package's JavaScript to a folder. A running program never sees half a file. */
+export async function bundlePackage(name, target) {
+  const { rolldown } = await import('rolldown');
+  const build = await rolldown({
+    cwd: join(packages, name),
+    input: entriesOf(name),
+    platform: 'neutral',
+    external: (id, importer, resolved) => Boolean(importer) && !resolved && !id.startsWith('.'),
+  });
+  for (const [format, extension] of Object.entries(FORMATS[name])) {
+    const names = `[name].${extension}`;
+    const options = { format, entryFileNames: names, chunkFileNames: names, comments: false };
+    for (const { fileName, code } of (await build.generate(options)).output) {
+      mkdirSync(dirname(join(target, fileName)), { recursive: true });
+      await replaceFile(join(target, fileName), code);
+    }
+  }
+  await build.close();
+}
+
+function fingerprintOf(name) {
+  const source = join(packages, name, 'src');
+  const hash = createHash('sha256').update(readFileSync(import.meta.filename));
+  hash.update(readFileSync(join(packages, name, 'package.json')));
+  for (const file of readdirSync(source, { recursive: true }).sort())
+    if (file.endsWith('.ts')) hash.update(file).update(readFileSync(join(source, file)));
+  return hash.digest('hex');
+}
+
+/** Brings each package's dist/ up to date. It does nothing if the sources are unchanged. */
+export async function bundlePackages() {
+  for (const name of Object.keys(ENTRIES)) {
+    if (entriesOf(name).length === 0) continue;
+    const stamp = join(packages, name, 'dist/.sources');
+    const fingerprint = fingerprintOf(name);
+    if (existsSync(stamp) && readFileSync(stamp, 'utf8') === fingerprint) continue;
+    await bundlePackage(name, dirname(stamp));
+    await replaceFile(stamp, fingerprint);
+  }
+}

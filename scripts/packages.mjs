@@ -1,0 +1,61 @@
+/**
+ * `npm run packages [-- FOLDER]` writes the tarballs of the client, the command line and the broker
+ * to FOLDER, by default tarballs/. With `--build`, it only builds the workspaces' JavaScript.
+ */
+import { execFileSync, execSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, relative, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { bundlePackage, bundlePackages, ENTRIES } from './bundle-packages.mjs';
+
+const root = resolve(import.meta.dirname, '..');
+
+function write(path, text) {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+}
+
+async function assemble(name, folder) {
+  for (const file of ['package.json', 'README.md', 'bin']) {
+    const source = join(root, 'packages', name, file);
+    if (existsSync(source)) cpSync(source, join(folder, file), { recursive: true });
+  }
+  cpSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
+  await bundlePackage(name, join(folder, 'dist'));
+}
+
+/** The declarations exist once, as CommonJS, which both kinds of modules may import. */
+async function declareClient(folder) {
+  const { declarations } = await import('./declarations.mjs');
+  const client = join(root, 'packages/client');
+  for (const [path, text] of declarations(join(client, 'tsconfig.build.json')))
+    write(join(folder, relative(client, path)), text);
+  write(join(folder, 'dist/types/package.json'), '{ "type": "commonjs" }\n');
+  for (const entry of ENTRIES.client)
+    for (const extension of ['d.ts', 'd.cts'])
+      write(join(folder, `dist/${entry}.${extension}`), `export * from './types/${entry}.js';\n`);
+}
+
+/** Builds in an empty folder, so that no file of an earlier build gets into a tarball. */
+async function packAll(destination) {
+  const stage = mkdtempSync(join(tmpdir(), 'millrace-packages-'));
+  try {
+    for (const name of Object.keys(ENTRIES)) await assemble(name, join(stage, name));
+    await declareClient(join(stage, 'client'));
+    const buildBroker = [join(root, 'packages/broker/build.mjs'), join(stage, 'broker')];
+    execFileSync(process.execPath, buildBroker, { stdio: 'inherit' });
+    const pack = 'npm pack --ignore-scripts --json ./client ./cli ./broker';
+    for (const { filename } of Object.values(JSON.parse(execSync(pack, { cwd: stage })))) {
+      cpSync(join(stage, filename), join(destination, filename));
+      console.log(join(destination, filename));
+    }
+  } finally {
+    rmSync(stage, { recursive: true, force: true });
+  }
+}
+
+const options = { build: { type: 'boolean' } };
+const { values, positionals } = parseArgs({ options, allowPositionals: true });
+await bundlePackages();
+if (!values.build) await packAll(resolve(positionals[0] ?? join(root, 'tarballs')));
