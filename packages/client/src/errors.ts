@@ -84,3 +84,12 @@ function delayOf(retryAfter: string): number | undefined {
   const ms = /^\d+$/.test(retryAfter) ? +retryAfter * 1000 : Date.parse(retryAfter) - Date.now();
   return ms >= 0 ? ms : undefined;
 }
+
+/** The default of `onError`. It keeps the stack, because the error may be the application's. */
+// oxlint-disable-next-line no-console
+export const logError = (error: unknown): void => console.error('Millrace:', error);
+
+/** @throws MillraceError CLIENT.ARGUMENT_INVALID, unless the condition holds */
+export function requireThat(condition: unknown, message: string): asserts condition {
+  if (!condition) throw new MillraceError('CLIENT.ARGUMENT_INVALID', message);
+}

@@ -5,6 +5,8 @@ import { Publisher } from './publisher.js';
 import { request, type Method, type PathOf, type RequestOptions, type ResponseOf } from './request.js';
 import { subscribe } from './subscribe.js';
 import { watch, type WatchOptions } from './watch.js';
+import type { WorkHandler, WorkOptions } from './work/handler.js';
+import { Worker } from './work/worker.js';
 
 /** Settings of a client. */
 export interface MillraceOptions extends ConnectionOptions {
@@ -46,6 +48,15 @@ export class Millrace {
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<Published> {
     return this.publisher.publish(topic, event, options.signal);
+  }
+
+  /**
+   * Handles a queue's messages until the signal aborts. It extends a lease while the handler runs,
+   * acknowledges the message when the handler returns, and returns it when the handler throws.
+   * @throws MillraceError that a retry cannot cure
+   */
+  work<Data = unknown>(id: string, handler: WorkHandler<Data>, options: WorkOptions = {}): Promise<void> {
+    return new Worker(this.connection, id, handler, options).run();
   }
 
   /**

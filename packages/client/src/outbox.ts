@@ -1,0 +1,39 @@
+/** `@millrace/client/outbox`: events that are committed together with the application's rows. */
+import { requireThat } from './errors.js';
+import { encodeEvent, type NewEvent } from './events.js';
+import type { Millrace } from './millrace.js';
+import { relay, type RelayOptions } from './outbox/relay.js';
+import { ADD, SETUP, type Queryable } from './outbox/sql.js';
+
+export type { Queryable, RelayOptions };
+
+/** An outbox in the application's Postgres. */
+export interface Outbox {
+  /** Creates the tables if they are missing. Several processes may call it at once. */
+  setup(): Promise<void>;
+  /**
+   * Writes an event in the caller's transaction and returns its id. Change the entity's row first.
+   * @throws MillraceError CLIENT.EVENT_INVALID, CLIENT.ARGUMENT_INVALID, or the driver's error
+   */
+  add(transaction: Queryable, topic: string, event: NewEvent): Promise<string>;
+  /** Publishes committed events, in order per topic and key, until the signal aborts. */
+  relay(options?: RelayOptions): Promise<void>;
+}
+
+/** Returns the outbox of a `Pool` of pg or a `DataSource` of TypeORM. */
+export function outbox(database: Queryable, millrace: Pick<Millrace, 'publish'>): Outbox {
+  return {
+    setup: async () => void (await database.query(SETUP)),
+    async add(transaction, topic, event) {
+      requireThat(
+        transaction !== database && transaction !== (database as { manager?: unknown }).manager,
+        'Pass the pool to outbox(), and the client or manager of your transaction to add().',
+      );
+      const id = event.id ?? crypto.randomUUID();
+      const json = encodeEvent(topic, { ...event, time: event.time ?? new Date() }, id);
+      await transaction.query(ADD, [topic, event.key ?? null, json]);
+      return id;
+    },
+    relay: (options = {}) => relay(database, millrace, options),
+  };
+}

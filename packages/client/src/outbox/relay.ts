@@ -1,0 +1,97 @@
+import { logError, messageOf, requireThat } from '../errors.js';
+import type { NewEvent } from '../events.js';
+import type { Millrace } from '../millrace.js';
+import { onAbort, sleep, within } from '../signals.js';
+import { LEAVE, POSTPONE, REMOVE, rowsOf, TAKE, type Queryable, type Row } from './sql.js';
+
+/** Options of an outbox's relay. */
+export interface RelayOptions {
+  /** Stops the relay. Unpublished events stay in the table. */
+  readonly signal?: AbortSignal;
+  /** The pause of an idle relay. Default: 0.2. */
+  readonly pollSeconds?: number;
+  /** How long other relays wait for a dead one. Default: 10. */
+  readonly leaseSeconds?: number;
+  /** Gets the errors of Postgres, and those of events with their row. Default: `console.error`. */
+  readonly onError?: (error: unknown, row?: Row) => void;
+}
+
+type Target = Pick<Millrace, 'publish'>;
+
+interface Round {
+  readonly published: string[];
+  readonly failed: { row: Row; error: unknown; maxPauseSeconds: number }[];
+}
+
+function decode(json: string): NewEvent {
+  const { specversion: _, partitionkey: key, data_base64: bytes, ...event } = JSON.parse(json);
+  const { id, source, type, subject, time, tenant, data, ...extensions } = event;
+  const payload = bytes === undefined ? data : Uint8Array.from(Buffer.from(bytes, 'base64'));
+  return { id, source, type, subject, time, tenant, key, extensions, data: payload };
+}
+
+function byKey(rows: Row[]): Row[][] {
+  const chains = new Map<string, Row[]>();
+  for (const row of rows) {
+    const name = row.key === null ? row.position : `${row.topic} ${row.key}`;
+    chains.set(name, [...(chains.get(name) ?? []), row]);
+  }
+  return [...chains.values()];
+}
+
+/** Sends a key's next event only when the previous one is stored. */
+async function publishAll(millrace: Target, rows: Row[], leaseMs: number, stop?: AbortSignal): Promise<Round> {
+  const round: Round = { published: [], failed: [] };
+  const limit = new AbortController();
+  const cancel = onAbort(stop, () => limit.abort());
+  // A long chain continues in the next round, under a renewed lease.
+  const lastStart = performance.now() + leaseMs / 2;
+  const chains = byKey(rows).map(async (chain) => {
+    for (const row of chain) {
+      try {
+        await millrace.publish(row.topic, decode(row.event), { signal: limit.signal });
+      } catch (error) {
+        const maxPauseSeconds = limit.signal.aborted ? 1 : 60;
+        if (!stop?.aborted) round.failed.push({ row, error, maxPauseSeconds });
+        return;
+      }
+      round.published.push(row.position);
+      if (performance.now() > lastStart) return;
+    }
+  });
+  await within(leaseMs, limit, Promise.all(chains));
+  cancel();
+  return round;
+}
+
+async function save(database: Queryable, { published, failed }: Round): Promise<void> {
+  if (published.length > 0) await database.query(REMOVE, [published]);
+  if (failed.length === 0) return;
+  await database.query(POSTPONE, [
+    failed.map(({ row }) => row.position),
+    // An error may quote the event, and Postgres rejects this character.
+    failed.map(({ error }) => messageOf(error).replaceAll('\0', '')),
+    failed.map(({ maxPauseSeconds }) => maxPauseSeconds),
+  ]);
+}
+
+/** See `Outbox.relay`. */
+export async function relay(database: Queryable, millrace: Target, options: RelayOptions): Promise<void> {
+  const { signal, pollSeconds = 0.2, leaseSeconds = 10, onError = logError } = options;
+  requireThat(pollSeconds > 0 && leaseSeconds > 0, 'Set pollSeconds and leaseSeconds above 0.');
+  const name = crypto.randomUUID();
+  for (let failures = 0; !signal?.aborted; ) {
+    try {
+      const rows = rowsOf(await database.query(TAKE, [name, leaseSeconds]));
+      const round = await publishAll(millrace, rows, leaseSeconds * 1000, signal);
+      await save(database, round);
+      for (const { error, row } of round.failed) onError(error, row);
+      failures = 0;
+      if (rows.length === 0) await sleep(pollSeconds * 1000, signal);
+    } catch (error) {
+      onError(error);
+      await sleep(Math.min(5_000, 100 * 2 ** failures++), signal);
+    }
+  }
+  await database.query(LEAVE, [name]).catch(onError);
+}

@@ -1,0 +1,45 @@
+import type { CloudEvent } from '../events.js';
+
+/** An event of a webhook. The payload `standard` has only `type`, `time` and the data. */
+export type WebhookEvent<Data = unknown> = Partial<CloudEvent<Data>> &
+  Pick<CloudEvent<Data>, 'type' | 'data'>;
+
+/** An event with the id that all its deliveries share. */
+export interface WebhookMessage<Data = unknown> {
+  readonly messageId: string;
+  readonly event: WebhookEvent<Data>;
+}
+
+/** Reads a batch, or the payloads `standard` and `cloudevents-structured`. */
+export function jsonMessages(messageId: string, text: string): WebhookMessage[] {
+  const json = JSON.parse(text);
+  // The signature covers the id, but not the content type.
+  if (messageId.startsWith('batch_'))
+    return (json as CloudEvent[]).map((event) => ({ messageId: event['millracemessageid'] as string, event }));
+  const { timestamp: time, ...rest } = json;
+  return [{ messageId, event: json.specversion ? json : { time, ...rest } }];
+}
+
+/** Reads the payload `cloudevents-binary`. `text` is the body, if that is UTF-8. */
+export function binaryEvent(headers: ReadonlyMap<string, string>, body: Uint8Array, text?: string): WebhookEvent {
+  const datacontenttype = headers.get('content-type');
+  const event: Record<string, unknown> = {};
+  for (const [name, value] of headers)
+    if (name.startsWith('ce-')) event[name.slice(3)] = decodeURIComponent(value);
+  if (datacontenttype) event['datacontenttype'] = datacontenttype;
+  const data = text === undefined ? undefined : dataOf(datacontenttype ?? '', text);
+  if (data !== undefined) event['data'] = data;
+  else if (body.length > 0) event['data_base64'] = Buffer.from(body).toString('base64');
+  return event as WebhookEvent;
+}
+
+function dataOf(contentType: string, text: string): unknown {
+  if (!/[/+]json\s*(;|$)/i.test(contentType))
+    return /^text\/|[/+-](xml|yaml|urlencoded)\s*(;|$)/i.test(contentType) ? text : undefined;
+  try {
+    return JSON.parse(text);
+  } catch {
+    // Other programs can write anything to Kafka. The handler gets it as bytes.
+    return undefined;
+  }
+}
