@@ -3,6 +3,7 @@ import type { KafkaHeader } from './codec/kafka-binding.js';
 import { toJsonText } from './codec/json-text.js';
 import { messageId } from './message-id.js';
 import { headersNamed, showHeaders } from './record-headers.js';
+import { recordTime } from './record-time.js';
 
 /** An event's place in Kafka, and the headers of its record to deliver with it. */
 export interface EventPlace {
@@ -10,6 +11,8 @@ export interface EventPlace {
   readonly partition: number;
   readonly offset: number;
   readonly headers?: readonly KafkaHeader[];
+  /** The record's timestamp. Set it to show the event as a topic's list does. */
+  readonly storedAtMs?: number;
   /** The event's message id, if the caller has it already. */
   readonly messageId?: string;
 }
@@ -33,5 +36,19 @@ export function envelopeOf(event: CloudEvent, place: EventPlace, members = ''): 
   const id = place.messageId ?? messageId(topic, event.source, event.id);
   const text = toJsonText(event, { singleLine: true });
   const more = headers.length === 0 ? '' : `"headers":${JSON.stringify(showHeaders(headers))},`;
-  return `{${members}"messageId":"${id}","topic":"${topic}","partition":${partition},"offset":${offset},${more}"event":${text}}`;
+  const stored = place.storedAtMs === undefined ? '' : storedMembers(event, place.storedAtMs);
+  return `{${members}"messageId":"${id}","topic":"${topic}","partition":${partition},"offset":${offset},${stored}${more}"event":${text}}`;
+}
+
+const LINE_FEED = 10;
+const CARRIAGE_RETURN = 13;
+
+/** `storedAt`, and `dataText` if the payload is JSON whose line breaks the envelope replaces. */
+function storedMembers({ data }: CloudEvent, storedAtMs: number): string {
+  const time = recordTime(storedAtMs);
+  const storedAt = `"storedAt":${time === undefined ? null : `"${time}"`},`;
+  if (data?.judgeKind() !== 'json') return storedAt;
+  const { bytes } = data;
+  if (!bytes.includes(LINE_FEED) && !bytes.includes(CARRIAGE_RETURN)) return storedAt;
+  return `${storedAt}"dataText":${JSON.stringify(bytes.toString('utf8'))},`;
 }

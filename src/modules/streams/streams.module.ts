@@ -10,6 +10,7 @@ import { transportMigrations } from '../../kafka/transport/persistence/transport
 import { TransportModule } from '../../kafka/transport/transport.module.js';
 import { LookController } from './http/look.controller.js';
 import { ReadTokensController } from './http/read-tokens.controller.js';
+import { StreamResponder } from './http/stream-responder.js';
 import { StreamsController } from './http/streams.controller.js';
 import { SILENT_PEERS, VanishedClients } from './http/vanished-clients.js';
 import { StreamsHandlers } from './kafka/streams.handlers.js';
@@ -24,6 +25,7 @@ import { PositionStore } from './persistence/position.store.js';
 import { LeaseKeeper } from './reading/lease-keeper.js';
 import { LeaseProof } from './reading/lease-proof.js';
 import { LookStart } from './reading/look-start.js';
+import { RangeStart } from './reading/range-start.js';
 import { Readers } from './reading/readers.js';
 import { StreamDirectory } from './reading/stream-directory.js';
 import { defaultStreamLimits, STREAM_LIMITS } from './reading/stream-limits.js';
@@ -35,6 +37,7 @@ import { GetStreamStats } from './use-cases/get-stream-stats.js';
 import { IssueReadToken } from './use-cases/issue-read-token.js';
 import { LookAtEvents } from './use-cases/look-at-events.js';
 import { OpenReader } from './use-cases/open-reader.js';
+import { OpenTopicReader } from './use-cases/open-topic-reader.js';
 import { PollEvents } from './use-cases/poll-events.js';
 import { SeekStream } from './use-cases/seek-stream.js';
 
@@ -72,12 +75,15 @@ import { SeekStream } from './use-cases/seek-stream.js';
     LookAtEvents,
     LookStart,
     OpenReader,
+    OpenTopicReader,
     PlaceNames,
     PollEvents,
     PositionStore,
+    RangeStart,
     Readers,
     SeekStream,
     StreamDirectory,
+    StreamResponder,
     TopicWatch,
     VanishedClients,
     Watchers,

@@ -40,10 +40,11 @@ export class OffsetLookup {
   async offsets(topic: string, at: OffsetAt): Promise<ReadonlyMap<number, number>> {
     const { partitions } = await this.describe(topic);
     const isolation = at === 'highWatermark' ? Isolation.READ_UNCOMMITTED : this.cluster.isolation;
-    const found = await this.ask(topic, partitions, kafkaTime(at), isolation);
-    const after = partitions.filter(({ partition }) => found.get(partition) === NO_SUCH_TIME);
-    const ends = await this.ask(topic, after, LATEST, isolation);
-    return new Map([...found, ...ends].sort(([a], [b]) => a - b));
+    // The ends come first. A later end could be past a record that arrived after the search.
+    const ends = typeof at === 'string' ? [] : await this.ask(topic, partitions, LATEST, isolation);
+    const answered = await this.ask(topic, partitions, kafkaTime(at), isolation);
+    const found = [...answered].filter(([, offset]) => offset !== NO_SUCH_TIME);
+    return new Map([...ends, ...found].sort(([a], [b]) => a - b));
   }
 
   /** See LogAdmin.knownOffsets. */

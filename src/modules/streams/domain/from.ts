@@ -28,9 +28,10 @@ function parseOffsets(text: string): From {
 /**
  * Parses `from`: `earliest`, `latest`, an RFC 3339 time, or `offset:0:42,1:17` (partition:offset).
  * @param partition if given, `from=42` is an offset in it
+ * @param name the parameter's name, for errors
  * @throws FromInvalid
  */
-export function parseFrom(text: string, partition?: number): From {
+export function parseFrom(text: string, partition?: number, name = 'from'): From {
   if (text === 'earliest' || text === 'latest') return { kind: text };
   if (OFFSETS.test(text)) return parseOffsets(text);
   const single = OFFSET.exec(text);
@@ -40,6 +41,6 @@ export function parseFrom(text: string, partition?: number): From {
   const timestamp = parseTimestamp(text.replace(' ', '+'));
   if (timestamp !== undefined) return { kind: 'time', timestamp };
   throw new FromInvalid(
-    '`from` must be earliest, latest, an RFC 3339 time, or offset:<partition>:<offset>[,…].',
+    `\`${name}\` must be earliest, latest, an RFC 3339 time, or offset:<partition>:<offset>[,…].`,
   );
 }

@@ -31,7 +31,17 @@ export class LeaseLost extends errorClass('STREAMS.LEASE_LOST', 'conflict') {
   }
 }
 
-/** `from` is invalid. */
+/** Events from before `to` may still be on their way to Kafka. */
+export class RangeNotOver extends errorClass('STREAMS.RANGE_NOT_OVER', 'unavailable') {
+  constructor(private readonly seconds: number) {
+    super(`Events from before \`to\` may still arrive. Try again in ${seconds} s.`);
+  }
+  override get retryAfterSeconds(): number {
+    return this.seconds;
+  }
+}
+
+/** `from` or `to` is invalid. */
 export class FromInvalid extends errorClass('STREAMS.FROM_INVALID', 'invalid') {}
 
 /** A query parameter is out of its range. */

@@ -1,4 +1,4 @@
-import { Controller, Get, Param, ParseIntPipe, Query, Res } from '@nestjs/common';
+import { Controller, Get, Headers, Param, ParseIntPipe, Query, Res } from '@nestjs/common';
 import { ApiBearerAuth, ApiPropertyOptional, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { Type } from 'class-transformer';
 import { IsInt, IsOptional, Min } from 'class-validator';
@@ -14,7 +14,10 @@ import { envelopeOf } from '../../../events/event-envelope.js';
 import { ParameterInvalid } from '../domain/streams.errors.js';
 import { GetEvent } from '../use-cases/get-event.js';
 import { LookAtEvents } from '../use-cases/look-at-events.js';
+import { OpenTopicReader } from '../use-cases/open-topic-reader.js';
 import { gapsMember } from './gaps-member.js';
+import { negotiate } from './stream-format.js';
+import { StreamResponder } from './stream-responder.js';
 import { oneEvent, pageOfEvents } from './streams.openapi.js';
 
 const MAX_TEXT = 16 * 1024;
@@ -31,9 +34,14 @@ export class LookQueryParameters extends PageQuery {
 
   @OptionalText(MAX_TEXT, {
     description:
-      'earliest (default), latest (the newest ones), an RFC 3339 time, offset:<partition>:<offset>,…, or with `partition` an offset.',
+      'earliest (default), latest (a list: the newest ones; a stream: from now on), an RFC 3339 time, offset:<partition>:<offset>,…, or with `partition` an offset.',
   })
   readonly from?: string;
+
+  @OptionalText(MAX_TEXT, {
+    description: 'Where to stop, exclusive, in the forms of `from`. Without it, a stream follows the topic.',
+  })
+  readonly to?: string;
 
   @OptionalText(MAX_TEXT, { description: 'Only events with this partitionkey.' })
   readonly key?: string;
@@ -50,6 +58,8 @@ export class LookController {
   constructor(
     private readonly lookAtEvents: LookAtEvents,
     private readonly getEvent: GetEvent,
+    private readonly openReader: OpenTopicReader,
+    private readonly responder: StreamResponder,
   ) {}
 
   @Get()
@@ -59,9 +69,17 @@ export class LookController {
     @CurrentPrincipal() principal: Principal,
     @Param('topic') topic: string,
     @Query() query: LookQueryParameters,
+    @Headers('accept') accept: string | undefined,
+    @Headers('last-event-id') lastEventId: string | undefined,
     @Res() reply: FastifyReply,
   ): Promise<void> {
     const filter = parseFilterText(query.filter);
+    const kind = negotiate(accept);
+    if (kind === 'sse' || kind === 'ndjson') {
+      const cursor = lastEventId || query.cursor;
+      const reader = await this.openReader.execute(principal, topic, { ...query, filter, cursor });
+      return this.responder.respond(reply, kind, reader, topic);
+    }
     const page = await this.lookAtEvents.execute(principal, topic, { ...query, filter });
     const data = page.found.map(({ event, place }) => envelopeOf(event, place)).join(',');
     const cursor = JSON.stringify(page.nextCursor);

@@ -1,7 +1,6 @@
 import type { ServerResponse } from 'node:http';
 
-import type { Pulled } from '../reading/reader-items.js';
-import type { Reader } from '../reading/reader.js';
+import type { ItemReader, Pulled } from '../reading/reader-items.js';
 import type { StreamLimits } from '../reading/stream-limits.js';
 import type { StreamFormat } from './stream-format.js';
 
@@ -12,7 +11,7 @@ import type { StreamFormat } from './stream-format.js';
  */
 export async function serveStream(
   response: ServerResponse,
-  reader: Reader,
+  reader: ItemReader,
   format: StreamFormat,
   limits: StreamLimits,
 ): Promise<void> {
@@ -33,7 +32,7 @@ export async function serveStream(
 
 async function pump(
   response: ServerResponse,
-  reader: Reader,
+  reader: ItemReader,
   format: StreamFormat,
   limits: StreamLimits,
   gone: AbortSignal,

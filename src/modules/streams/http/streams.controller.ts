@@ -5,7 +5,6 @@ import {
   Headers,
   HttpCode,
   Inject,
-  Logger,
   Param,
   Post,
   Query,
@@ -20,31 +19,26 @@ import { RequireScope, TakesReadToken } from '../../../auth/require-scope.decora
 import { envelopeOf } from '../../../events/event-envelope.js';
 import { FormatUnknown } from '../domain/streams.errors.js';
 import type { PolledItems } from '../reading/poll-session.js';
-import { Readers } from '../reading/readers.js';
 import { STREAM_LIMITS, type StreamLimits } from '../reading/stream-limits.js';
 import { CommitCursor } from '../use-cases/commit-cursor.js';
 import { OpenReader } from '../use-cases/open-reader.js';
 import { PollEvents } from '../use-cases/poll-events.js';
 import { gapsMember } from './gaps-member.js';
-import { serveStream } from './stream-connection.js';
-import { ndjson, negotiate, serverSentEvents } from './stream-format.js';
+import { negotiate } from './stream-format.js';
+import { StreamResponder } from './stream-responder.js';
 import { CommitBody, ReadStreamQuery } from './streams.bodies.js';
 import { committed, streamOfEvents } from './streams.openapi.js';
-import { VanishedClients } from './vanished-clients.js';
 
 /** The REST routes for reading streams. */
 @ApiTags('streams')
 @ApiBearerAuth('key')
 @Controller('streams/:id')
 export class StreamsController {
-  private readonly logger = new Logger('StreamsController');
-
   constructor(
     private readonly openReader: OpenReader,
     private readonly pollEvents: PollEvents,
     private readonly commitCursor: CommitCursor,
-    private readonly readers: Readers,
-    private readonly vanishedClients: VanishedClients,
+    private readonly responder: StreamResponder,
     @Inject(STREAM_LIMITS) private readonly limits: StreamLimits,
   ) {}
 
@@ -67,18 +61,7 @@ export class StreamsController {
     const resume = lastEventId === '' ? undefined : lastEventId;
     const where = { resume, cursor: query.cursor, from: query.from };
     const reader = await this.openReader.execute(principal, id, where);
-    reply.hijack();
-    this.vanishedClients.watch(reply.request.socket);
-    try {
-      const format = kind === 'sse' ? serverSentEvents : ndjson;
-      await serveStream(reply.raw, reader, format, this.limits);
-    } catch (error) {
-      // The response has started, so closing the connection is the only way to report the error.
-      this.logger.error(`Stream ${id} failed`, error instanceof Error ? error.stack : error);
-      reply.raw.destroy();
-    } finally {
-      await this.readers.stop(reader);
-    }
+    await this.responder.respond(reply, kind, reader, id);
   }
 
   @Post('commit')

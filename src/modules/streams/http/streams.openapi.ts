@@ -35,8 +35,18 @@ const envelope = {
 
 const list = { type: 'array' as const, items: envelope };
 
+const storedEvent = {
+  ...envelope,
+  required: [...envelope.required, 'storedAt'],
+  properties: {
+    ...envelope.properties,
+    storedAt: { ...text, format: 'date-time', nullable: true, description: 'The time of the Kafka record, to which `from` and `to` refer.' },
+    dataText: { ...text, description: 'The exact text of a JSON payload that has line breaks.' },
+  },
+};
+
 /** An event with its place. */
-export const oneEvent: ApiResponseOptions = { status: 200, schema: envelope };
+export const oneEvent: ApiResponseOptions = { status: 200, schema: storedEvent };
 
 const gap = {
   type: 'object' as const,
@@ -49,17 +59,32 @@ const gap = {
   },
 };
 
-/** A page of a topic's events. */
+const streamFormats = {
+  'text/event-stream': {
+    schema: { ...text, description: '`id` is a cursor, and `data` is an event with its place.' },
+  },
+  'application/x-ndjson': {
+    schema: { ...text, description: 'A line per event, and lines with `control`.' },
+  },
+};
+
+/** A topic's events, as a page or as a stream. */
 export const pageOfEvents: ApiResponseOptions = {
   status: 200,
-  schema: {
-    type: 'object',
-    required: ['data', 'nextCursor'],
-    properties: {
-      data: list,
-      nextCursor: { ...text, nullable: true },
-      gaps: { type: 'array', items: gap },
+  description: '`Accept` selects a page or a stream. A stream ignores `limit`.',
+  content: {
+    'application/json': {
+      schema: {
+        type: 'object',
+        required: ['data', 'nextCursor'],
+        properties: {
+          data: { type: 'array', items: storedEvent },
+          nextCursor: { ...text, nullable: true },
+          gaps: { type: 'array', items: gap },
+        },
+      },
     },
+    ...streamFormats,
   },
 };
 
@@ -68,12 +93,7 @@ export const streamOfEvents: ApiResponseOptions = {
   status: 200,
   description: 'Events as they arrive. Events that were gone or unreadable are reported as a gap.',
   content: {
-    'text/event-stream': {
-      schema: { ...text, description: '`id` is a cursor, and `data` is an event with its place.' },
-    },
-    'application/x-ndjson': {
-      schema: { ...text, description: 'A line per event, and lines with `control`.' },
-    },
+    ...streamFormats,
     'application/json': {
       schema: {
         type: 'object',

@@ -1,15 +1,9 @@
 import type { EventLog, LogRecord, PartitionReader } from '../../../kafka/log/event-log.js';
 import { LogUnreadable } from '../../../kafka/log/log.errors.js';
+import type { Stretch } from '../domain/topic-range.js';
 
 const SLICE_BYTES = 256 * 1024;
 const SLICE_WAIT_MS = 1_000;
-
-/** A range of a partition, up to its end at the start of the scan. */
-export interface Stretch {
-  readonly partition: number;
-  readonly from: number;
-  readonly to: number;
-}
 
 /** Unreadable events of a range. */
 export interface UnreadablePart {

@@ -3,13 +3,14 @@ import { Inject, Injectable } from '@nestjs/common';
 import { requireTopic } from '../../../auth/permissions.js';
 import type { Principal } from '../../../auth/principal.js';
 import { topicsState, type TopicState } from '../../../kafka/contracts/catalog.contracts.js';
-import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
+import { EVENT_LOG, type EventLog, type TopicDescription } from '../../../kafka/log/event-log.js';
 import { InjectStateTable } from '../../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateIndex, StateTable } from '../../../kafka/transport/state/state-table.js';
 import { parseFrom, type From } from '../domain/from.js';
 import { decodeLook } from '../domain/look-cursor.js';
 import { CursorInvalid, ParameterInvalid, StreamTopicUnknown } from '../domain/streams.errors.js';
-import type { Stretch } from './bounded-scan.js';
+import type { Stretch } from '../domain/topic-range.js';
+import { offsetsAt, type Offsets } from './offsets-at.js';
 import { TopicWatch } from './topic-watch.js';
 
 /** Where to start reading a topic. */
@@ -17,6 +18,8 @@ export interface LookWhere {
   readonly partition?: number;
   /** See `parseFrom`. Default: `earliest`. `latest` is the newest `limit` of each partition. */
   readonly from?: string;
+  /** Where to stop, exclusive, in the forms of `from`. */
+  readonly to?: string;
   /** The cursor of the previous page, which takes precedence. */
   readonly cursor?: string;
 }
@@ -26,8 +29,6 @@ export interface LookedTopic {
   readonly name: string;
   readonly id: string;
 }
-
-type Offsets = ReadonlyMap<number, number>;
 
 /** Finds the ranges of a topic that a query must scan. */
 @Injectable()
@@ -43,12 +44,12 @@ export class LookStart {
   }
 
   /** @throws TopicForbidden, StreamTopicUnknown, LogUnavailable */
-  async requireTopic(principal: Principal, name: string): Promise<LookedTopic> {
+  async requireTopic(principal: Principal, name: string): Promise<TopicDescription> {
     requireTopic(principal, name);
     const registered = await this.byName.lookup(name);
     const topic = registered && (await this.topics.describe(name));
     if (topic === undefined) throw new StreamTopicUnknown(name);
-    return { name, id: topic.id };
+    return topic;
   }
 
   /** @throws ParameterInvalid, FromInvalid, PageCursorInvalid, CursorInvalid, LogUnavailable */
@@ -63,13 +64,20 @@ export class LookStart {
     ]);
     if (where.partition !== undefined && !ends.has(where.partition))
       throw new ParameterInvalid(`The topic has no partition ${where.partition}.`);
-    const begin = await this.begin(topic, where, limit, ends);
-    return [...ends].flatMap(([partition, to]) => {
+    const last = await this.last(topic, where, ends);
+    const begin = await this.begin(topic, where, limit, last);
+    return [...last].flatMap(([partition, to]) => {
       const asked = begin.get(partition);
       const skipped = where.partition !== undefined && where.partition !== partition;
       if (asked === undefined || skipped) return [];
       return [{ partition, from: Math.max(asked, starts.get(partition) ?? 0), to }];
     });
+  }
+
+  private async last(topic: LookedTopic, where: LookWhere, ends: Offsets): Promise<Offsets> {
+    if (where.to === undefined) return ends;
+    const asked = await offsetsAt(this.log, topic.name, parseFrom(where.to, where.partition, 'to'));
+    return new Map([...ends].map(([each, end]) => [each, Math.min(end, asked.get(each) ?? 0)]));
   }
 
   private async begin(
@@ -94,9 +102,8 @@ export class LookStart {
   ): Promise<Offsets> {
     switch (from.kind) {
       case 'offsets':
-        return from.offsets;
       case 'time':
-        return this.log.admin.offsets(topic.name, { timestamp: from.timestamp });
+        return offsetsAt(this.log, topic.name, from);
       case 'earliest':
         return new Map([...ends].map(([partition]) => [partition, 0]));
       case 'latest':

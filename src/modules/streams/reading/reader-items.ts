@@ -3,7 +3,7 @@ import type { EventPlace } from '../../../events/event-envelope.js';
 
 /** Why a reader has ended. */
 export type EndReason =
-  'deleted' | 'broken' | 'revoked' | 'superseded' | 'expired' | 'shutdown' | 'closed';
+  'complete' | 'deleted' | 'broken' | 'revoked' | 'superseded' | 'expired' | 'shutdown' | 'closed';
 
 /** An event for the reader's client, with the cursor after it. */
 export interface EventItem {
@@ -15,11 +15,11 @@ export interface EventItem {
 
 /**
  * A message about the stream itself: `assigned` (the reader's present partitions), `gap`, `paused`,
- * `resumed`.
+ * `resumed`, `range` (the offsets that a topic's reader will read).
  */
 export interface ControlItem {
   readonly kind: 'control';
-  readonly name: 'assigned' | 'gap' | 'paused' | 'resumed';
+  readonly name: 'assigned' | 'range' | 'gap' | 'paused' | 'resumed';
   readonly body: Readonly<Record<string, unknown>>;
   readonly cursor: string;
 }
@@ -51,4 +51,12 @@ export interface PullOptions extends Room {
   readonly storedOnly?: boolean;
   /** Ends the wait early. */
   readonly signal?: AbortSignal;
+}
+
+/** A reader, as a connection uses it. */
+export interface ItemReader {
+  /** The client's cursor, after all delivered items. */
+  readonly cursor: string;
+  readonly ended: EndReason | undefined;
+  pull(options: PullOptions): Promise<Pulled>;
 }

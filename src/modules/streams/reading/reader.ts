@@ -1,5 +1,4 @@
 import { Logger } from '@nestjs/common';
-import { setImmediate as yieldToOthers } from 'node:timers/promises';
 
 import { messageOf } from '../../../common/errors/message-of.js';
 import type { PlaceNames } from '../../../delivery/place-names.js';
@@ -13,11 +12,12 @@ import type { Claim } from '../persistence/lease.store.js';
 import type { LeaseProof } from './lease-proof.js';
 import { PartitionSource, type SourceOwner } from './partition-source.js';
 import type { PollClient } from './poll-client.js';
+import { pullItems, type Collected } from './pull-items.js';
 import type { ControlItem, EndReason, Pulled, PullOptions, ReaderItem } from './reader-items.js';
 import { recoverPosition, type RecoveryServices } from './recover-position.js';
-import { SourceSet, type Taken } from './source-set.js';
+import { SourceSet } from './source-set.js';
 import { Beginnings, type StartingPoint } from './starting-point.js';
-import type { StreamLimits } from './stream-limits.js';
+import { sliceLimits, type StreamLimits } from './stream-limits.js';
 import { WakeUp } from '../../../common/wake-up.js';
 
 /** Services of the process that a reader uses. */
@@ -150,18 +150,8 @@ export class Reader implements SourceOwner {
    * Returns the next items, and waits for the first one. Only one pull may run at a time.
    * @returns no items after the time limit, `ended` if nothing follows
    */
-  async pull(options: PullOptions): Promise<Pulled> {
-    const deadline = performance.now() + options.waitMs;
-    for (;;) {
-      const { items, left, more } = this.collect(options);
-      const waitMs = deadline - performance.now();
-      const stopped = this.endReason !== undefined || options.signal?.aborted === true;
-      const over = stopped || waitMs <= 0 || (options.storedOnly === true && more === 'none');
-      if (items.length > 0 || over)
-        return { items, left, cursor: this.cursor, ended: this.endReason };
-      if (more === 'now') await yieldToOthers();
-      else await this.wakeUp.wait(waitMs, options.signal);
-    }
+  pull(options: PullOptions): Promise<Pulled> {
+    return pullItems(this, () => this.collect(options), this.wakeUp, options);
   }
 
   /** Makes a waiting pull check again whether there are items. */
@@ -195,18 +185,16 @@ export class Reader implements SourceOwner {
 
   private sourceOf(claim: Claim, all: readonly Claim[]): PartitionSource {
     const { log, limits } = this.services;
-    const share = Math.floor(limits.windowBytes / Math.max(1, all.length));
     const options = {
       topic: this.state.topic,
       partition: claim.partition,
-      maxBytes: Math.max(limits.minSliceBytes, share),
-      maxRecords: limits.maxSliceRecords,
+      ...sliceLimits(limits, all.length),
     };
     const beginning = this.beginnings.of(claim, this.state, !this.assignedOnce);
     return new PartitionSource(log, options, claim.epoch, beginning, this);
   }
 
-  private collect(room: PullOptions): Taken & Pick<Pulled, 'items'> {
+  private collect(room: PullOptions): Collected {
     // They get the present cursor, because the reader may have moved back since they were added.
     const items: ReaderItem[] = this.news
       .splice(0)

@@ -16,6 +16,7 @@ import { Reader, type ReaderIdentity, type ReaderServices } from './reader.js';
 import type { StartingPoint } from './starting-point.js';
 import { StreamDirectory } from './stream-directory.js';
 import { STREAM_LIMITS, type StreamLimits } from './stream-limits.js';
+import { TopicReader, type TopicReading } from './topic-reader.js';
 import { TopicWatch } from './topic-watch.js';
 import { Watchers, watcherServices, type Watch } from './watchers.js';
 
@@ -40,6 +41,7 @@ export type WatchOptions = ReaderOptions & Watch;
 @Injectable()
 export class Readers implements OnModuleDestroy {
   private readonly open = new Set<Reader>();
+  private readonly ofTopics = new Set<TopicReader>();
   private readonly forgetChanges: readonly (() => void)[];
   private draining = false;
 
@@ -62,13 +64,13 @@ export class Readers implements OnModuleDestroy {
   }
 
   get count(): number {
-    return this.open.size;
+    return this.open.size + this.ofTopics.size;
   }
 
   /** @throws TooManyReaders, StreamsDraining, DatabaseUnavailable */
   async start(options: OpenOptions): Promise<Reader> {
     const { topic, keyUid, startingPoint, resumeId } = options;
-    this.requireRoom(this.open.size - this.watchers.count, this.limits.maxReaders);
+    this.requireRoom(this.count - this.watchers.count, this.limits.maxReaders);
     const reader = this.add(options, { id: resumeId ?? newUid(), keyUid, startingPoint });
     try {
       await this.keeper.join(reader, topic, resumeId !== undefined);
@@ -91,9 +93,22 @@ export class Readers implements OnModuleDestroy {
     return reader;
   }
 
+  /** Opens a reader without a subscription. @throws TooManyReaders, StreamsDraining */
+  readTopic(reading: TopicReading): TopicReader {
+    this.requireRoom(this.count - this.watchers.count, this.limits.maxReaders);
+    const reader = new TopicReader(this.log, this.limits, reading);
+    this.ofTopics.add(reader);
+    if (this.isRevoked(reader.keyUid)) reader.end('revoked');
+    return reader;
+  }
+
   /** Ends a reader. Its partitions are free for others at once. */
-  async stop(reader: Reader): Promise<void> {
+  async stop(reader: Reader | TopicReader): Promise<void> {
     reader.end('closed');
+    if (reader instanceof TopicReader) {
+ this.ofTopics.delete(reader);
+ return;
+ }
     this.open.delete(reader);
     this.watchers.leave(reader);
     await this.keeper.leave(reader);
@@ -109,7 +124,7 @@ export class Readers implements OnModuleDestroy {
   async onModuleDestroy(): Promise<void> {
     this.draining = true;
     for (const forget of this.forgetChanges) forget();
-    for (const reader of this.open) reader.end('shutdown');
+    for (const reader of [...this.open, ...this.ofTopics]) reader.end('shutdown');
     await this.keeper.stop();
   }
 
@@ -151,13 +166,16 @@ export class Readers implements OnModuleDestroy {
 
   /** Applies changes of the subscription and the key that came while the reader was opened. */
   private catchUp(reader: Reader): void {
-    const { keyUid } = reader;
-    if (keyUid !== ADMIN.keyUid && this.keys.get(keyUid) === undefined) reader.end('revoked');
+    if (this.isRevoked(reader.keyUid)) reader.end('revoked');
     const now = this.directory.get(reader.subscription.uid);
     if (now === undefined) reader.end('deleted');
     else if (now !== reader.subscription) reader.update(now);
     if (this.draining) reader.end('shutdown');
   }
+
+  private isRevoked(keyUid: string): boolean {
+ return keyUid !== ADMIN.keyUid && this.keys.get(keyUid) === undefined;
+ }
 
   private onSubscription(uid: string, state: SubscriptionState | undefined): void {
     for (const reader of this.open) {
@@ -169,6 +187,6 @@ export class Readers implements OnModuleDestroy {
 
   private onKey(uid: string, key: KeyState | undefined): void {
     if (key !== undefined) return;
-    for (const reader of this.open) if (reader.keyUid === uid) reader.end('revoked');
+    for (const reader of [...this.open, ...this.ofTopics]) if (reader.keyUid === uid) reader.end('revoked');
   }
 }

@@ -40,3 +40,9 @@ export const defaultStreamLimits: StreamLimits = {
 
 /** Nest injection token of the StreamLimits. */
 export const STREAM_LIMITS = Symbol('StreamLimits');
+
+/** The size of a slice, for a reader with so many partitions. */
+export const sliceLimits = (limits: StreamLimits, partitions: number) => ({
+  maxBytes: Math.max(limits.minSliceBytes, Math.floor(limits.windowBytes / Math.max(1, partitions))),
+  maxRecords: limits.maxSliceRecords,
+});

@@ -9,7 +9,7 @@ import { EVENT_LOG, type EventLog, type LogRecord } from '../../../kafka/log/eve
 import { LogOffsetOutOfRange } from '../../../kafka/log/log.errors.js';
 import type { EventPlace } from '../../../events/event-envelope.js';
 import { encodeLook } from '../domain/look-cursor.js';
-import { BoundedScan, type Stretch, type UnreadablePart } from '../reading/bounded-scan.js';
+import { BoundedScan, type UnreadablePart } from '../reading/bounded-scan.js';
 import { LookStart, type LookedTopic, type LookWhere } from '../reading/look-start.js';
 
 /** Limits of one query: a rare filter causes several small requests instead of a huge one. */
@@ -38,12 +38,21 @@ export interface FoundEvent {
  */
 export const foundEvent = (
   { tenant }: Principal,
-  { topic, partition, offset, headers }: LogRecord,
+  { topic, partition, offset, headers, timestamp }: LogRecord,
   event: CloudEvent,
 ): FoundEvent => {
   const shown = tenant === null ? applicationHeaders(headers) : [];
-  return { event, place: { topic, partition, offset, headers: shown } };
+  return { event, place: { topic, partition, offset, headers: shown, storedAtMs: timestamp } };
 };
+
+/** Selects the events that the caller asks for and may see. @throws FilterInvalid */
+export function wantedBy({ tenant }: Principal, { key, filter }: LookQuery): EventPredicate {
+  const passes = compileFilter(filter);
+  return (event) =>
+    (tenant === null || event.tenant === tenant) &&
+    (key === undefined || event.partitionkey === key) &&
+    passes(event);
+}
 
 /** The result of one query, with a cursor if there is more to scan. */
 export interface LookPage {
@@ -68,14 +77,10 @@ export class LookAtEvents {
    *   FilterInvalid, LogUnavailable
    */
   async execute(principal: Principal, topicName: string, query: LookQuery): Promise<LookPage> {
-    const passes = compileFilter(query.filter);
+    const wanted = wantedBy(principal, query);
     const topic = await this.start.requireTopic(principal, topicName);
     const stretches = await this.start.stretches(topic, query, query.limit);
-    const wanted: EventPredicate = (event) =>
-      (principal.tenant === null || event.tenant === principal.tenant) &&
-      (query.key === undefined || event.partitionkey === query.key) &&
-      passes(event);
-    const scans = stretches.map((stretch: Stretch) => new BoundedScan(this.log, topic, stretch));
+    const scans = stretches.map((stretch) => new BoundedScan(this.log, topic, stretch));
     try {
       const found = await this.scanAll(principal, scans, wanted, query.limit);
       const gaps = scans.flatMap((scan) => scan.gaps);

@@ -4,8 +4,9 @@ import type { Principal } from '../../../auth/principal.js';
 import type { SubscriptionState } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { EVENT_LOG, type EventLog, type TopicDescription } from '../../../kafka/log/event-log.js';
 import { decodeCursor, type Cursor } from '../domain/cursor.js';
-import { parseFrom, type From } from '../domain/from.js';
-import { CursorInvalid, FromInvalid, StreamBroken } from '../domain/streams.errors.js';
+import { parseFrom } from '../domain/from.js';
+import { CursorInvalid, StreamBroken } from '../domain/streams.errors.js';
+import { offsetsAt, requireOffsets } from '../reading/offsets-at.js';
 import type { Reader } from '../reading/reader.js';
 import { Readers } from '../reading/readers.js';
 import { startAtCursor, startAtOffsets, type StartingPoint } from '../reading/starting-point.js';
@@ -62,20 +63,10 @@ export class OpenReader {
   ): Promise<StartingPoint | undefined> {
     if (text === undefined && !watches) return undefined;
     const from = parseFrom(text ?? 'latest');
-    if (from.kind !== 'offsets') return startAtOffsets(id, await this.offsetsOf(name, from));
+    if (from.kind !== 'offsets') return startAtOffsets(id, await offsetsAt(this.log, name, from));
     const ends = await this.log.admin.offsets(name, 'latest');
-    for (const [partition, offset] of from.offsets)
-      if (offset > (ends.get(partition) ?? -1))
-        throw new FromInvalid(`Partition ${partition} has no offset ${offset}.`);
+    requireOffsets(from.offsets, ends);
     return startAtOffsets(id, watches ? new Map([...ends, ...from.offsets]) : from.offsets);
-  }
-
-  private offsetsOf(
-    topic: string,
-    from: Exclude<From, { readonly kind: 'offsets' }>,
-  ): Promise<ReadonlyMap<number, number>> {
-    const wanted = from.kind === 'time' ? { timestamp: from.timestamp } : from.kind;
-    return this.log.admin.offsets(topic, wanted);
   }
 }
 

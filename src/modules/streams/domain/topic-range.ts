@@ -1,0 +1,47 @@
+import { decodeNumber } from './cursor.js';
+import { CursorInvalid } from './streams.errors.js';
+
+/** Offsets of a partition, from `from` (inclusive) to `to` (exclusive; Infinity: no end). */
+export interface Stretch {
+  readonly partition: number;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The events that a reader without a subscription still has to read. */
+export interface TopicRange {
+  /** Kafka's id of the topic that the offsets belong to. */
+  readonly topicId: string;
+  readonly stretches: readonly Stretch[];
+}
+
+const VERSION = 't1';
+
+/** Encodes a range as a cursor. It contains the ends, so a resumed reader stops at the same place. */
+export function encodeRange({ topicId, stretches }: TopicRange): string {
+  let text = `${VERSION}~${topicId}`;
+  for (const { partition, from, to } of stretches)
+    text += `~${partition.toString(36)}.${from.toString(36)}.${to === Infinity ? '' : to.toString(36)}`;
+  return text;
+}
+
+function decodeStretch(text: string): Stretch {
+  const [partition, from, to, ...rest] = text.split('.');
+  if (rest.length > 0) throw new CursorInvalid();
+  return {
+    partition: decodeNumber(partition),
+    from: decodeNumber(from),
+    to: to === '' ? Infinity : decodeNumber(to),
+  };
+}
+
+/** Parses the text of `encodeRange`. @throws CursorInvalid for any other text */
+export function decodeRange(text: string): TopicRange {
+  const [version, topicId, ...list] = text.split('~');
+  if (version !== VERSION || topicId === undefined || list.length === 0)
+    throw new CursorInvalid('This cursor does not belong to a stream of a topic.');
+  const stretches = list.map(decodeStretch);
+  if (new Set(stretches.map(({ partition }) => partition)).size < list.length)
+    throw new CursorInvalid();
+  return { topicId, stretches };
+}

@@ -1,0 +1,40 @@
+import { Inject, Injectable, Logger } from '@nestjs/common';
+import type { FastifyReply } from 'fastify';
+
+import type { Reader } from '../reading/reader.js';
+import { Readers } from '../reading/readers.js';
+import { STREAM_LIMITS, type StreamLimits } from '../reading/stream-limits.js';
+import type { TopicReader } from '../reading/topic-reader.js';
+import { serveStream } from './stream-connection.js';
+import { ndjson, serverSentEvents } from './stream-format.js';
+import { VanishedClients } from './vanished-clients.js';
+
+/** Answers requests with streams. */
+@Injectable()
+export class StreamResponder {
+  private readonly logger = new Logger('StreamResponder');
+
+  constructor(
+    private readonly readers: Readers,
+    private readonly vanishedClients: VanishedClients,
+    @Inject(STREAM_LIMITS) private readonly limits: StreamLimits,
+  ) {}
+
+  /**
+   * Sends a reader's items until it or the connection ends, and then stops the reader.
+   * @param name of the subscription or topic, for the log
+   */
+  async respond(reply: FastifyReply, kind: 'sse' | 'ndjson', reader: Reader | TopicReader, name: string): Promise<void> {
+    reply.hijack();
+    this.vanishedClients.watch(reply.request.socket);
+    try {
+      await serveStream(reply.raw, reader, kind === 'sse' ? serverSentEvents : ndjson, this.limits);
+    } catch (error) {
+      // The response has started, so closing the connection is the only way to report the error.
+      this.logger.error(`Stream ${name} failed`, error instanceof Error ? error.stack : error);
+      reply.raw.destroy();
+    } finally {
+      await this.readers.stop(reader);
+    }
+  }
+}

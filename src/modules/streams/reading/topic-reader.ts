@@ -1,0 +1,144 @@
+import { Logger } from '@nestjs/common';
+
+import { messageOf } from '../../../common/errors/message-of.js';
+import { WakeUp } from '../../../common/wake-up.js';
+import type { EventLog, LogRecord } from '../../../kafka/log/event-log.js';
+import { reconcile, type Gap, type LogState, type Reconciled } from '../../../kafka/log/position.js';
+import { encodeRange, type Stretch } from '../domain/topic-range.js';
+import type { LookedTopic } from './look-start.js';
+import { PartitionSource, type SourceOwner } from './partition-source.js';
+import { pullItems, type Collected } from './pull-items.js';
+import type { ControlItem, EndReason, EventItem, ItemReader, Pulled, PullOptions, ReaderItem, Room } from './reader-items.js';
+import { SourceSet } from './source-set.js';
+import { sliceLimits, type StreamLimits } from './stream-limits.js';
+
+/** The events that a topic reader delivers, and the key that opened it. */
+export interface TopicReading {
+  readonly keyUid: string;
+  readonly topic: LookedTopic;
+  readonly stretches: readonly Stretch[];
+  /** Returns undefined for a record that the client does not want, or may not see. */
+  select(record: LogRecord): Pick<EventItem, 'event' | 'place'> | undefined;
+}
+
+/** A partition's source, and the offset at which it ends. */
+interface Part {
+  readonly source: PartitionSource;
+  to: number;
+}
+
+/** Reads or follows a range of a topic. It has no subscription and no lease, and stores nothing. */
+export class TopicReader implements ItemReader, SourceOwner {
+  ended: EndReason | undefined;
+  private readonly logger = new Logger('TopicReader');
+  private readonly parts = new Map<number, Part>();
+  /** The sources that have not reached their end. */
+  private readonly sources = new SourceSet();
+  private readonly news: ReaderItem[] = [];
+  private readonly wakeUp = new WakeUp();
+
+  constructor(
+    private readonly log: EventLog,
+    private readonly limits: StreamLimits,
+    private readonly reading: TopicReading,
+  ) {
+    this.add(reading.stretches);
+  }
+
+  get keyUid(): string {
+    return this.reading.keyUid;
+  }
+
+  get cursor(): string {
+    return encodeRange({ topicId: this.reading.topic.id, stretches: this.remaining() });
+  }
+
+  /** Starts to read the partitions that it does not have yet, and reports its range. */
+  add(stretches: readonly Stretch[]): void {
+    const added = stretches.filter(({ partition }) => !this.parts.has(partition));
+    if (added.length === 0 || this.ended !== undefined) return;
+    const { name: topic, id: topicId } = this.reading.topic;
+    for (const { partition, from, to } of added) {
+      const options = { topic, partition, ...sliceLimits(this.limits, stretches.length) };
+      const position = { topicId, offset: from };
+      const beginning = { position, unnamed: position, soughtEpoch: 0, notBefore: 0 };
+      const source = new PartitionSource(this.log, options, 0, beginning, this);
+      this.parts.set(partition, { source, to });
+      if (from < to) this.sources.add(source);
+    }
+    const partitions = this.remaining().map(({ partition, from, to }) => ({
+      partition,
+      fromOffset: from,
+      toOffset: to === Infinity ? null : to,
+    }));
+    this.tell('range', { partitions });
+  }
+
+  /** Reports a gap if the log now ends before a fixed range does. The reader would wait for ever. */
+  cutAt(partition: number, logEnd: number): void {
+    const part = this.parts.get(partition);
+    if (part === undefined || part.to === Infinity || part.to <= logEnd) return;
+    const toOffset = part.to;
+    part.to = logEnd;
+    this.tell('gap', { partition, fromOffset: logEnd, toOffset, reason: 'truncated' });
+  }
+
+  end(reason: EndReason): void {
+    this.ended ??= reason;
+    this.sources.dropAll();
+    this.wake();
+  }
+
+  pull(options: PullOptions): Promise<Pulled> {
+    return pullItems(this, () => this.collect(options), this.wakeUp, options);
+  }
+
+  wake(): void {
+    this.wakeUp.wake();
+  }
+
+  onFailure(partition: number, error: unknown): void {
+    const { name } = this.reading.topic;
+    this.logger.warn(`${name}: partition ${partition} cannot be read yet: ${messageOf(error)}`);
+  }
+
+  async onLost(source: PartitionSource, log: LogState | undefined): Promise<Reconciled | undefined> {
+    if (log !== undefined) return reconcile(source.position, log);
+    this.end('deleted');
+    return undefined;
+  }
+
+  onGap(partition: number, { reason, from, to }: Gap): void {
+    const end = this.parts.get(partition)!.to;
+    if (reason === 'truncated' && end !== Infinity) this.cutAt(partition, from);
+    else if (from < end)
+      this.tell('gap', { partition, fromOffset: from, toOffset: Math.min(to, end), reason });
+  }
+
+  private remaining(): readonly Stretch[] {
+    const stretches: Stretch[] = [];
+    for (const { source, to } of this.parts.values())
+      stretches.push({ partition: source.partition, from: Math.min(source.position.offset, to), to });
+    return stretches;
+  }
+
+  private collect(room: Room): Collected {
+    const items = this.news.splice(0);
+    const taken = this.sources.take(room, (record) => {
+      if (record.offset >= this.parts.get(record.partition)!.to) return false;
+      const found = this.reading.select(record);
+      if (found === undefined) return false;
+      items.push({ kind: 'event', event: found.event, place: found.place, cursor: this.cursor });
+      return true;
+    });
+    for (const source of this.sources)
+      if (source.position.offset >= this.parts.get(source.partition)!.to) this.sources.drop(source);
+    if (this.sources.size === 0) this.end('complete');
+    return { items, ...taken };
+  }
+
+  private tell(name: ControlItem['name'], body: ControlItem['body']): void {
+    this.news.push({ kind: 'control', name, body, cursor: this.cursor });
+    this.wake();
+  }
+}

@@ -1,0 +1,75 @@
+import { Inject, Injectable, Logger } from '@nestjs/common';
+
+import type { Principal } from '../../../auth/principal.js';
+import { messageOf } from '../../../common/errors/message-of.js';
+import { PlaceNames } from '../../../delivery/place-names.js';
+import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
+import { StreamTopicUnknown } from '../domain/streams.errors.js';
+import { LookStart } from '../reading/look-start.js';
+import { RangeStart } from '../reading/range-start.js';
+import { Readers } from '../reading/readers.js';
+import { STREAM_LIMITS, type StreamLimits } from '../reading/stream-limits.js';
+import type { TopicReader } from '../reading/topic-reader.js';
+import { foundEvent, wantedBy, type LookQuery } from './look-at-events.js';
+
+/** Opens a stream of a topic, without a subscription. */
+@Injectable()
+export class OpenTopicReader {
+  private readonly logger = new Logger('TopicReader');
+
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    @Inject(STREAM_LIMITS) private readonly limits: StreamLimits,
+    private readonly look: LookStart,
+    private readonly range: RangeStart,
+    private readonly readers: Readers,
+    private readonly names: PlaceNames,
+  ) {}
+
+  /**
+   * @throws StreamTopicUnknown, TopicForbidden, ParameterInvalid, FromInvalid, CursorInvalid,
+   *   FilterInvalid, RangeNotOver, TooManyReaders, StreamsDraining, LogUnavailable
+   */
+  async execute(principal: Principal, name: string, query: LookQuery): Promise<TopicReader> {
+    const wanted = wantedBy(principal, query);
+    const topic = await this.look.requireTopic(principal, name);
+    const stretches = await this.range.stretches(topic, query);
+    const reader = this.readers.readTopic({
+      keyUid: principal.keyUid,
+      topic,
+      stretches,
+      select: (record) => {
+        const event = this.names.eventOf(record);
+        return wanted(event) ? foundEvent(principal, record, event) : undefined;
+      },
+    });
+    const follows = stretches.every(({ to }) => to === Infinity);
+    this.repeat(reader, async () => {
+      const { id, partitions } = await this.look.requireTopic(principal, name);
+      if (id !== topic.id) reader.end('deleted');
+      else if (!follows) await this.checkEnds(reader, name);
+      else if (query.partition === undefined)
+        reader.add(partitions.map(({ partition }) => ({ partition, from: 0, to: Infinity })));
+    });
+    return reader;
+  }
+
+  private async checkEnds(reader: TopicReader, topic: string): Promise<void> {
+    for (const [partition, end] of await this.log.admin.offsets(topic, 'highWatermark'))
+      reader.cutAt(partition, end);
+  }
+
+  /** Checks the topic for changes until the reader ends. */
+  private repeat(reader: TopicReader, check: () => Promise<void>): void {
+    setTimeout(async () => {
+      if (reader.ended !== undefined) return;
+      try {
+        await check();
+      } catch (error) {
+        if (error instanceof StreamTopicUnknown) reader.end('deleted');
+        else this.logger.warn(`A topic cannot be checked for changes yet: ${messageOf(error)}`);
+      }
+      this.repeat(reader, check);
+    }, this.limits.topicRefreshMs).unref();
+  }
+}
