@@ -33,11 +33,11 @@ export class SseConnection {
   static async open(
     client: MillraceClient,
     stream: string,
-    options: { query?: string; lastEventId?: string; key?: string | null } = {},
+    options: { of?: 'topics'; query?: string; lastEventId?: string; key?: string | null } = {},
   ): Promise<SseConnection> {
     const controller = new AbortController();
     const { key = client.installation.adminKey } = options;
-    const path = `/v1/streams/${stream}/events${options.query ?? ''}`;
+    const path = `/v1/${options.of ?? 'streams'}/${stream}/events${options.query ?? ''}`;
     const answer = await fetch(client.installation.url('GET', path), {
       signal: controller.signal,
       headers: {

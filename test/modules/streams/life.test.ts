@@ -1,9 +1,9 @@
-import { Kafka, logLevel } from 'kafkajs';
-
 import { eventually } from '../../support/eventually.js';
+import { expire } from '../../support/expire.js';
 import { openTransaction } from '../../support/open-transaction.js';
 import { envelopes, SseConnection, type SseMessage } from '../../support/sse.js';
 import { StreamsApp, testBed, type TestBed } from './streams-app.js';
+import { topicStreamTests } from './topic-streams.js';
 
 const told = (reader: SseConnection, event: string): Promise<SseMessage | undefined> =>
   eventually(
@@ -26,6 +26,8 @@ describe('a stream', () => {
     await app.stop();
     await bed.database.drop();
   });
+
+  topicStreamTests(() => app);
 
   const streamOf = async (more: Record<string, unknown> = {}) => {
     const topic = await app.createTopic();
@@ -95,16 +97,7 @@ describe('a stream', () => {
   it('records a gap if events expired before they were read', async () => {
     const { topic, stream } = await streamOf();
     await app.publishNumbers(topic.name, 1, 5);
-    const kafka = new Kafka({
-      brokers: [process.env['MILLRACE_TEST_KAFKA']!],
-      logLevel: logLevel.NOTHING,
-    });
-    const admin = kafka.admin();
-    await admin.connect();
-    const partitions = [{ partition: 0, offset: '3' }];
-    await admin.fetchTopicOffsets(topic.name);
-    await admin.deleteTopicRecords({ topic: topic.name, partitions });
-    await admin.disconnect();
+    await expire(topic.name, 3);
     const reader = await SseConnection.open(app.client, stream);
     const gap = { partition: 0, fromOffset: 0, toOffset: 3, reason: 'expired' };
     expect(JSON.parse((await told(reader, 'gap'))!.data!)).toEqual(gap);
