@@ -1,27 +1,38 @@
 import { Controller, Get, Module } from '@nestjs/common';
-import { ApiOperation, ApiTags, type OpenAPIObject } from '@nestjs/swagger';
+import { ApiOkResponse, ApiTags, type OpenAPIObject } from '@nestjs/swagger';
 
 import { allContracts } from '../kafka/contracts/index.js';
-import { DeclareScope } from '../common/http/route-access.js';
+import { PublicRoute } from '../common/http/route-access.js';
 import { asyncApiDocument, type AsyncApiDocument } from './asyncapi-document.js';
 import { OpenApiDocument } from '../common/openapi/openapi-document.js';
+import { explained } from './explain-operations.js';
+import { welcome, welcomeSchema } from './welcome.js';
 
-/** The API documents. Any valid key may read them. */
+/** The API documents. They contain no data of the installation, so they need no key. */
 @ApiTags('operations')
 @Controller()
 export class DocumentsController {
+  private document: OpenAPIObject | undefined;
+
   constructor(private readonly openApi: OpenApiDocument) {}
 
+  @Get()
+  @PublicRoute()
+  @ApiOkResponse({ schema: welcomeSchema })
+  root(): typeof welcome {
+    return welcome;
+  }
+
   @Get('openapi.json')
-  @DeclareScope()
-  @ApiOperation({ summary: 'Read the OpenAPI document of this process.' })
+  @PublicRoute()
+  @ApiOkResponse({ schema: { type: 'object', additionalProperties: true } })
   rest(): OpenAPIObject {
-    return this.openApi.read();
+    return (this.document ??= explained(this.openApi.read()));
   }
 
   @Get('asyncapi.json')
-  @DeclareScope()
-  @ApiOperation({ summary: 'Read the AsyncAPI document of the Kafka interface.' })
+  @PublicRoute()
+  @ApiOkResponse({ schema: { type: 'object', additionalProperties: true } })
   kafka(): AsyncApiDocument {
     return asyncApiDocument(allContracts);
   }

@@ -57,9 +57,12 @@ export async function waitForPostgres(databaseUrl: string, options: WaitOptions)
     if (failure === undefined) return;
     if (!(failure instanceof DatabaseUnavailable)) {
       const reason = messageOf(failure);
-      throw new StartRefused(`Postgres at ${where} rejected the connection: ${reason}`, {
-        cause: failure,
-      });
+      throw new StartRefused(
+        `Postgres at ${where} rejected the connection: ${reason}. Check DATABASE_URL.`,
+        {
+          cause: failure,
+        },
+      );
     }
     const now = performance.now();
     if (now >= reportAt) {

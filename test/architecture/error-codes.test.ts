@@ -1,7 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { codesIn, documentedCodes, documentedStatus, statusesIn } from './support/error-codes.js';
+import {
+  codesIn,
+  documentedCodes,
+  documentedStatus,
+  statusesIn,
+  unnamedSettings,
+} from './support/error-codes.js';
 import { readSources } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -28,6 +34,12 @@ describe('docs/errors.md', () => {
     const statuses = [...statusesIn(sources)];
     expect(statuses.length).toBeGreaterThan(50);
     expect(statuses.map(([code]) => [code, documentedStatus(page, code)])).toEqual(statuses);
+  });
+
+  it("recommends no setting that the error's own message omits", () => {
+    expect(unnamedSettings(page, sources)).toEqual([]);
+    const silent = [{ path: 'a.ts', text: "failed('A.B', 'Forbidden.')" }];
+    expect(unnamedSettings('### `A.B` Set MILLRACE_X.', silent)).toEqual(['A.B: MILLRACE_X']);
   });
 
   it('is sorted', () => {

@@ -1,6 +1,8 @@
 import { Validator } from '@seriousme/openapi-schema-validator';
 
+import { explanations } from '../../src/api-documents/explain-operations.js';
 import { startInstallation, type Installation } from '../support/installation.js';
+import { explanationFaults } from './support/openapi-examples.js';
 
 interface Operation {
   readonly requestBody?: {
@@ -24,6 +26,7 @@ const ROUTES = [
   'PUT GET DELETE /v1/topics/{topic}',
   'PUT GET /v1/topics/{topic}/schemas/{type}',
   'PUT GET /v1/topics/{topic}/schemas/{type}/{version}',
+  'GET /v1/topics/{topic}/schema-faults',
   'POST GET /v1/topics/{topic}/events',
   'GET /v1/topics/{topic}/events/{partition}/{offset}',
   'POST GET /v1/subscriptions',
@@ -82,8 +85,7 @@ describe('the OpenAPI document of a whole process', () => {
 
   beforeAll(async () => {
     installation = await startInstallation('together');
-    const headers = { authorization: `Bearer ${installation.adminKey}` };
-    const answer = await fetch(installation.url('GET', '/openapi.json'), { headers });
+    const answer = await fetch(installation.url('GET', '/openapi.json'));
     document = (await answer.json()) as Document;
   });
 
@@ -115,6 +117,35 @@ describe('the OpenAPI document of a whole process', () => {
         expect.any(Object),
       );
     }
+  });
+
+  it('explains every operation, with examples that match their schemas', () => {
+    expect(explanationFaults(document)).toEqual([]);
+    const stale = Object.keys(explanations).filter(
+      (route) => !operationOf(...(route.split(' ') as [string, string])),
+    );
+    expect(stale).toEqual([]);
+  });
+
+  it('would fail for a missing text, a missing example and a wrong one', () => {
+    const schema = { type: 'object', properties: { id: {} } };
+    const content = { 'a/b': { schema }, 'c/d': { schema, example: { di: 1 } } };
+    const paths = { '/': { get: { responses: { 200: { content } } } } };
+    expect(explanationFaults({ paths, components: {} })).toEqual([
+      'get /: no text',
+      'get /: no example',
+      'get /: body must NOT have additional properties',
+    ]);
+  });
+
+  it('does not call the key a JWT', () => {
+    expect(JSON.stringify(document)).not.toContain('JWT');
+  });
+
+  it('can be found from GET / without a key', async () => {
+    const root = await fetch(installation.url('GET', '/'));
+    const { links } = (await root.json()) as { links: { openapi: string } };
+    expect(await (await fetch(new URL(links.openapi, root.url))).json()).toEqual(document);
   });
 
   it('requires no security scheme that it does not describe', () => {

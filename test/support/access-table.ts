@@ -57,13 +57,15 @@ const withLease: Route = { scope: consume, limit: 'job', request: json({ lease: 
 
 /** Every REST route. A new one needs its row here: see open-routes.test.ts. */
 export const routes: Readonly<Record<string, Route>> = {
+  'GET /': { scope: 'open', limit: 'none' },
   'GET /livez': { scope: 'open', limit: 'none' },
   'GET /readyz': { scope: 'open', limit: 'none' },
   'GET /metrics': { scope: 'any', limit: 'none' },
-  'GET /openapi.json': { scope: 'any', limit: 'none' },
-  'GET /asyncapi.json': { scope: 'any', limit: 'none' },
+  'GET /openapi.json': { scope: 'open', limit: 'none' },
+  'GET /asyncapi.json': { scope: 'open', limit: 'none' },
 
-  'GET /v1/topics': { scope: manage, limit: 'list' },
+  // `manage` or `consume`: see the story of topics.
+  'GET /v1/topics': { scope: 'any', limit: 'list' },
   'GET /v1/topics/{topic}': { scope: manage, limit: 'topic' },
   'PUT /v1/topics/{topic}': { scope: manage, limit: 'catalog', request: json({}) },
   'DELETE /v1/topics/{topic}': { scope: manage, limit: 'catalog', request: stale },
@@ -80,6 +82,7 @@ export const routes: Readonly<Record<string, Route>> = {
     limit: 'catalog',
     request: json({ schema: true }),
   },
+  'GET /v1/topics/{topic}/schema-faults': { scope: manage, limit: 'topic' },
   'POST /v1/topics/{topic}/events': { scope: publish, limit: 'publish', request: json(1) },
   'GET /v1/topics/{topic}/events': { scope: consume, limit: 'topic' },
   'GET /v1/topics/{topic}/events/{partition}/{offset}': { scope: consume, limit: 'topic' },

@@ -7,6 +7,8 @@ export interface Answer<Body = Record<string, unknown>> {
   readonly status: number;
   readonly headers: Headers;
   readonly body: Body;
+  /** The path that the header `Location` leads to. */
+  readonly location?: string;
 }
 
 /** What a call may set beside method and path. */
@@ -28,6 +30,16 @@ export interface Published {
 
 /** A name that no other test has. */
 export const uniqueName = (prefix: string): string => `${prefix}-${randomBytes(5).toString('hex')}`;
+
+/** Resolves `Location` like a client behind a proxy that serves Millrace below a path. */
+function locationOf(path: string, headers: Headers): string | undefined {
+  const location = headers.get('location');
+  if (location === null) return undefined;
+  const base = 'https://proxy.example/millrace';
+  const { href } = new URL(location, base + path);
+  if (!href.startsWith(`${base}/`)) throw new Error(`Location ${location} leaves ${base}.`);
+  return href.slice(base.length);
+}
 
 /** Millrace's REST interface for tests: calls, and the few shapes that all stories need. */
 export class MillraceClient {
@@ -62,7 +74,8 @@ export class MillraceClient {
     const exchange = { method, path, sent: json, status, contentType, received };
     const faults = this.installation.faults?.(exchange) ?? [];
     if (faults.length > 0) throw new Error(faults.join('\n'));
-    return { status, headers: answer.headers, body: received as Body };
+    const location = locationOf(path, answer.headers);
+    return { status, headers: answer.headers, body: received as Body, location };
   }
 
   /** A call that must succeed. */

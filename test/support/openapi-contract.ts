@@ -106,6 +106,11 @@ export class OpenApiContract {
     if (!contentType.includes('json')) return undefined;
     const schema = body?.content?.[mediaTypeOf(contentType)]?.schema;
     if (schema === undefined) return `there is no schema for ${contentType}`;
+    return this.violation(schema, value);
+  }
+
+  /** Says how a value violates a schema of the document; undefined if it matches. */
+  violation(schema: Schema, value: unknown): string | undefined {
     let check = this.checks.get(schema);
     if (check === undefined) {
       check = this.ajv.compile(toJsonSchema(schema) as Schema);

@@ -1,5 +1,5 @@
 import { Controller, Get } from '@nestjs/common';
-import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
+import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
 import { errorClass } from '../errors/millrace-error.js';
 import { PublicRoute } from '../http/route-access.js';
@@ -31,7 +31,7 @@ const readySchema = objectSchema({
   checks: { type: 'array', items: checkSchema },
 });
 
-/** Probes for load balancers and orchestrators. Only these routes need no key. */
+/** Probes for load balancers and orchestrators. They need no key. */
 @ApiTags('operations')
 @Controller()
 export class HealthController {
@@ -39,7 +39,6 @@ export class HealthController {
 
   @Get('livez')
   @PublicRoute()
-  @ApiOperation({ summary: 'Check whether the process responds.' })
   @ApiOkResponse({ schema: aliveSchema })
   live(): { status: 'alive' } {
     return { status: 'alive' };
@@ -47,7 +46,6 @@ export class HealthController {
 
   @Get('readyz')
   @PublicRoute()
-  @ApiOperation({ summary: 'Check whether the process is ready, with the result of each check.' })
   @ApiOkResponse({ schema: readySchema })
   async ready(): Promise<{ status: 'ready'; checks: readonly CheckResult[] }> {
     const { ready, checks } = await this.health.readiness();

@@ -6,7 +6,7 @@ import { OpenApiDocument } from '../openapi/openapi-document.js';
 import { logRequests } from './log-requests.js';
 
 /** Routes for operators and tools, without the version prefix. */
-const UNVERSIONED = ['livez', 'readyz', 'metrics', 'openapi.json', 'asyncapi.json'];
+const UNVERSIONED = ['/', 'livez', 'readyz', 'metrics', 'openapi.json', 'asyncapi.json'];
 
 /**
  * Configures an application with CommonModule. Call it before `init` or `listen`.

@@ -35,7 +35,7 @@ const BY_FASTIFY_CODE: Readonly<Record<string, () => MillraceError>> = {
 function byStatus(status: number): MillraceError | undefined {
   switch (status) {
     case 404:
-      return new RouteNotFound('No route has this path.');
+      return new RouteNotFound();
     case 413:
       return new RequestTooLarge("The body exceeds this route's size limit.");
     case 415:

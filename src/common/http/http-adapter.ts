@@ -3,10 +3,10 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 
 import { useJsonBodies } from './body-parsers.js';
 import { answerClientError } from './client-errors.js';
-import { CrossOrigin } from './cross-origin.js';
+import { CrossOrigin, isPreflight } from './cross-origin.js';
 import { headerFault } from './header-fault.js';
 import { DEFAULT_HTTP_LIMITS, type HttpLimits } from './http-limits.js';
-import { RouteNotFound, ShuttingDown } from './request-errors.js';
+import { OriginForbidden, RouteNotFound, ShuttingDown } from './request-errors.js';
 import { newRequestId } from './request-id.js';
 import { RouteTable } from './route-table.js';
 import { sendProblem } from './send-problem.js';
@@ -89,8 +89,9 @@ class MillraceHttpAdapter extends FastifyAdapter {
   }
 
   private notFound(request: FastifyRequest): Error {
+    if (isPreflight(request.raw)) return new OriginForbidden();
     const path = request.url.split('?', 1)[0] ?? '/';
-    return this.routes.mismatch(path) ?? new RouteNotFound('No route has this path.');
+    return this.routes.mismatch(path) ?? new RouteNotFound();
   }
 }
 

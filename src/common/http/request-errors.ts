@@ -49,7 +49,20 @@ export class RequestTooLarge extends errorClass('REQUEST.TOO_LARGE', 'too-large'
 export class TooManyBodies extends errorClass('REQUEST.TOO_MANY_BODIES', 'overloaded') {}
 
 /** No route has this path. */
-export class RouteNotFound extends errorClass('REQUEST.ROUTE_NOT_FOUND', 'not-found') {}
+export class RouteNotFound extends errorClass('REQUEST.ROUTE_NOT_FOUND', 'not-found') {
+  constructor() {
+    super(
+      'No route has this path. /openapi.json lists the routes of the modules that this process runs (MILLRACE_MODULES).',
+    );
+  }
+}
+
+/** A browser sent a preflight for a page whose origin may not use the API. */
+export class OriginForbidden extends errorClass('REQUEST.ORIGIN_FORBIDDEN', 'forbidden') {
+  constructor() {
+    super('Pages of this origin may not use the API. Add it to MILLRACE_HTTP_ALLOW_ORIGINS.');
+  }
+}
 
 /** The path does not support the method. */
 export class MethodNotAllowed extends errorClass(

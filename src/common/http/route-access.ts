@@ -7,7 +7,7 @@ export const ROUTE_ACCESS = 'millrace:route-access';
 export type RouteAccess =
   { readonly open: true } | { readonly open: false; readonly scope: string | null };
 
-/** Allows everybody to call a route: for load balancers' probes, which have no key. */
+/** Allows everybody to call a route: for probes and the API documents. */
 export const PublicRoute = (): CustomDecorator =>
   SetMetadata(ROUTE_ACCESS, { open: true } satisfies RouteAccess);
 

@@ -1,5 +1,5 @@
 import { Controller, Get, Header } from '@nestjs/common';
-import { ApiOperation, ApiProduces, ApiTags } from '@nestjs/swagger';
+import { ApiOkResponse, ApiProduces, ApiTags } from '@nestjs/swagger';
 
 import { DeclareScope } from '../http/route-access.js';
 import { MetricsRegistry } from './metrics-registry.js';
@@ -13,8 +13,8 @@ export class MetricsController {
   @Get('metrics')
   @DeclareScope()
   @Header('content-type', 'text/plain; version=0.0.4; charset=utf-8')
-  @ApiOperation({ summary: 'Read the metrics in the Prometheus text format.' })
   @ApiProduces('text/plain')
+  @ApiOkResponse({ schema: { type: 'string' } })
   read(): Promise<string> {
     return this.registry.metrics();
   }

@@ -6,7 +6,13 @@ import { OpenApiRegistry, type OpenApiOperation } from './openapi-registry.js';
 import { problemSchema } from './problem-schema.js';
 
 const METHODS = ['get', 'put', 'post', 'delete', 'patch', 'head'] as const;
-const KEYLESS: ReadonlySet<string> = new Set(['/livez', '/readyz']);
+const KEYLESS: ReadonlySet<string> = new Set([
+  '/',
+  '/livez',
+  '/readyz',
+  '/openapi.json',
+  '/asyncapi.json',
+]);
 
 const problemResponse = {
   description: 'An error; docs/errors.md explains the codes.',
@@ -18,7 +24,9 @@ const frame = () =>
     .setTitle('Millrace')
     .setDescription('Publish an event once; every subscriber gets it the way it wants.')
     .setVersion('1')
-    .addBearerAuth({ type: 'http', scheme: 'bearer', description: 'An API key: `mr_…`' }, 'key')
+    .addServer('.', 'The address of this document, also behind a proxy.')
+    // `addBearerAuth` would declare a token format that keys do not have.
+    .addSecurity('key', { type: 'http', scheme: 'bearer', description: 'An API key: `mr_…`' })
     .addApiKey(
       {
         type: 'apiKey',

@@ -22,7 +22,8 @@ export type Verdict = ReportResult | 'settled';
 
 const EXPIRED: AttemptFault = {
   code: 'QUEUES.LEASE_EXPIRED',
-  message: 'The worker did not report a result before its lease ended.',
+  message:
+    'The worker did not report a result before its lease ended. For long work, raise leaseSeconds.',
 };
 const RETURNED: AttemptFault = {
   code: 'QUEUES.RETURNED',

@@ -1,6 +1,6 @@
 /** Millrace's plain JSON: any JSON document is an event's data, with attributes in the query. */
 import { randomUUID } from 'node:crypto';
-import type { CloudEvent } from '../cloud-event.js';
+import { isKnownAttribute, type CloudEvent } from '../cloud-event.js';
 import { EventBuilder } from '../event-builder.js';
 import { EventData } from '../event-data.js';
 import { ParameterUnknown } from '../event.errors.js';
@@ -15,13 +15,23 @@ const attributeOfParameter = new Map([
   ['id', 'id'],
   ['source', 'source'],
   ['subject', 'subject'],
+  ['time', 'time'],
+  ['tenant', 'tenant'],
 ]);
 
-const unknown = (parameter: string): ParameterUnknown =>
-  new ParameterUnknown(
-    `Unknown query parameter "${parameter}". Plain JSON supports type, key, id, source and subject.`,
+/** Extensions need a prefix. Without it, a mistyped `tenant` or `key` would become one. */
+const EXTENSION = 'ext.';
+
+const attributeOf = (parameter: string): string => {
+  const attribute = attributeOfParameter.get(parameter);
+  if (attribute !== undefined) return attribute;
+  const name = parameter.slice(EXTENSION.length);
+  if (parameter.startsWith(EXTENSION) && !isKnownAttribute(name)) return name;
+  throw new ParameterUnknown(
+    `Unknown query parameter "${parameter}". Plain JSON supports ${[...attributeOfParameter.keys()].join(', ')}, and ${EXTENSION}<name> for an extension of your own.`,
     { parameter },
   );
+};
 
 /** Where and when a document was received; provides the defaults of attributes. */
 export interface Receipt {
@@ -38,11 +48,7 @@ export interface Receipt {
  */
 export const readPlainJson = (body: Buffer, query: Query, receipt: Receipt): CloudEvent => {
   const builder = new EventBuilder();
-  for (const parameter of Object.keys(query)) {
-    const attribute = attributeOfParameter.get(parameter);
-    if (attribute === undefined) throw unknown(parameter);
-    builder.set(attribute, query[parameter]);
-  }
+  for (const parameter of Object.keys(query)) builder.set(attributeOf(parameter), query[parameter]);
   builder.fallback('specversion', '1.0');
   if (builder.get('id') === undefined) builder.fallback('id', (receipt.newId ?? randomUUID)());
   builder.fallback('source', `/topics/${receipt.topic}`);

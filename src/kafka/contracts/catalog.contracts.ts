@@ -18,15 +18,39 @@ export interface TopicState {
   readonly partitions: number;
   /** False: the topic was adopted, and Millrace changes nothing of it in Kafka. */
   readonly managed: boolean;
-  /** Whether to reject events whose type has no schema, or that do not fit it. */
+  /** Read these three with `schemaCheckingOf`: earlier releases wrote only `enforceSchemas`. */
+  readonly checkSchemas?: boolean;
   readonly enforceSchemas: boolean;
+  readonly requireSchemas?: boolean;
   /** Limit of key, headers and data of one event together. */
   readonly maxEventBytes: number;
   readonly createdAt: string;
 }
 
+/**
+ * How a topic uses its schemas. `check` counts faults, `enforce` also rejects events that do not
+ * match their schema, and `require` also rejects events whose type has none.
+ */
+export const schemaCheckings = ['off', 'check', 'enforce', 'require'] as const;
+export type SchemaChecking = (typeof schemaCheckings)[number];
+
+/** The settings of a topic that select its `SchemaChecking`. */
+export type SchemaSettings = Pick<TopicState, 'checkSchemas' | 'enforceSchemas' | 'requireSchemas'>;
+
+/** Reads a topic's settings. Before `requireSchemas` existed, `enforceSchemas` included it. */
+export function schemaCheckingOf(topic: SchemaSettings): SchemaChecking {
+  if (topic.enforceSchemas) return topic.requireSchemas === false ? 'enforce' : 'require';
+  return topic.checkSchemas ? 'check' : 'off';
+}
+
 /** How a new version must relate to the one before it. */
-export const compatibilityModes = ['NONE', 'BACKWARD', 'FORWARD', 'FULL'] as const;
+export const compatibilityModes = [
+  'NONE',
+  'BACKWARD',
+  'BACKWARD_LENIENT',
+  'FORWARD',
+  'FULL',
+] as const;
 export type CompatibilityMode = (typeof compatibilityModes)[number];
 
 /** The newest schema of one (topic, event type). Type `*` covers types without their own schema. */
@@ -66,7 +90,9 @@ export const topicsState = defineState<TopicState>({
       formerIdsOf: { type: ['string', 'null'] },
       partitions: { type: 'integer', minimum: 1 },
       managed: { type: 'boolean' },
+      checkSchemas: { type: 'boolean' },
       enforceSchemas: { type: 'boolean' },
+      requireSchemas: { type: 'boolean' },
       maxEventBytes: { type: 'integer', minimum: 1 },
       createdAt: string,
     },
@@ -115,7 +141,9 @@ export interface TopicInput {
   readonly replicationFactor?: number;
   readonly retentionSeconds?: number;
   readonly retentionBytes?: number;
+  readonly checkSchemas?: boolean;
   readonly enforceSchemas?: boolean;
+  readonly requireSchemas?: boolean;
   readonly maxEventBytes?: number;
   /** Allows more partitions, although this breaks the order of existing keys. */
   readonly allowReorder?: boolean;
@@ -143,7 +171,9 @@ const topicInput = {
     replicationFactor: integer(topicInputLimits.replicationFactor),
     retentionSeconds: integer(topicInputLimits.retentionSeconds),
     retentionBytes: integer(topicInputLimits.retentionBytes),
+    checkSchemas: { type: 'boolean' },
     enforceSchemas: { type: 'boolean' },
+    requireSchemas: { type: 'boolean' },
     maxEventBytes: integer(topicInputLimits.maxEventBytes),
     allowReorder: { type: 'boolean' },
   },

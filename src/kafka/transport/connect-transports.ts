@@ -33,7 +33,7 @@ export async function startTransports(app: INestApplication): Promise<void> {
     });
   await within(COMPLETE_WITHIN_MS, complete, () => {
     return new StartRefused(
-      `Kafka did not return the topics, keys and subscriptions within ${COMPLETE_WITHIN_MS / 1_000} s. Check KAFKA_BROKERS.`,
+      `Kafka did not return the topics, keys and subscriptions within ${COMPLETE_WITHIN_MS / 1_000} s. Check KAFKA_BROKERS, KAFKA_SSL and the KAFKA_SASL_ variables.`,
     );
   });
 }

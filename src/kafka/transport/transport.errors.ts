@@ -8,7 +8,10 @@ import {
 /** No reply came before the deadline. The request may have been executed. */
 export class RequestTimedOut extends errorClass('TRANSPORT.REQUEST_TIMED_OUT', 'unavailable') {
   constructor(contract: string, timeoutMs: number) {
-    super(`No reply to ${contract} came within ${timeoutMs} ms.`, { contract, timeoutMs });
+    super(
+      `No reply to ${contract} came within ${timeoutMs} ms. If this continues, check that a running process has its module in MILLRACE_MODULES.`,
+      { contract, timeoutMs },
+    );
   }
 }
 
@@ -37,7 +40,11 @@ export class MessageUnreadable extends errorClass('TRANSPORT.UNREADABLE', 'inter
 export class InternalTopicMisshapen extends errorClass('TRANSPORT.TOPIC_MISSHAPEN', 'internal') {}
 
 /** An internal message lacks the signature with the installation's key. */
-export class MessageNotAuthentic extends errorClass('TRANSPORT.NOT_AUTHENTIC', 'unauthenticated') {}
+export class MessageNotAuthentic extends errorClass('TRANSPORT.NOT_AUTHENTIC', 'unauthenticated') {
+  constructor(fault: string) {
+    super(`${fault} All processes need the same MILLRACE_ENCRYPTION_KEY.`);
+  }
+}
 
 /** A state or event is too large for one Kafka record. */
 export class OutboxRecordTooLarge extends errorClass('TRANSPORT.RECORD_TOO_LARGE', 'too-large') {}

@@ -11,6 +11,7 @@ import { TopicCommands } from './kafka/topic-commands.js';
 import { TopicReconciler } from './kafka/topic-reconciler.js';
 import { CreateCatalog1795400100000 } from './persistence/migrations/1795400100000-create-catalog.js';
 import { KeepEventIds1797614000000 } from './persistence/migrations/1797614000000-keep-event-ids.js';
+import { AddSchemaSettings1798600000000 } from './persistence/migrations/1798600000000-add-schema-settings.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { schemaStateOf } from './domain/event-schema.js';
@@ -38,7 +39,12 @@ import { TopicIntents } from './use-cases/topic-intents.js';
     DatabaseModule.forModule({
       module: 'catalog',
       entities: [TopicEntity, SchemaSubjectEntity, SchemaVersionEntity],
-      migrations: [...transportMigrations, CreateCatalog1795400100000, KeepEventIds1797614000000],
+      migrations: [
+        ...transportMigrations,
+        CreateCatalog1795400100000,
+        KeepEventIds1797614000000,
+        AddSchemaSettings1798600000000,
+      ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),
   ],

@@ -4,22 +4,35 @@ import { DatabaseModule } from '../../database/database.module.js';
 import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
 import { TransportModule } from '../../kafka/transport/transport.module.js';
 import { PublishHttpRoute } from './http/publish-route.js';
+import { SchemaFaultsController } from './http/schema-faults.controller.js';
 import { PublishHandler } from './kafka/publish.handler.js';
+import { CreateSchemaFaults1798600000000 } from './persistence/migrations/1798600000000-create-schema-faults.js';
+import { SchemaFaultStore } from './persistence/schema-fault.store.js';
 import { CompiledSchemas } from './use-cases/compiled-schemas.js';
+import { CountSchemaFaults } from './use-cases/count-schema-faults.js';
+import { ListSchemaFaults } from './use-cases/list-schema-faults.js';
 import { PublishEvents } from './use-cases/publish-events.js';
 import { PublishMetrics } from './use-cases/publish-metrics.js';
 
-/** Publishes events. Only the module's transport uses the database. */
+/** Publishes events and counts their schema faults. Publishing does not need the database. */
 @Module({
   imports: [
     DatabaseModule.forModule({
       module: 'ingest',
       entities: [],
-      migrations: [...transportMigrations],
+      migrations: [...transportMigrations, CreateSchemaFaults1798600000000],
     }),
     TransportModule.forModule({ module: 'ingest' }),
   ],
-  controllers: [PublishHandler],
-  providers: [CompiledSchemas, PublishMetrics, PublishEvents, PublishHttpRoute],
+  controllers: [PublishHandler, SchemaFaultsController],
+  providers: [
+    CompiledSchemas,
+    PublishMetrics,
+    PublishEvents,
+    PublishHttpRoute,
+    CountSchemaFaults,
+    ListSchemaFaults,
+    SchemaFaultStore,
+  ],
 })
 export class IngestModule {}

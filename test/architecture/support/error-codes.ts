@@ -71,3 +71,21 @@ export function statusesIn(sources: readonly Source[]): ReadonlyMap<string, numb
 export function documentedStatus(markdown: string, code: string): number {
   return Number(markdown.split(`### \`${code}\``)[1]?.trimStart().slice(0, 3));
 }
+
+/** Finds settings that a code's section names, but the source of its message does not. */
+export function unnamedSettings(markdown: string, sources: readonly Source[]): readonly string[] {
+  const statements = sources.flatMap(({ text }) => text.split(/\n\n(?=\S)/));
+  return markdown
+    .split('### `')
+    .slice(1)
+    .flatMap((section) => {
+      const [code] = section.split('`');
+      const defining = statements.filter((text) => text.includes(`'${code}'`)).join();
+      const name = /class (\w+)/.exec(defining)?.[1];
+      const throwing = statements.filter((text) => text.includes(`new ${name}(`)).join();
+      const text = (defining + throwing).replaceAll(/\/\*\*.*?\*\//gs, '');
+      return (section.match(/MILLRACE_\w+/g) ?? [])
+        .filter((setting) => !text.includes(setting))
+        .map((setting) => `${code}: ${setting}`);
+    });
+}

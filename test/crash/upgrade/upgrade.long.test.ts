@@ -63,6 +63,15 @@ describe.each(cases)('an installation of %s, started with this release, %s', (re
     expect([...new Set(idsAt(receiver))].sort()).toEqual(idsUpTo(millrace.facts.events));
   });
 
+  it('still checks no schemas', async () => {
+    const settings = { checkSchemas: false, enforceSchemas: false, requireSchemas: false };
+    expect(await millrace.call('GET', '/v1/topics/orders')).toMatchObject(settings);
+    expect(await millrace.call('GET', '/v1/topics/orders/schema-faults')).toEqual({
+      checking: 'off',
+      faults: [],
+    });
+  });
+
   it('keeps secrets, headers and keys', async () => {
     const { facts } = millrace;
     const path = '/v1/subscriptions/paused';

@@ -35,6 +35,7 @@ type Urls = Partial<Record<ModuleName, string>>;
 function moduleOf(method: string, path: string): ModuleName {
   if (path.startsWith('/v1/streams/')) return 'streams';
   if (!path.startsWith('/v1/topics/')) return 'subscriptions';
+  if (path.endsWith('/schema-faults')) return 'ingest';
   return method === 'POST' && path.includes('/events') ? 'ingest' : 'catalog';
 }
 

@@ -82,7 +82,7 @@ export function limitsStory(millrace: () => MillraceClient): void {
     const allSay = (asked: typeof entries, code: string) =>
       Object.fromEntries(asked.map(({ name }) => [name, code]));
 
-    it('allows only the probes without a key', async () => {
+    it('allows only the probes and the API documents without a key', async () => {
       const keyed = entries.filter(({ scope }) => scope !== 'open');
       const answers = await answersOf(keyed, ({ ask }) => ask(null, world.own));
       expect(answers).toEqual(allSay(keyed, 'AUTH.KEY_MISSING'));

@@ -81,8 +81,8 @@ export function queuesStory(millrace: () => MillraceClient): void {
 
       const publisher = millrace().as(await millrace().createKey({ scopes: ['publish'] }));
       const denied = problem(403, 'AUTH.SCOPE_MISSING');
-      expect(await publisher.call('GET', purge.headers.get('location')!)).toMatchObject(denied);
-      expect(await consumer.call('GET', redrive.headers.get('location')!)).toMatchObject(denied);
+      expect(await publisher.call('GET', purge.location!)).toMatchObject(denied);
+      expect(await consumer.call('GET', redrive.location!)).toMatchObject(denied);
     });
 
     it('has moved when it responds to a seek, and rejects earlier receipts', async () => {

@@ -43,7 +43,7 @@ async function useNewThings(millrace: MillraceClient, round: number): Promise<re
 
 /** Registers a schema, which must apply to the next event. */
 async function useNewSchema(millrace: MillraceClient, round: number): Promise<readonly string[]> {
-  const topic = await millrace.createTopic({ enforceSchemas: true }, uniqueName(`held-${round}`));
+  const topic = await millrace.createTopic({ requireSchemas: true }, uniqueName(`held-${round}`));
   const schema = { type: 'object', required: ['total'] };
   await millrace.must('PUT', `/v1/topics/${topic}/schemas/paid`, { json: { schema } });
   const path = `/v1/topics/${topic}/events?type=paid`;

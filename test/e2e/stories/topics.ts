@@ -3,6 +3,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { publishEvents } from '../../../src/kafka/contracts/ingest.contracts.js';
 import { uniqueName, type MillraceClient, type Published } from '../../support/client.js';
 import { createKafkaTopic } from '../../support/create-kafka-topic.js';
+import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
 import { Receiver } from '../../support/receiver.js';
 
@@ -107,7 +108,38 @@ export function topicsStory(millrace: () => MillraceClient): void {
         millrace().call('POST', `/v1/topics/${name}/events?type=${type}`, { json: data });
       expect((await send({ total: 12.5 }, 'order.paid')).status).toBe(202);
       expect((await send({ total: 'much' }, 'order.paid')).status).toBe(400);
-      expect((await send({ total: 1 }, 'order.sent')).status).toBe(400);
+      expect((await send({ total: 1 }, 'order.sent')).status).toBe(202);
+      expect(await millrace().must('GET', `/v1/topics/${name}/schema-faults`)).toMatchObject({
+        checking: 'enforce',
+        faults: [{ type: 'order.sent', reason: 'missing', count: 1 }],
+      });
+      await millrace().createTopic({ requireSchemas: true }, name);
+      await eventually(
+        () => send({ total: 1 }, 'order.sent'),
+        ({ body }) => body['code'] === 'INGEST.SCHEMA_MISSING',
+      );
+    });
+
+    it('say whether they check a registered schema', async () => {
+      const name = await millrace().createTopic();
+      const path = `/v1/topics/${name}/schemas/order.paid`;
+      const json = { schema: true, compatibility: 'BACKWARD_LENIENT' };
+      const { checking, notice } = await millrace().must('PUT', path, { json });
+      expect([checking, notice]).toEqual(['off', expect.stringContaining('checkSchemas')]);
+      await millrace().createTopic({ checkSchemas: true }, name);
+      expect(await millrace().must('GET', path)).toMatchObject({ checking: 'check' });
+    });
+
+    it('are listed for the keys that may read them', async () => {
+      const [name] = await Promise.all([millrace().createTopic(), millrace().createTopic()]);
+      const list = async (rights: Record<string, unknown>) =>
+        (await millrace().call('GET', '/v1/topics', { key: await millrace().createKey(rights) }))
+          .body;
+      expect(await list({ scopes: ['consume'], topics: [name] })).toMatchObject({
+        data: [{ name }],
+      });
+      expect(await list({ scopes: ['consume'], subscriptions: ['a'] })).toMatchObject({ data: [] });
+      expect(await list({ scopes: ['publish'] })).toMatchObject({ code: 'AUTH.SCOPE_MISSING' });
     });
   });
 }

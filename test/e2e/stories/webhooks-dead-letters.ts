@@ -129,11 +129,11 @@ export function webhookDeadLettersStory(millrace: () => MillraceClient): void {
     it('is redriven by an operation, whose URL is returned at once', async () => {
       const { subscription } = await buried({ retry: once }, 'a1');
       const path = `${subscription.path}/dead-letters/redrive`;
-      const { status, headers, body } = await millrace().call('POST', path);
+      const { status, location, body } = await millrace().call('POST', path);
       expect(status).toBe(202);
-      expect(headers.get('location')).toBe(`/v1/operations/${String(body['id'])}`);
+      expect(location).toBe(`/v1/operations/${String(body['id'])}`);
       expect(body).toMatchObject({ type: 'redrive', total: 1, finishedAt: null });
-      const done = () => millrace().must('GET', headers.get('location') ?? '');
+      const done = () => millrace().must('GET', location ?? '');
       await eventually(done, (operation) => operation['status'] === 'done');
     });
 

@@ -6,7 +6,7 @@ import { eventually } from '../../support/eventually.js';
 export function finished(millrace: MillraceClient, started: Answer): Promise<OperationState> {
   expect(started).toMatchObject({ status: 202 });
   return eventually(
-    () => millrace.must<OperationState>('GET', started.headers.get('location')!),
+    () => millrace.must<OperationState>('GET', started.location!),
     ({ status }) => status === 'done',
   );
 }

@@ -19,7 +19,7 @@ describe('API keys in Kafka', () => {
   afterAll(() => bed.stop());
 
   const statusOf = async (client: MillraceClient, key: string) =>
-    (await client.call('GET', '/openapi.json', { key })).status;
+    (await client.call('GET', '/metrics', { key })).status;
 
   it("are valid only with the installation's signature", async () => {
     const key = newApiKey();

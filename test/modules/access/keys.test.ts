@@ -36,7 +36,7 @@ describe('API keys', () => {
 
   /** The other process's response status for a key: 200 if it is valid. */
   const statusElsewhere = async (key: string) =>
-    (await other.call('GET', '/openapi.json', { key })).status;
+    (await other.call('GET', '/metrics', { key })).status;
 
   it('are returned once and stored as a hash', async () => {
     const id = uniqueName('key');
@@ -203,7 +203,7 @@ describe('API keys', () => {
   it('work in a process that starts later', async () => {
     const { key } = await create();
     const late = await bed.start();
-    expect((await late.call('GET', '/openapi.json', { key })).status).toBe(200);
+    expect((await late.call('GET', '/metrics', { key })).status).toBe(200);
   });
 
   it('appear only in the OpenAPI document of the access module', async () => {

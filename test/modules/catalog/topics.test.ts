@@ -43,7 +43,9 @@ describe('topics', () => {
       managed: true,
       kafkaTopicId: topic?.id,
       partitions: 4,
+      checkSchemas: false,
       enforceSchemas: false,
+      requireSchemas: false,
       maxEventBytes: 1_000_000,
     });
     expect((await call('GET', name)).body).toEqual(answer.body);

@@ -5,10 +5,11 @@ import { Client } from 'pg';
 import { migrateSchema } from '../../../src/database/migrate-schema.js';
 import { CreateCatalog1795400100000 } from '../../../src/modules/catalog/persistence/migrations/1795400100000-create-catalog.js';
 import { KeepEventIds1797614000000 } from '../../../src/modules/catalog/persistence/migrations/1797614000000-keep-event-ids.js';
+import { AddSchemaSettings1798600000000 } from '../../../src/modules/catalog/persistence/migrations/1798600000000-add-schema-settings.js';
 import { freshDatabase } from '../../support/fresh-database.js';
 
 describe('topics of an earlier release', () => {
-  it('keep the ids of events that were stored without one', async () => {
+  it.each([false, true])('keep event ids and the meaning of enforceSchemas %s', async (on) => {
     const database = await freshDatabase();
     const schema = { module: 'catalog', entities: [] };
     await migrateSchema(database.url, { ...schema, migrations: [CreateCatalog1795400100000] });
@@ -18,13 +19,19 @@ describe('topics of an earlier release', () => {
       await client.query(
         `INSERT INTO catalog.topics (uid, name, status, managed, kafka_topic_id, partitions,
            enforce_schemas, max_event_bytes, missing, version, created_at)
-         VALUES ($1, 'orders', 'active', true, 'an-id', 1, false, 1, false, 1, now())`,
-        [randomUUID()],
+         VALUES ($1, 'orders', 'active', true, 'an-id', 1, $2, 1, false, 1, now())`,
+        [randomUUID(), on],
       );
-      const migrations = [CreateCatalog1795400100000, KeepEventIds1797614000000];
+      const migrations = [
+        CreateCatalog1795400100000,
+        KeepEventIds1797614000000,
+        AddSchemaSettings1798600000000,
+      ];
       await migrateSchema(database.url, { ...schema, migrations });
-      const { rows } = await client.query(`SELECT former_ids_of FROM catalog.topics`);
-      expect(rows).toEqual([{ former_ids_of: 'an-id' }]);
+      const { rows } = await client.query(`SELECT * FROM catalog.topics`);
+      expect(rows).toMatchObject([
+        { former_ids_of: 'an-id', check_schemas: on, require_schemas: on },
+      ]);
     } finally {
       await client.end();
       await database.drop();

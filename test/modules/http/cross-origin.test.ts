@@ -56,6 +56,8 @@ describe('a page of another origin', () => {
     expect(answer.headers.get('access-control-allow-origin')).toBe(SHOP);
     expect(answer.headers.get('access-control-allow-methods')).toContain('PUT');
     expect(answer.headers.get('access-control-allow-headers')).toBe('authorization,ce-type');
-    expect((await preflight(path, 'https://evil.example')).status).toBe(405);
+    const refused = await preflight(path, 'https://evil.example');
+    expect(refused.status).toBe(403);
+    expect(await refused.text()).toContain('MILLRACE_HTTP_ALLOW_ORIGINS');
   });
 });

@@ -4,6 +4,7 @@ import { messageId } from '../../../src/events/message-id.js';
 import type { TopicState } from '../../../src/kafka/contracts/catalog.contracts.js';
 import { LogOverloaded, LogUnavailable } from '../../../src/kafka/log/log.errors.js';
 import { IngestApp } from './ingest-app.js';
+import { schemaChecks } from './schema-checks.js';
 
 const structured = 'application/cloudevents+json';
 const batch = 'application/cloudevents-batch+json';
@@ -196,27 +197,18 @@ describe('publishing over REST', () => {
     expect(tenants).toEqual(['acme', 'acme']);
   });
 
-  it('checks events against the newest schema if the topic enforces schemas', async () => {
-    const strict = await app.createTopic({ enforceSchemas: true });
-    const send = (data: unknown, type = 'order.created') =>
-      app.publish(strict.name, JSON.stringify(eventOf('1', { type, data })), { type: structured });
-    expect((await send({ total: 1 })).body['code']).toBe('INGEST.SCHEMA_MISSING');
-    const first = app.putSchema(strict, 'order.created', {
-      type: 'object',
-      properties: { total: { type: 'number' } },
-    });
-    expect((await send({ total: 1 })).status).toBe(202);
-    expect((await send({ total: 'one' })).body).toMatchObject({
-      code: 'INGEST.SCHEMA_MISMATCH',
-      errors: [{ path: '/total' }],
-    });
-    app.putSchema(strict, 'order.created', { type: 'object', required: ['currency'] }, first);
-    expect((await send({ total: 1 })).body['code']).toBe('INGEST.SCHEMA_MISMATCH');
-    app.putSchema(strict, '*', { type: 'string' });
-    expect((await send('text', 'anything')).status).toBe(202);
-    expect((await send({ currency: 'EUR' })).status).toBe(202);
-    await app.log.admin.deleteTopic(strict.name);
+  it('takes tenant, time and extensions of plain JSON from the query', async () => {
+    const query = '?tenant=acme&time=2026-01-02T03:04:05Z&ext.region=eu';
+    const { key } = app.createKey({ tenant: 'rival' });
+    const foreign = await app.publish(topic.name, '1', { query, key });
+    expect(foreign.body['code']).toBe('INGEST.TENANT_MISMATCH');
+    await app.publish(topic.name, '1', { query });
+    expect(await app.stored(topic.name)).toMatchObject([
+      { headers: { ce_tenant: 'acme', ce_time: '2026-01-02T03:04:05Z', ce_region: 'eu' } },
+    ]);
   });
+
+  describe('with schemas', () => schemaChecks(() => app));
 
   it('returns 429 if too many events are waiting for Kafka', async () => {
     const { publisher } = app.log;

@@ -58,7 +58,7 @@ describe('the operations of a webhook subscription', () => {
     expect(question).toEqual({ subscriptionUid: webhook.uid, operationId, ids, filter });
     expect([answer.status, answer.body]).toEqual([202, started('redrive', operationId)]);
     expect(operationId).toMatch(/^op-webhook-/);
-    expect(answer.headers.get('location')).toBe(`/v1/operations/${operationId}`);
+    expect(answer.location).toBe(`/v1/operations/${operationId}`);
   });
 
   it.each([
@@ -81,11 +81,8 @@ describe('the operations of a webhook subscription', () => {
       { partition: 0, offset: 3 },
       { partition: 0, offset: 4 },
     ];
-    const { status, headers, body } = await call('POST', 'resend', { events });
-    expect([status, headers.get('location')]).toEqual([
-      202,
-      `/v1/operations/${String(body['id'])}`,
-    ]);
+    const { status, location, body } = await call('POST', 'resend', { events });
+    expect([status, location]).toEqual([202, `/v1/operations/${String(body['id'])}`]);
     expect(app.webhooks.asked(webhookRequests.resend)).toEqual([
       { subscriptionUid: webhook.uid, operationId: body['id'], events },
     ]);
@@ -101,7 +98,7 @@ describe('the operations of a webhook subscription', () => {
     const { operationId } = question;
     expect(question).toEqual({ subscriptionUid: webhook.uid, operationId, messageIds });
     expect([answer.status, answer.body]).toEqual([202, started('retry', operationId)]);
-    expect(answer.headers.get('location')).toBe(`/v1/operations/${operationId}`);
+    expect(answer.location).toBe(`/v1/operations/${operationId}`);
   });
 
   it.each([[{ messageIds: [] }], [{ messageIds: [1] }]])('reject a retry of %j', async (body) => {

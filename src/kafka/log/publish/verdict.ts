@@ -55,7 +55,9 @@ const denied: ReadonlySet<number> = new Set([
 export const judge = (errorCode: number, topic: string, perhapsStored: boolean): Verdict => {
   if (errorCode === code.NONE) return { kind: 'stored' };
   if (tooLarge.has(errorCode)) {
-    const error = new LogRecordTooLarge(`The record is too large for topic ${topic}.`);
+    const error = new LogRecordTooLarge(
+      `The record is too large for topic ${topic}. Raise its max.message.bytes.`,
+    );
     return { kind: 'rejected', error };
   }
   if (invalid.has(errorCode)) {

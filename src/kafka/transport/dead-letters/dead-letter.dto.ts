@@ -1,5 +1,7 @@
 import { ApiProperty, ApiPropertyOptional } from '@nestjs/swagger';
 import { ArrayMaxSize, ArrayMinSize, IsArray, IsOptional, IsString } from 'class-validator';
+import { pageViewOf } from '../../../common/http/fields.js';
+import { objectSchema } from '../../../common/openapi/object-schema.js';
 import type { ModuleDeadLetter } from './dead-letter.js';
 import type { RedriveResult } from './redrive-module-dead-letters.js';
 
@@ -57,4 +59,24 @@ export const showResults = (results: readonly RedriveResult[]) => ({
       ? { index, id, ok: true }
       : { index, id, problem: { code: error.code, detail: error.message, ...error.details } },
   ),
+});
+
+/** A page of a module's dead letters. */
+export class ModuleDeadLetterPageView extends pageViewOf(DeadLetterView) {}
+
+/** OpenAPI schema of `showResults`. */
+export const resultsSchema = objectSchema({
+  results: {
+    type: 'array',
+    items: {
+      type: 'object',
+      required: ['index', 'id'],
+      properties: {
+        index: { type: 'integer' },
+        id: { type: 'string' },
+        ok: { type: 'boolean' },
+        problem: { type: 'object' },
+      },
+    },
+  },
 });

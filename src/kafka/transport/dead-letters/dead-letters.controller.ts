@@ -1,10 +1,12 @@
 import { Body, Controller, Get, HttpCode, Param, Post, Query } from '@nestjs/common';
-import { ApiTags } from '@nestjs/swagger';
+import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 import { DeclareScope } from '../../../common/http/route-access.js';
 import { PageQuery } from '../../../common/http/page-query.js';
 import { mapPage, type Page } from '../../../common/paging.js';
 import {
+  ModuleDeadLetterPageView,
   RedriveInput,
+  resultsSchema,
   showDeadLetter,
   showResults,
   type DeadLetterView,
@@ -26,6 +28,7 @@ export class DeadLettersController {
   /** Waiting dead letters, oldest first, without their payloads. */
   @Get()
   @DeclareScope('admin')
+  @ApiOkResponse({ type: ModuleDeadLetterPageView })
   async list(
     @Param('module') module: string,
     @Query() query: PageQuery,
@@ -38,6 +41,7 @@ export class DeadLettersController {
   @Post('redrive')
   @HttpCode(200)
   @DeclareScope('admin')
+  @ApiOkResponse({ schema: resultsSchema })
   async redrive(@Param('module') module: string, @Body() input: RedriveInput) {
     const results = await this.redriveDeadLetters.execute(module, input.ids, REDRIVE_AT_MOST);
     return showResults(results);

@@ -17,7 +17,8 @@ export class ListModuleDeadLetters {
    */
   async execute(module: string, limit: number, cursor?: string): Promise<Page<ModuleDeadLetter>> {
     const transport = this.registry.find(module);
-    if (transport === undefined) throw new ModuleNotHere(`This process does not run ${module}.`);
+    if (transport === undefined)
+      throw new ModuleNotHere(`This process does not have ${module} in MILLRACE_MODULES.`);
     const after = cursor === undefined ? -1 : Number(decodePageCursor(cursor, 1)[0]);
     const found: PlacedLetter[] = [];
     for await (const placed of transport.deadLetters.waiting(after + 1)) {

@@ -32,7 +32,8 @@ export class RedriveModuleDeadLetters {
     limit: number,
   ): Promise<readonly RedriveResult[]> {
     const transport = this.registry.find(module);
-    if (transport === undefined) throw new ModuleNotHere(`This process does not run ${module}.`);
+    if (transport === undefined)
+      throw new ModuleNotHere(`This process does not have ${module} in MILLRACE_MODULES.`);
     const wanted = ids && new Set(ids);
     const results = new Map<string, RedriveResult>();
     for await (const { letter } of transport.deadLetters.waiting()) {

@@ -9,13 +9,7 @@ import {
   Post,
   Query,
 } from '@nestjs/common';
-import {
-  ApiCreatedResponse,
-  ApiNoContentResponse,
-  ApiOkResponse,
-  ApiOperation,
-  ApiTags,
-} from '@nestjs/swagger';
+import { ApiCreatedResponse, ApiNoContentResponse, ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
 import { PageQuery } from '../../../common/http/page-query.js';
@@ -41,7 +35,6 @@ export class KeysController {
   @Post()
   @RequireScope('admin')
   @Header('cache-control', 'no-store')
-  @ApiOperation({ summary: 'Create a key. Only this response contains it.' })
   @ApiCreatedResponse({ type: CreatedKeyView })
   async create(@Body() body: CreateKeyBody): Promise<CreatedKeyView> {
     const { record, key } = await this.createKey.execute(body.id, {
@@ -55,7 +48,6 @@ export class KeysController {
 
   @Get()
   @RequireScope('admin')
-  @ApiOperation({ summary: 'List keys by id.' })
   @ApiOkResponse({ type: KeyPageView })
   async list(@Query() { limit, cursor }: PageQuery): Promise<KeyPageView> {
     return mapPage(await this.listKeys.execute(limit, cursor), keyView);
@@ -63,7 +55,6 @@ export class KeysController {
 
   @Get(':id')
   @RequireScope('admin')
-  @ApiOperation({ summary: "Read a key's rights." })
   @ApiOkResponse({ type: KeyView })
   async read(@Param('id') id: string): Promise<KeyView> {
     return keyView(await this.getKey.execute(id));
@@ -72,7 +63,6 @@ export class KeysController {
   @Delete(':id')
   @RequireScope('admin')
   @HttpCode(204)
-  @ApiOperation({ summary: 'Revoke a key. It stops working everywhere within a second.' })
   @ApiNoContentResponse()
   async revoke(@Param('id') id: string): Promise<void> {
     await this.keys.remove(id);

@@ -1,9 +1,10 @@
 import { errorClass } from '../../../common/errors/millrace-error.js';
+import { certificateAdvice } from '../../../common/net/certificate-advice.js';
 
 /** The store gave no answer, or one that says to try again. */
 export class StoreUnavailable extends errorClass('FILES.STORE_UNAVAILABLE', 'unavailable') {
   constructor(cause: string) {
-    super(`A request to the store failed (${cause}).`);
+    super(`A request to the store failed (${cause}).${certificateAdvice(cause)}`);
   }
 }
 

@@ -5,7 +5,7 @@ export class SpoolFailed extends errorClass('BATCHES.SPOOL_FAILED', 'unavailable
   constructor(cause: unknown) {
     const { code } = cause as { code?: string };
     super(
-      `Millrace could not collect a file in its data directory${code ? ` (${code})` : ''}. Its log gives the cause.`,
+      `Millrace could not collect a file in MILLRACE_DATA_DIR${code ? ` (${code})` : ''}. Its log gives the cause.`,
       {},
       { cause },
     );

@@ -84,3 +84,13 @@ export class CompatibilityUndecidable extends errorClass(
   'CATALOG.COMPATIBILITY_UNDECIDABLE',
   'conflict',
 ) {}
+
+/** A request turns a schema setting on, and turns off one that it includes. */
+export class SchemaSettingsConflict extends errorClass(
+  'CATALOG.SCHEMA_SETTINGS_CONFLICT',
+  'invalid',
+) {
+  constructor(on: string, off: string) {
+    super(`"${on}": true contradicts "${off}": false. Send only one of them.`);
+  }
+}

@@ -5,6 +5,7 @@ import {
   ReplicationFixed,
   TopicNotManaged,
 } from './catalog.errors.js';
+import { schemaSettings } from './schema-settings.js';
 import {
   DEFAULT_MAX_EVENT_BYTES,
   DEFAULT_PARTITIONS,
@@ -61,14 +62,16 @@ export const newTopicSettings = (
   | 'replicationFactor'
   | 'retentionSeconds'
   | 'retentionBytes'
+  | 'checkSchemas'
   | 'enforceSchemas'
+  | 'requireSchemas'
   | 'maxEventBytes'
 > => ({
   partitions: input.partitions ?? DEFAULT_PARTITIONS,
   replicationFactor: input.replicationFactor ?? null,
   retentionSeconds: input.retentionSeconds ?? null,
   retentionBytes: input.retentionBytes ?? null,
-  enforceSchemas: input.enforceSchemas ?? false,
+  ...schemaSettings(input),
   maxEventBytes: input.maxEventBytes ?? DEFAULT_MAX_EVENT_BYTES,
 });
 

@@ -37,7 +37,9 @@ export interface Topic {
   readonly replicationFactor: number | null;
   readonly retentionSeconds: number | null;
   readonly retentionBytes: number | null;
+  readonly checkSchemas: boolean;
   readonly enforceSchemas: boolean;
+  readonly requireSchemas: boolean;
   readonly maxEventBytes: number;
   /** The topic was deleted in Kafka. */
   readonly missing: boolean;
@@ -53,7 +55,9 @@ export const topicStateOf = (topic: Topic): TopicState => ({
   formerIdsOf: topic.formerIdsOf,
   partitions: topic.partitions,
   managed: topic.managed,
+  checkSchemas: topic.checkSchemas,
   enforceSchemas: topic.enforceSchemas,
+  requireSchemas: topic.requireSchemas,
   maxEventBytes: topic.maxEventBytes,
   createdAt: topic.createdAt.toISOString(),
 });

@@ -3,11 +3,23 @@ import { ApiProperty } from '@nestjs/swagger';
 import { pageViewOf } from '../../../common/http/fields.js';
 import {
   compatibilityModes,
+  schemaCheckings,
   type CompatibilityMode,
+  type SchemaChecking,
 } from '../../../kafka/contracts/catalog.contracts.js';
 import type { SchemaDocument, SchemaSubject } from '../domain/event-schema.js';
 import type { FoundSchema } from '../use-cases/get-schema.js';
 import { anyJsonSchema } from './schema.body.js';
+
+const notices: Readonly<Record<SchemaChecking, string>> = {
+  off: 'Millrace checks no events of this topic. Set checkSchemas on the topic to count faults, or enforceSchemas to reject them.',
+  check:
+    "Millrace rejects no events, and counts faults in the topic's schema-faults. Set enforceSchemas on the topic to reject them.",
+  enforce:
+    'Millrace rejects events that do not match the newest schema of their type. It accepts types without a schema.',
+  require:
+    'Millrace rejects events that do not match the newest schema of their type, and types without a schema.',
+};
 
 export class SchemaView {
   @ApiProperty({ format: 'uuid' })
@@ -36,6 +48,12 @@ export class SchemaView {
 
   @ApiProperty({ format: 'date-time', description: 'When the version was registered.' })
   readonly createdAt!: string;
+
+  @ApiProperty({ enum: schemaCheckings, description: "The topic's strictest schema setting." })
+  readonly checking!: SchemaChecking;
+
+  @ApiProperty({ description: 'Explains `checking` to people; may change.' })
+  readonly notice!: string;
 }
 
 /** An event type without its schema, which may be large. */
@@ -57,7 +75,7 @@ export class SchemaSummaryView {
 export class SchemaPageView extends pageViewOf(SchemaSummaryView) {}
 
 /** Shows a version of a schema. */
-export const schemaView = ({ subject, version }: FoundSchema): SchemaView => ({
+export const schemaView = ({ subject, version, checking }: FoundSchema): SchemaView => ({
   uid: subject.uid,
   topic: subject.topic,
   type: subject.type,
@@ -66,6 +84,8 @@ export const schemaView = ({ subject, version }: FoundSchema): SchemaView => ({
   compatibility: subject.compatibility,
   schema: version.schema,
   createdAt: version.createdAt.toISOString(),
+  checking,
+  notice: notices[checking],
 });
 
 /** Shows an event type that has schemas. */

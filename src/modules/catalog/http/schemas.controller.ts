@@ -1,5 +1,5 @@
 import { Body, Controller, Get, Headers, Param, Put, Query, Res } from '@nestjs/common';
-import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
+import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
@@ -32,7 +32,6 @@ export class SchemasController {
 
   @Get()
   @RequireScope('manage')
-  @ApiOperation({ summary: 'List the event types that have a schema.' })
   @ApiResponse({ status: 200, type: SchemaPageView })
   async list(
     @CurrentPrincipal() principal: Principal,
@@ -45,7 +44,6 @@ export class SchemasController {
 
   @Get(':type')
   @RequireScope('manage')
-  @ApiOperation({ summary: 'Read the newest schema of an event type.' })
   @ApiResponse({ status: 200, type: SchemaView })
   async newest(
     @CurrentPrincipal() principal: Principal,
@@ -58,7 +56,6 @@ export class SchemasController {
 
   @Get(':type/:version')
   @RequireScope('manage')
-  @ApiOperation({ summary: 'Read a version of a schema.' })
   @ApiResponse({ status: 200, type: SchemaView })
   async read(
     @CurrentPrincipal() principal: Principal,
@@ -72,7 +69,6 @@ export class SchemasController {
 
   @Put(':type')
   @RequireScope('manage')
-  @ApiOperation({ summary: 'Register a schema. Repeating the newest one changes nothing.' })
   @ApiResponse({ status: 201, type: SchemaView, description: 'A new version was created.' })
   @ApiResponse({ status: 200, type: SchemaView })
   async put(
@@ -88,9 +84,6 @@ export class SchemasController {
 
   @Put(':type/:version')
   @RequireScope('manage')
-  @ApiOperation({
-    summary: 'Register a schema as the next version, or repeat an existing version.',
-  })
   @ApiResponse({ status: 201, type: SchemaView, description: 'A new version was created.' })
   @ApiResponse({ status: 200, type: SchemaView })
   async putVersion(

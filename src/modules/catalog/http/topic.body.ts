@@ -31,12 +31,25 @@ export class TopicBody implements TopicInput {
   readonly retentionBytes?: number;
 
   @ApiPropertyOptional({
-    default: false,
-    description: 'Reject events without a schema and events that do not match theirs.',
+    description: 'Count the schema faults of stored events. Off in a new topic.',
+  })
+  @IsOptional()
+  @IsBoolean()
+  readonly checkSchemas?: boolean;
+
+  @ApiPropertyOptional({
+    description: 'Reject events that do not match their schema. Includes `checkSchemas`.',
   })
   @IsOptional()
   @IsBoolean()
   readonly enforceSchemas?: boolean;
+
+  @ApiPropertyOptional({
+    description: 'Reject events whose type has no schema. Includes `enforceSchemas`.',
+  })
+  @IsOptional()
+  @IsBoolean()
+  readonly requireSchemas?: boolean;
 
   @OptionalInteger({
     ...limits.maxEventBytes,

@@ -32,7 +32,13 @@ export class TopicView {
   readonly retentionBytes!: number | null;
 
   @ApiProperty()
+  readonly checkSchemas!: boolean;
+
+  @ApiProperty()
   readonly enforceSchemas!: boolean;
+
+  @ApiProperty()
+  readonly requireSchemas!: boolean;
 
   @ApiProperty()
   readonly maxEventBytes!: number;
@@ -55,7 +61,9 @@ export const topicView = (topic: Topic): TopicView => ({
   replicationFactor: topic.replicationFactor,
   retentionSeconds: topic.retentionSeconds,
   retentionBytes: topic.retentionBytes,
+  checkSchemas: topic.checkSchemas,
   enforceSchemas: topic.enforceSchemas,
+  requireSchemas: topic.requireSchemas,
   maxEventBytes: topic.maxEventBytes,
   createdAt: topic.createdAt.toISOString(),
 });

@@ -10,7 +10,7 @@ import {
   Query,
   Res,
 } from '@nestjs/common';
-import { ApiNoContentResponse, ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
+import { ApiNoContentResponse, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
@@ -18,6 +18,7 @@ import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
 import { etagOf } from '../../../common/etag.js';
 import { PageQuery } from '../../../common/http/page-query.js';
+import { DeclareScope } from '../../../common/http/route-access.js';
 import { mapPage } from '../../../common/paging.js';
 import type { Topic } from '../domain/topic.js';
 import { DeleteTopic } from '../use-cases/delete-topic.js';
@@ -42,9 +43,9 @@ export class TopicsController {
     private readonly deleteTopic: DeleteTopic,
   ) {}
 
+  /** Two scopes allow this, so the use case checks them. */
   @Get()
-  @RequireScope('manage')
-  @ApiOperation({ summary: 'List topics by name.' })
+  @DeclareScope()
   @ApiResponse({ status: 200, type: TopicPageView })
   async list(
     @CurrentPrincipal() principal: Principal,
@@ -55,7 +56,6 @@ export class TopicsController {
 
   @Get(':topic')
   @RequireScope('manage')
-  @ApiOperation({ summary: 'Read a topic with its current state in Kafka.' })
   @ApiResponse({ status: 200, type: TopicView })
   async read(
     @CurrentPrincipal() principal: Principal,
@@ -67,7 +67,6 @@ export class TopicsController {
 
   @Put(':topic')
   @RequireScope('manage')
-  @ApiOperation({ summary: 'Create a topic, adopt one from Kafka, or change one.' })
   @ApiResponse({ status: 201, type: TopicView, description: 'The topic was created or adopted.' })
   @ApiResponse({ status: 200, type: TopicView })
   async put(
@@ -85,9 +84,6 @@ export class TopicsController {
   @Delete(':topic')
   @RequireScope('manage')
   @HttpCode(204)
-  @ApiOperation({
-    summary: 'Delete a topic with its events, or remove an adopted one from the catalog.',
-  })
   @ApiNoContentResponse()
   async remove(
     @CurrentPrincipal() principal: Principal,

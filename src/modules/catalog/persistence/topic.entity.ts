@@ -41,8 +41,14 @@ export class TopicEntity implements Topic {
   @Column('bigint', { name: 'retention_bytes', nullable: true, transformer: bigint })
   retentionBytes!: number | null;
 
+  @Column('boolean', { name: 'check_schemas' })
+  checkSchemas!: boolean;
+
   @Column('boolean', { name: 'enforce_schemas' })
   enforceSchemas!: boolean;
+
+  @Column('boolean', { name: 'require_schemas' })
+  requireSchemas!: boolean;
 
   @Column('int', { name: 'max_event_bytes' })
   maxEventBytes!: number;

@@ -5,6 +5,7 @@ import { topicsState, type TopicInput } from '../../../kafka/contracts/catalog.c
 import { InjectUnitOfWork } from '../../../kafka/transport/outbox/inject-unit-of-work.decorator.js';
 import { UnitOfWork } from '../../../kafka/transport/outbox/unit-of-work.js';
 import { TopicBusy, TopicMissingInKafka } from '../domain/catalog.errors.js';
+import { schemaSettings } from '../domain/schema-settings.js';
 import { planKafkaChange, requireSameInKafka } from '../domain/topic-change.js';
 import { differs, topicStateOf, withFacts, type KafkaFacts, type Topic } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
@@ -24,7 +25,7 @@ export class ChangeTopic {
 
   /**
    * @throws PreconditionFailed, TopicNotManaged, TopicMissingInKafka, PartitionsCannotShrink,
-   *   ReorderNotAllowed, ReplicationFixed
+   *   ReorderNotAllowed, ReplicationFixed, SchemaSettingsConflict
    * @throws TopicBusy if the topic was deleted meanwhile
    */
   async execute(uid: string, input: TopicInput, ifMatch: string | undefined): Promise<Topic> {
@@ -34,7 +35,7 @@ export class ChangeTopic {
       requireIfMatch(ifMatch, topic);
       const wanted: Topic = {
         ...topic,
-        enforceSchemas: input.enforceSchemas ?? topic.enforceSchemas,
+        ...schemaSettings(input, topic),
         maxEventBytes: input.maxEventBytes ?? topic.maxEventBytes,
       };
       const changed = withFacts(wanted, await this.changeInKafka(wanted, input));

@@ -1,15 +1,20 @@
 import { Injectable } from '@nestjs/common';
 
 import type { Principal } from '../../../auth/principal.js';
+import {
+  schemaCheckingOf,
+  type SchemaChecking,
+} from '../../../kafka/contracts/catalog.contracts.js';
 import { SchemaNotFound } from '../domain/catalog.errors.js';
 import type { SchemaSubject, SchemaVersion } from '../domain/event-schema.js';
 import { SchemaStore } from '../persistence/schema.store.js';
 import { GetTopic } from './get-topic.js';
 
-/** A version of a schema with its subject. */
+/** A version of a schema with its subject, and how its topic uses schemas. */
 export interface FoundSchema {
   readonly subject: SchemaSubject;
   readonly version: SchemaVersion;
+  readonly checking: SchemaChecking;
 }
 
 /** Reads the newest version of a schema, or a given one. */
@@ -27,8 +32,8 @@ export class GetSchema {
     type: string,
     number?: number,
   ): Promise<FoundSchema> {
-    const { uid } = await this.getTopic.stored(principal, topic);
-    const subject = await this.schemas.find(uid, type);
+    const stored = await this.getTopic.stored(principal, topic);
+    const subject = await this.schemas.find(stored.uid, type);
     const version =
       subject && (await this.schemas.findVersion(subject.uid, number ?? subject.newest));
     if (subject === undefined || version === undefined)
@@ -37,6 +42,6 @@ export class GetSchema {
         type,
         ...(number === undefined ? {} : { version: number }),
       });
-    return { subject, version };
+    return { subject, version, checking: schemaCheckingOf(stored) };
   }
 }

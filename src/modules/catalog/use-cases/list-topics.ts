@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
+import { hasScope, requireScope } from '../../../auth/permissions.js';
 import type { Principal } from '../../../auth/principal.js';
 import { decodePageCursor, pageOf, type Page } from '../../../common/paging.js';
 import type { Topic } from '../domain/topic.js';
@@ -10,12 +11,13 @@ import { TopicStore } from '../persistence/topic.store.js';
 export class ListTopics {
   constructor(private readonly topics: TopicStore) {}
 
-  /** @throws PageCursorInvalid */
+  /** @throws ScopeMissing without `consume` or `manage`, PageCursorInvalid */
   async execute(
     principal: Principal,
     limit: number,
     cursor: string | undefined,
   ): Promise<Page<Topic>> {
+    if (!hasScope(principal, 'manage')) requireScope(principal, 'consume');
     const afterName = cursor === undefined ? undefined : String(decodePageCursor(cursor, 1)[0]);
     const rows = await this.topics.list({ names: principal.topics, afterName, limit: limit + 1 });
     return pageOf(rows, limit, ({ name }) => [name]);

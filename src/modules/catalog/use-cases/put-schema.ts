@@ -5,7 +5,7 @@ import { CLOCK, type Clock } from '../../../common/clock.js';
 import { requireIfMatch } from '../../../common/etag.js';
 import { newUid } from '../../../common/ids.js';
 import { compileSchema } from '../../../events/schema/compile-schema.js';
-import { schemasState } from '../../../kafka/contracts/catalog.contracts.js';
+import { schemaCheckingOf, schemasState } from '../../../kafka/contracts/catalog.contracts.js';
 import { InjectUnitOfWork } from '../../../kafka/transport/outbox/inject-unit-of-work.decorator.js';
 import type { UnitOfWorkTransaction } from '../../../kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '../../../kafka/transport/outbox/unit-of-work.js';
@@ -41,6 +41,8 @@ export interface PutSchemaResult extends FoundSchema {
   readonly created: boolean;
 }
 
+type Registered = Omit<PutSchemaResult, 'checking'>;
+
 const fits: Fits = (schema, document) => compileSchema(schema)(document).length === 0;
 
 /** Registers a schema for an event type of a topic. Repeating the newest schema changes nothing. */
@@ -66,9 +68,10 @@ export class PutSchema {
       if (locked === undefined || locked.status !== 'active') throw new TopicNotFound(input.topic);
       const subject = await this.schemas.find(topic.uid, input.type, tx.manager);
       requireIfMatch(input.ifMatch, subject);
+      const checking = schemaCheckingOf(locked);
       if (subject !== undefined && (input.version ?? subject.newest) < subject.newest)
-        return this.repeat(tx, subject, input);
-      return this.revise(tx, subject, topic.uid, input);
+        return { ...(await this.repeat(tx, subject, input)), checking };
+      return { ...(await this.revise(tx, subject, topic.uid, input)), checking };
     });
   }
 
@@ -77,7 +80,7 @@ export class PutSchema {
     subject: SchemaSubject | undefined,
     topicUid: string,
     input: PutSchemaInput,
-  ): Promise<PutSchemaResult> {
+  ): Promise<Registered> {
     const createdAt = this.clock.now();
     const { topic, type } = input;
     const revised = subject
@@ -103,7 +106,7 @@ export class PutSchema {
     tx: UnitOfWorkTransaction,
     subject: SchemaSubject,
     { schema, version: number = subject.newest }: PutSchemaInput,
-  ): Promise<PutSchemaResult> {
+  ): Promise<Registered> {
     const version = await this.version(tx, subject, number);
     if (!jsonEqual(version.schema, schema)) throw versionConflict(number, subject.newest);
     return { subject, version, created: false };

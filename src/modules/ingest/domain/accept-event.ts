@@ -1,7 +1,7 @@
 import type { CloudEvent } from '../../../events/cloud-event.js';
 import { toRecord, type EventRecord } from '../../../events/codec/kafka-binding.js';
 import { EventTooLarge, TenantMismatch } from './ingest.errors.js';
-import { checkSchema, type ValidatorOf } from './check-schema.js';
+import { checkSchema, type EventFault, type SchemaRules } from './check-schema.js';
 
 /** The rules for events that are published to a topic. */
 export interface Admission {
@@ -9,8 +9,8 @@ export interface Admission {
   readonly tenant: string | null;
   /** Maximum size of key, headers and data together. */
   readonly maxEventBytes: number;
-  /** Set if the topic enforces schemas. */
-  readonly validatorOf: ValidatorOf | undefined;
+  /** Set if the topic checks schemas. */
+  readonly schemas: SchemaRules | undefined;
   /** The time for events without one, in RFC 3339. */
   readonly receivedAt: () => string;
 }
@@ -19,6 +19,8 @@ export interface Admission {
 export interface AcceptedEvent {
   readonly event: CloudEvent;
   readonly record: EventRecord;
+  /** Set if the topic accepts the event although its schema check failed. */
+  readonly fault?: EventFault;
 }
 
 /** The size of an event: key, header names and values, and data. */
@@ -43,16 +45,16 @@ const completed = (event: CloudEvent, { tenant, receivedAt }: Admission): CloudE
  * @throws TenantMismatch, SchemaMissing, SchemaMismatch, EventTooLarge
  */
 export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEvent => {
-  const { validatorOf, maxEventBytes } = admission;
+  const { schemas, maxEventBytes } = admission;
   const accepted = completed(event, admission);
-  if (validatorOf !== undefined) checkSchema(accepted, validatorOf);
+  const fault = schemas && checkSchema(accepted, schemas);
   const record = toRecord(accepted);
   const bytes = eventBytes(record);
   if (bytes > maxEventBytes) {
     throw new EventTooLarge(
-      `Key, headers and data take ${bytes} bytes; the topic's limit is ${maxEventBytes}.`,
+      `Key, headers and data take ${bytes} bytes; the topic's maxEventBytes is ${maxEventBytes}.`,
       { bytes, maxEventBytes },
     );
   }
-  return { event: accepted, record };
+  return { event: accepted, record, fault };
 };

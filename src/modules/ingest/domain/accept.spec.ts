@@ -6,7 +6,13 @@ import { EventData } from '../../../events/event-data.js';
 import { compileSchema } from '../../../events/schema/compile-schema.js';
 import { acceptAll, MAX_BATCH_EVENTS } from './accept-batch.js';
 import { acceptEvent, eventBytes, type Admission } from './accept-event.js';
-import { BatchTooLarge, EventTooLarge, SchemaMismatch, TenantMismatch } from './ingest.errors.js';
+import {
+  BatchTooLarge,
+  EventTooLarge,
+  SchemaMismatch,
+  SchemaUnusable,
+  TenantMismatch,
+} from './ingest.errors.js';
 
 const eventOf = (more: Partial<CloudEvent> = {}): CloudEvent => ({
   specversion: '1.0',
@@ -22,9 +28,13 @@ const rules = (more: Partial<Admission> = {}): Admission => ({
   tenant: null,
   maxEventBytes: 1_000_000,
   receivedAt: () => '2026-11-23T00:00:00.000Z',
-  validatorOf: undefined,
+  schemas: undefined,
   ...more,
 });
+
+const unusable = (): never => {
+  throw new SchemaUnusable('It cannot be compiled.');
+};
 
 describe('accepting an event', () => {
   it('does not change a complete event', () => {
@@ -58,10 +68,19 @@ describe('accepting an event', () => {
   });
 
   it('also checks missing data and data that is not JSON against the schema', () => {
-    const admission = rules({ validatorOf: () => compileSchema({ type: 'object' }) });
+    const admission = rules({
+      schemas: { checking: 'enforce', validatorOf: () => compileSchema({ type: 'object' }) },
+    });
     expect(() => acceptEvent(eventOf(), admission)).toThrow(SchemaMismatch);
     expect(() => acceptEvent(eventOf({ data: textData('{}') }), admission)).toThrow(SchemaMismatch);
     expect(() => acceptEvent(eventOf({ data: EventData.json({}) }), admission)).not.toThrow();
+  });
+
+  it('rejects an event with an unusable schema only if the topic enforces schemas', () => {
+    const check = rules({ schemas: { checking: 'check', validatorOf: unusable } });
+    const enforce = rules({ schemas: { checking: 'enforce', validatorOf: unusable } });
+    expect(acceptEvent(eventOf(), check).fault?.reason).toBe('unusable');
+    expect(() => acceptEvent(eventOf(), enforce)).toThrow(SchemaUnusable);
   });
 
   it('reports the index of an invalid event in a batch', () => {

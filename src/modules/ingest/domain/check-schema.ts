@@ -1,32 +1,71 @@
 import type { CloudEvent } from '../../../events/cloud-event.js';
-import type { SchemaValidator } from '../../../events/schema/compile-schema.js';
-import { SchemaMismatch, SchemaMissing } from './ingest.errors.js';
+import type { SchemaFault, SchemaValidator } from '../../../events/schema/compile-schema.js';
+import type { SchemaChecking } from '../../../kafka/contracts/catalog.contracts.js';
+import { SchemaMismatch, SchemaMissing, SchemaUnusable } from './ingest.errors.js';
 
-/** Returns the validator for an event type, if the topic has one. */
-export type ValidatorOf = (type: string) => SchemaValidator | undefined;
+/** A topic's schemas, and how it uses them. */
+export interface SchemaRules {
+  readonly checking: Exclude<SchemaChecking, 'off'>;
+  /** Returns the validator for an event type, if the topic has one. @throws SchemaUnusable */
+  readonly validatorOf: (type: string) => SchemaValidator | undefined;
+}
+
+/** The event does not match its schema, its type has none, or the schema cannot be compiled. */
+export const faultReasons = ['mismatch', 'missing', 'unusable'] as const;
+
+/** The result of a failed check. It is no Error, because every event of a topic may have one. */
+export interface EventFault {
+  readonly reason: (typeof faultReasons)[number];
+  readonly detail: string;
+  readonly errors?: readonly SchemaFault[];
+}
+
+const faultOf = ({ type, data }: CloudEvent, rules: SchemaRules): EventFault | undefined => {
+  const validate = rules.validatorOf(type);
+  if (validate === undefined)
+    return { reason: 'missing', detail: `The topic has no schema for events of type "${type}".` };
+  if (data !== undefined && data.kind !== 'json')
+    return {
+      reason: 'mismatch',
+      detail: `Data of type "${type}" must be JSON, because it has a schema.`,
+    };
+  const errors = validate(data?.value ?? null);
+  const first = errors[0];
+  if (first === undefined) return undefined;
+  const place = first.path === '' ? 'The data' : first.path;
+  const detail = `The data does not match the schema of type "${type}": ${place} ${first.message}.`;
+  return { reason: 'mismatch', detail, errors };
+};
+
+const onlyCheck = (event: CloudEvent, rules: SchemaRules): EventFault | undefined => {
+  try {
+    return faultOf(event, rules);
+  } catch (error) {
+    if (!(error instanceof SchemaUnusable)) throw error;
+    return { reason: 'unusable', detail: error.message };
+  }
+};
 
 /**
  * Checks an event against its schema. Data that is not JSON never matches; missing data counts as
  * null.
- * @throws SchemaMissing, SchemaMismatch
+ * @returns the event's fault, if it has one that the topic accepts
+ * @throws SchemaMissing, SchemaMismatch, SchemaUnusable
  */
-export const checkSchema = (event: CloudEvent, validatorOf: ValidatorOf): void => {
-  const { type, data } = event;
-  const validate = validatorOf(type);
-  if (validate === undefined) {
-    throw new SchemaMissing(`The topic has no schema for events of type "${type}".`, { type });
-  }
-  if (data !== undefined && data.kind !== 'json') {
-    throw new SchemaMismatch(`Data of type "${type}" must be JSON, because it has a schema.`, {
+export const checkSchema = (event: CloudEvent, rules: SchemaRules): EventFault | undefined => {
+  if (rules.checking === 'check') return onlyCheck(event, rules);
+  const fault = faultOf(event, rules);
+  if (fault === undefined) return undefined;
+  const { type } = event;
+  const { reason, detail, errors } = fault;
+  if (reason === 'mismatch')
+    throw new SchemaMismatch(`${detail} Correct it, or turn off the topic's enforceSchemas.`, {
+      type,
+      errors,
+    });
+  if (rules.checking === 'require')
+    throw new SchemaMissing(`${detail} Register one, or turn off the topic's requireSchemas.`, {
       type,
     });
-  }
-  const faults = validate(data?.value ?? null);
-  const first = faults[0];
-  if (first === undefined) return;
-  const place = first.path === '' ? 'The data' : first.path;
-  throw new SchemaMismatch(
-    `The data does not match the schema of type "${type}": ${place} ${first.message}.`,
-    { type, errors: faults },
-  );
+  return fault;
 };

@@ -23,7 +23,7 @@ export class TenantMismatch extends eventErrorClass('INGEST.TENANT_MISMATCH', 'f
 /** The topic enforces schemas, and the event does not match its schema. */
 export class SchemaMismatch extends eventErrorClass('INGEST.SCHEMA_MISMATCH', 'invalid') {}
 
-/** The topic enforces schemas, and there is none for the event's type or for `*`. */
+/** The topic requires schemas, and there is none for the event's type or for `*`. */
 export class SchemaMissing extends eventErrorClass('INGEST.SCHEMA_MISSING', 'invalid') {}
 
 /** A registered schema cannot be compiled, so its events cannot be checked. */

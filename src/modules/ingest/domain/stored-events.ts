@@ -34,7 +34,7 @@ const failureOf = (topic: string, { event }: AcceptedEvent, error: MillraceError
 /** Converts an error about a record to one about an event. */
 const asEventError = (error: MillraceError): MillraceError =>
   error.code === 'LOG.RECORD_TOO_LARGE'
-    ? new EventTooLarge("The event exceeds the topic's size limit in Kafka.")
+    ? new EventTooLarge("The event exceeds the topic's max.message.bytes in Kafka.")
     : error;
 
 /**

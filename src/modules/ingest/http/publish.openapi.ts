@@ -32,13 +32,6 @@ const document = { schema: { type: 'object' as const } };
 export const publishOperation = {
   tags: ['ingest'],
   operationId: 'publishEvents',
-  summary: 'Publish one event or a batch',
-  description: [
-    'Responds when Kafka has acknowledged every event. Send CloudEvents 1.0 in structured, binary or',
-    'batch mode, or plain JSON, which becomes the data of an event. An event without a time gets the',
-    'time of receipt. If one event of a batch is invalid, none is stored. After a 503, events may have',
-    'been stored: send them again with the same ids.',
-  ].join(' '),
   security: [{ key: [] }],
   parameters: [
     { name: 'topic', in: 'path', required: true, schema: { type: 'string' } },
@@ -47,6 +40,8 @@ export const publishOperation = {
     query('id', 'must be unique per source. Default: a new UUID.'),
     query('source', 'the source. Default: /topics/{topic}.'),
     query('subject', 'the subject of the event.'),
+    query('time', 'when the event happened, in RFC 3339. Default: the time of receipt.'),
+    query('tenant', "the owner of the event. Default: the key's tenant, if it has one."),
   ],
   requestBody: {
     required: false,

@@ -4,7 +4,11 @@ import { requirePublishing } from '../../../auth/permissions.js';
 import type { Principal } from '../../../auth/principal.js';
 import { CLOCK, type Clock } from '../../../common/clock.js';
 import type { CloudEvent } from '../../../events/cloud-event.js';
-import { topicsState, type TopicState } from '../../../kafka/contracts/catalog.contracts.js';
+import {
+  schemaCheckingOf,
+  topicsState,
+  type TopicState,
+} from '../../../kafka/contracts/catalog.contracts.js';
 import type { PublishedEvent } from '../../../kafka/contracts/ingest.contracts.js';
 import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
 import { InjectStateTable } from '../../../kafka/transport/state/inject-state-table.decorator.js';
@@ -14,6 +18,7 @@ import type { Admission } from '../domain/accept-event.js';
 import { TopicUnknown } from '../domain/ingest.errors.js';
 import { storedEvents, type PublishOutcome } from '../domain/stored-events.js';
 import { CompiledSchemas } from './compiled-schemas.js';
+import { CountSchemaFaults } from './count-schema-faults.js';
 import { PublishMetrics } from './publish-metrics.js';
 
 /** Events to publish. */
@@ -44,6 +49,7 @@ export class PublishEvents {
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly schemas: CompiledSchemas,
     private readonly metrics: PublishMetrics,
+    private readonly faults: CountSchemaFaults,
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
   ) {
     this.topics = topics.indexBy(({ name }) => name);
@@ -67,18 +73,21 @@ export class PublishEvents {
     const records = accepted.map(({ record }) => record);
     const outcomes = await this.log.publisher.publish(name, records);
     this.metrics.count(outcomes.length, failuresIn(outcomes));
+    this.faults.execute(topic, accepted, outcomes);
     return storedEvents(name, accepted, outcomes);
   }
 
   private admission(topic: TopicState, { tenant }: Principal): Admission {
+    const checking = schemaCheckingOf(topic);
     let receivedAt: string | undefined;
     return {
       tenant,
       maxEventBytes: topic.maxEventBytes,
       receivedAt: () => (receivedAt ??= this.clock.now().toISOString()),
-      validatorOf: topic.enforceSchemas
-        ? (type) => this.schemas.validatorOf(topic.uid, type)
-        : undefined,
+      schemas:
+        checking === 'off'
+          ? undefined
+          : { checking, validatorOf: (type) => this.schemas.validatorOf(topic.uid, type) },
     };
   }
 }

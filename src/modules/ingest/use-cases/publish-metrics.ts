@@ -14,9 +14,21 @@ export class PublishMetrics {
   });
   private readonly stored = this.events.labels('stored');
   private readonly failed = this.events.labels('failed');
+  private readonly faults = new Counter({
+    name: 'millrace_ingest_schema_faults_total',
+    help: 'Stored events that failed their schema check.',
+    labelNames: ['reason'],
+    registers: [],
+  });
 
   constructor(registry: MetricsRegistry) {
     registry.registerMetric(this.events);
+    registry.registerMetric(this.faults);
+  }
+
+  /** Adds a stored event that failed its schema check. */
+  countFault(reason: string): void {
+    this.faults.inc({ reason });
   }
 
   /** Adds the outcome of one call to the log. */

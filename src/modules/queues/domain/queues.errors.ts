@@ -31,7 +31,9 @@ export class LeaseEnded extends errorClass('QUEUES.LEASE_ENDED', 'conflict') {
 /** Another worker has received the message since. */
 export class LeasedAgain extends errorClass('QUEUES.LEASED_AGAIN', 'conflict') {
   constructor() {
-    super('The lease has ended, and the message was leased again or redriven.');
+    super(
+      'The lease has ended, and the message was leased again or redriven. For long work, raise leaseSeconds.',
+    );
   }
 }
 

@@ -15,8 +15,11 @@ import { openEndedBodyMs } from './send-limits.js';
 /** The stages of an attempt, each with the error of its timeout. */
 const timeouts = {
   connection: ['WEBHOOKS.TIMEOUT_CONNECT', 'Connecting to the receiver took too long.'],
-  headers: ['WEBHOOKS.TIMEOUT_HEADERS', 'The receiver did not answer in time.'],
-  body: ['WEBHOOKS.TIMEOUT_BODY', 'The receiver did not complete its response in time.'],
+  headers: ['WEBHOOKS.TIMEOUT_HEADERS', 'The receiver did not answer within timeoutSeconds.'],
+  body: [
+    'WEBHOOKS.TIMEOUT_BODY',
+    'The receiver did not complete its response within timeoutSeconds.',
+  ],
 } as const;
 
 const failure = ({ outcome, error }: ConnectionFailure, durationMs: number): AttemptResult =>

@@ -1,5 +1,6 @@
 import { errors } from 'undici';
 import { errorCode } from '../../../common/errors/error-code.js';
+import { certificateAdvice } from '../../../common/net/certificate-advice.js';
 import { AddressForbidden } from '../../../common/net/guarded-lookup.js';
 import type { AttemptFault } from '../../../kafka/contracts/delivery-shapes.js';
 import { connectionLostText } from '../domain/batch-answer.js';
@@ -47,7 +48,7 @@ const refused = ({ host }: AddressForbidden): ConnectionFailure => ({
   outcome: 'refused',
   error: {
     code: 'WEBHOOKS.ADDRESS_FORBIDDEN',
-    message: `${host} is, or resolves to, an address that webhooks must not reach.`,
+    message: `${host} is, or resolves to, an address that webhooks must not reach. To allow it, add its network to MILLRACE_WEBHOOK_ALLOW_CIDRS.`,
   },
 });
 
@@ -74,7 +75,10 @@ export function connectionFailure(error: Error): ConnectionFailure {
   if (nameCode.test(cause))
     return failed('WEBHOOKS.NAME_UNRESOLVED', `The receiver's name has no address (${cause}).`);
   if (tlsCode.test(cause))
-    return failed('WEBHOOKS.TLS_FAILED', `${describeTls(cause)} (${cause}).`);
+    return failed(
+      'WEBHOOKS.TLS_FAILED',
+      `${describeTls(cause)} (${cause}).${certificateAdvice(cause)}`,
+    );
   if (isInvalidAnswer(error))
     return failed('WEBHOOKS.ANSWER_INVALID', `The response is not valid HTTP (${cause}).`);
   const what = isLostConnection(error) ? connectionLostText : 'The connection failed';

@@ -84,7 +84,7 @@ describe.each([
 
   it('gets nothing if no trusted authority issued its certificate', async () => {
     expect(await attempt('hooks.test', { ca: '' })).toMatchObject(
-      failed('WEBHOOKS.TLS_FAILED', /SELF_SIGNED_CERT/),
+      failed('WEBHOOKS.TLS_FAILED', /SELF_SIGNED_CERT.*NODE_EXTRA_CA_CERTS/),
     );
   });
 

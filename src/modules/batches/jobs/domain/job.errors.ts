@@ -44,7 +44,9 @@ export class LeaseInvalid extends errorClass('JOBS.LEASE_INVALID', 'invalid') {
 /** The slice has ended, or has a newer lease. */
 export class LeaseLost extends errorClass('JOBS.LEASE_LOST', 'conflict') {
   constructor() {
-    super('The lease no longer holds its slice. Claim another slice.');
+    super(
+      'The lease no longer holds its slice. Claim another slice. For long work, raise leaseSeconds.',
+    );
   }
 }
 

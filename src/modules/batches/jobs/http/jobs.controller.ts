@@ -7,6 +7,7 @@ import type { Principal } from '../../../../auth/principal.js';
 import { RequireScope } from '../../../../auth/require-scope.decorator.js';
 import { ExactNumbers } from '../../../../common/http/body-parsers.js';
 import { PageQuery } from '../../../../common/http/page-query.js';
+import { setLocation } from '../../../../common/http/set-location.js';
 import { mapPage } from '../../../../common/paging.js';
 import type { JobReport } from '../domain/job.js';
 import { ControlJob } from '../use-cases/control-job.js';
@@ -38,7 +39,7 @@ export class JobsController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<JobView> {
     const { job, created } = await this.createJob.execute(principal, body);
-    void reply.code(created ? 201 : 200).header('location', `/v1/batch-jobs/${job.id}`);
+    setLocation(reply.code(created ? 201 : 200), `batch-jobs/${job.id}`);
     return this.show(job);
   }
 

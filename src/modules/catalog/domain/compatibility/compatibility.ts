@@ -30,8 +30,9 @@ export const compatibilityFaults = (
   after: SchemaDocument,
   fits: Fits,
 ): readonly CompatibilityFault[] => {
-  const inclusion = new Inclusion(fits);
-  const backward = mode === 'BACKWARD' || mode === 'FULL';
+  const lenient = mode === 'BACKWARD_LENIENT';
+  const inclusion = new Inclusion(fits, lenient);
+  const backward = lenient || mode === 'BACKWARD' || mode === 'FULL';
   const forward = mode === 'FORWARD' || mode === 'FULL';
   const inDirection =
     (direction: CompatibilityFault['direction']) =>
@@ -42,12 +43,25 @@ export const compatibilityFaults = (
   ];
 };
 
-const shown = ({ direction, path, keyword }: CompatibilityFault): string =>
-  `${path === '' ? 'the document' : path} (${keyword}, ${direction})`;
+const REQUIRED = 'required/';
+
+/** Explains a fault as a clause. */
+const reasonOf = ({ direction, path, keyword }: CompatibilityFault): string => {
+  const [events, schema] =
+    direction === 'BACKWARD' ? ['old events', 'the new schema'] : ['new events', 'the old schema'];
+  const value = path === '' ? 'data' : `a value at ${path}`;
+  if (keyword.startsWith(REQUIRED))
+    return `${events} may lack ${path}/${keyword.slice(REQUIRED.length)}, which ${schema} requires`;
+  if (keyword === 'false') return `${events} may have ${value}, which ${schema} forbids`;
+  return `${events} may have ${value} that violates "${keyword}" in ${schema}`;
+};
+
+const LENIENT_ADVICE =
+  ' If no old event uses the new names, send "compatibility": "BACKWARD_LENIENT".';
 
 /**
  * Checks a new schema. BACKWARD: documents of the old schema match the new one. FORWARD: the
- * reverse. FULL: both.
+ * reverse. FULL: both. BACKWARD_LENIENT: BACKWARD, but open objects may gain optional members.
  * @throws CompatibilityUndecidable, SchemaIncompatible
  */
 export const requireCompatible = (
@@ -60,9 +74,13 @@ export const requireCompatible = (
   requireDecidable(mode, before);
   requireDecidable(mode, after);
   const faults = compatibilityFaults(mode, before, after, fits);
-  if (faults.length === 0) return;
+  const [first] = faults;
+  if (first === undefined) return;
+  const lenientHelps =
+    mode === 'BACKWARD' &&
+    compatibilityFaults('BACKWARD_LENIENT', before, after, fits).length === 0;
   throw new SchemaIncompatible(
-    `The schema is not ${mode} compatible with the newest version: ${faults.slice(0, 5).map(shown).join(', ')}.`,
+    `The schema is not ${mode} compatible, because ${reasonOf(first)}.${lenientHelps ? LENIENT_ADVICE : ''}`,
     { mode, faults: faults.slice(0, 100) },
   );
 };

@@ -1,4 +1,5 @@
 import type { SchemaDocument } from '../event-schema.js';
+import { jsonEqual } from '../json-equal.js';
 import {
   compareArrays,
   compareFormats,
@@ -40,13 +41,23 @@ const memberSchema = (schema: SchemaObject, name: string): SchemaDocument => {
   return (own ?? schema['additionalProperties'] ?? true) as SchemaDocument;
 };
 
+/** Whether an object's schema neither names a member nor restricts its value. */
+const ignores = (schema: SchemaObject, name: string): boolean =>
+  !Object.hasOwn(propertiesOf(schema), name) &&
+  !(Array.isArray(schema['required']) && schema['required'].includes(name)) &&
+  [true, {}].some((anything) => jsonEqual(memberSchema(schema, name), anything));
+
 /**
  * Checks whether `sup` allows every document that `sub` allows. If it finds no fault, this is
  * certain. If it finds one, the schemas may still be compatible. Both may use only
  * `decidedKeywords`.
  */
 export class Inclusion {
-  constructor(private readonly fits: Fits) {}
+  /** @param lenient assumes that documents of `sub` lack the members that only `sup` names */
+  constructor(
+    private readonly fits: Fits,
+    private readonly lenient: boolean,
+  ) {}
 
   faults(sub: SchemaDocument, sup: SchemaDocument, path = ''): readonly InclusionFault[] {
     if (sub === false || sup === true) return [];
@@ -104,10 +115,11 @@ export class Inclusion {
     path: string,
   ): readonly InclusionFault[] {
     const names = new Set([...Object.keys(propertiesOf(sub)), ...Object.keys(propertiesOf(sup))]);
+    const compared = [...names].filter((name) => !(this.lenient && ignores(sub, name)));
     const additional = (schema: SchemaObject): SchemaDocument =>
       (schema['additionalProperties'] ?? true) as SchemaDocument;
     return [
-      ...[...names].flatMap((name) =>
+      ...compared.flatMap((name) =>
         this.faults(memberSchema(sub, name), memberSchema(sup, name), path + pointer(name)),
       ),
       ...this.faults(additional(sub), additional(sup), `${path}/*`),

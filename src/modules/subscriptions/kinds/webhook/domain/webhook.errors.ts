@@ -27,7 +27,10 @@ export class WebhookAddressForbidden extends errorClass(
   'invalid',
 ) {
   constructor(host: string) {
-    super(`Webhooks must not reach ${host}, because its address is not public.`, { host });
+    super(
+      `Webhooks must not reach ${host}, because its address is not public. To allow it, add its network to MILLRACE_WEBHOOK_ALLOW_CIDRS.`,
+      { host },
+    );
   }
 }
 
@@ -54,7 +57,10 @@ export class WebhookSecretImmutable extends errorClass(
 /** Too many former secrets still sign, so there is no room for another one. */
 export class TooManySecrets extends errorClass('SUBSCRIPTIONS.TOO_MANY_SECRETS', 'conflict') {
   constructor(limit: number, freeAt: string) {
-    super(`The webhook has ${limit} secrets. One expires at ${freeAt}.`, { limit, freeAt });
+    super(
+      `The webhook has ${limit} secrets. One expires at ${freeAt}. To end the previous ones now, set previousExpiresInSeconds to 0.`,
+      { limit, freeAt },
+    );
   }
 }
 

@@ -1,0 +1,57 @@
+/** Values that the examples of several operations share. */
+export const at = '2026-03-02T09:30:00.000Z';
+export const later = '2026-03-02T09:30:30.000Z';
+export const uid = '019cade1-6a40-7c3e-9d52-6f1b0a8e4c77';
+export const messageId = 'msg_4kQ9vX2mT7bN1cR8sLw3Zp';
+export const order = { orderId: '1042', total: 59.9 };
+export const event = {
+  specversion: '1.0',
+  id: 'order-1042',
+  source: '/shop',
+  type: 'order.created',
+  time: at,
+  partitionkey: '1042',
+  data: order,
+};
+export const place = { messageId, topic: 'orders', partition: 0, offset: 41 };
+export const envelope = { ...place, event };
+export const cursor = 'AQGc…';
+
+/** An event in both formats of a stream. */
+export const streamed = (item: object) => ({
+  'text/event-stream': `id: ${cursor}\ndata: ${JSON.stringify(item)}\n\n`,
+  'application/x-ndjson': `${JSON.stringify({ ...item, cursor })}\n`,
+});
+
+/** The last page of a list. */
+export const page = (item: object) => ({ data: [item], nextCursor: null });
+
+/** An operation that has started. */
+export const operation = (type: string, kind = 'webhook') => ({
+  id: `op-${kind}-${uid}`,
+  subscriptionUid: uid,
+  type,
+  status: 'running',
+  total: 1,
+  delivered: 0,
+  failed: 0,
+  createdAt: at,
+  finishedAt: null,
+});
+
+/** The values of path parameters, by the part of the path that ends with them. */
+export const pathValues: Readonly<Record<string, string | number>> = {
+  '{topic}': 'orders',
+  '{type}': event.type,
+  '{version}': 1,
+  '{partition}': place.partition,
+  '{offset}': place.offset,
+  '{deadLetterId}': '7',
+  '{module}': 'subscriptions',
+  'subscriptions/{id}': 'mail',
+  'streams/{id}': 'live-orders',
+  'queues/{id}': 'payments',
+  'batch-jobs/{id}': 'revenue',
+  'keys/{id}': 'shop',
+  'operations/{id}': operation('redrive').id,
+};

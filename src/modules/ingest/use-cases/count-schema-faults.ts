@@ -1,0 +1,93 @@
+import {
+  Inject,
+  Injectable,
+  Logger,
+  type BeforeApplicationShutdown,
+  type OnApplicationBootstrap,
+} from '@nestjs/common';
+
+import { CLOCK, type Clock } from '../../../common/clock.js';
+import { messageOf } from '../../../common/errors/message-of.js';
+import type { TopicState } from '../../../kafka/contracts/catalog.contracts.js';
+import type { AcceptedEvent } from '../domain/accept-event.js';
+import { FaultTally } from '../domain/fault-tally.js';
+import type { PublishOutcome } from '../domain/stored-events.js';
+import { SchemaFaultStore } from '../persistence/schema-fault.store.js';
+import { PublishMetrics } from './publish-metrics.js';
+
+const SAVE_EVERY_MS = 500;
+
+/** Counts schema faults in memory and saves them in the background, so publishing never waits. */
+@Injectable()
+export class CountSchemaFaults implements OnApplicationBootstrap, BeforeApplicationShutdown {
+  private readonly logger = new Logger('SchemaFaults');
+  private readonly tally = new FaultTally();
+  private timer: NodeJS.Timeout | undefined;
+  private saving: Promise<void> | undefined;
+  private failing = false;
+
+  constructor(
+    private readonly store: SchemaFaultStore,
+    private readonly metrics: PublishMetrics,
+    @Inject(CLOCK) private readonly clock: Clock,
+  ) {}
+
+  onApplicationBootstrap(): void {
+    this.timer = setInterval(() => void this.save(), SAVE_EVERY_MS).unref();
+  }
+
+  async beforeApplicationShutdown(): Promise<void> {
+    clearInterval(this.timer);
+    await this.flush();
+  }
+
+  /** Saves everything that was counted before this call, unless the last save has failed. */
+  async flush(): Promise<void> {
+    await this.saving;
+    if (!this.failing) await this.save();
+  }
+
+  /** Counts the faults of those events that Kafka has stored. */
+  execute(
+    topic: TopicState,
+    accepted: readonly AcceptedEvent[],
+    outcomes: readonly PublishOutcome[],
+  ): void {
+    accepted.forEach(({ event, fault }, index) => {
+      const place = outcomes[index];
+      if (fault === undefined || place === undefined || place instanceof Error) return;
+      const now = this.clock.now();
+      this.metrics.countFault(fault.reason);
+      this.tally.add({
+        topicUid: topic.uid,
+        tenant: event.tenant ?? null,
+        type: event.type,
+        reason: fault.reason,
+        count: 1,
+        firstAt: now,
+        lastAt: now,
+        detail: fault.detail,
+        partition: place.partition,
+        offset: place.offset,
+      });
+    });
+  }
+
+  /** Saves the counts, unless a save is under way. After a failure, they wait for the next one. */
+  private save(): Promise<void> {
+    return (this.saving ??= this.write().finally(() => (this.saving = undefined)));
+  }
+
+  private async write(): Promise<void> {
+    const groups = this.tally.take();
+    if (groups.length === 0) return;
+    try {
+      await this.store.add(groups);
+      this.failing = false;
+    } catch (error) {
+      for (const group of groups) this.tally.add(group);
+      if (!this.failing) this.logger.warn(`Cannot save schema faults yet: ${messageOf(error)}`);
+      this.failing = true;
+    }
+  }
+}

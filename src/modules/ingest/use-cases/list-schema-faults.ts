@@ -1,0 +1,45 @@
+import { Injectable } from '@nestjs/common';
+
+import { requireTopic } from '../../../auth/permissions.js';
+import type { Principal } from '../../../auth/principal.js';
+import {
+  schemaCheckingOf,
+  topicsState,
+  type SchemaChecking,
+  type TopicState,
+} from '../../../kafka/contracts/catalog.contracts.js';
+import { InjectStateTable } from '../../../kafka/transport/state/inject-state-table.decorator.js';
+import type { StateIndex, StateTable } from '../../../kafka/transport/state/state-table.js';
+import { TopicUnknown } from '../domain/ingest.errors.js';
+import { SchemaFaultStore, type ListedFaults } from '../persistence/schema-fault.store.js';
+import { CountSchemaFaults } from './count-schema-faults.js';
+
+/** A topic's faults. `checking` shows whether an empty list means that the events are valid. */
+export interface SchemaFaultReport {
+  readonly checking: SchemaChecking;
+  readonly faults: readonly ListedFaults[];
+}
+
+/** Lists the schema faults of a topic. A tenant's key gets only those of its own events. */
+@Injectable()
+export class ListSchemaFaults {
+  private readonly topics: StateIndex<TopicState>;
+
+  constructor(
+    private readonly store: SchemaFaultStore,
+    private readonly counts: CountSchemaFaults,
+    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
+  ) {
+    this.topics = topics.indexBy(({ name }) => name);
+  }
+
+  /** @throws TopicForbidden, TopicUnknown, TransportUnavailable, DatabaseUnavailable */
+  async execute(principal: Principal, name: string): Promise<SchemaFaultReport> {
+    requireTopic(principal, name);
+    const topic = await this.topics.lookup(name);
+    if (topic === undefined) throw new TopicUnknown(name);
+    await this.counts.flush();
+    const faults = await this.store.list(topic.uid, principal.tenant);
+    return { checking: schemaCheckingOf(topic), faults };
+  }
+}

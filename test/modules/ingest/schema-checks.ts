@@ -1,0 +1,137 @@
+import { jest } from '@jest/globals';
+import { randomInt } from 'node:crypto';
+import { Client } from 'pg';
+
+import type { TopicState } from '../../../src/kafka/contracts/catalog.contracts.js';
+import { LogUnavailable } from '../../../src/kafka/log/log.errors.js';
+import { SchemaFaultStore } from '../../../src/modules/ingest/persistence/schema-fault.store.js';
+import type { SchemaFaultReport } from '../../../src/modules/ingest/use-cases/list-schema-faults.js';
+import { eventually } from '../../support/eventually.js';
+import type { IngestApp } from './ingest-app.js';
+
+/** Takes three bytes per character, and Postgres cannot compress it. */
+const longName = (): string =>
+  String.fromCodePoint(...Array.from({ length: 600 }, () => randomInt(0x4e00, 0x9fff)));
+
+/** Tests of schema checks and their faults. They share the process of the publishing tests. */
+export function schemaChecks(started: () => IngestApp): void {
+  let app: IngestApp;
+  let topic: TopicState;
+  let store: SchemaFaultStore;
+
+  beforeEach(async () => {
+    app = started();
+    store = app.app.get(SchemaFaultStore);
+    topic = await app.createTopic({ checkSchemas: true });
+    app.putSchema(topic, 'paid', { type: 'object', additionalProperties: false });
+  });
+  afterEach(() => app.log.admin.deleteTopic(topic.name));
+
+  const publish = (data: unknown, query = {}) =>
+    app.client.publish(topic.name, data, { type: 'paid', ...query });
+  const faults = async (key?: string) => {
+    const path = `/v1/topics/${topic.name}/schema-faults`;
+    return (await app.client.must<SchemaFaultReport>('GET', path, { key })).faults;
+  };
+  const groupAt = (offset: number, at: Date) => ({
+    topicUid: topic.uid,
+    tenant: null,
+    type: `type-${offset}`,
+    reason: 'missing' as const,
+    count: 1,
+    firstAt: at,
+    lastAt: at,
+    detail: '',
+    partition: 0,
+    offset,
+  });
+
+  it('checks events against the newest schema if an earlier release set enforceSchemas', async () => {
+    const strict = await app.createTopic({ enforceSchemas: true });
+    const send = (data: unknown, type = 'order.created') =>
+      app.publish(strict.name, JSON.stringify(data), { query: `?type=${type}` });
+    expect((await send({ total: 1 })).body['code']).toBe('INGEST.SCHEMA_MISSING');
+    const first = app.putSchema(strict, 'order.created', {
+      type: 'object',
+      properties: { total: { type: 'number' } },
+    });
+    expect((await send({ total: 1 })).status).toBe(202);
+    expect((await send({ total: 'one' })).body).toMatchObject({
+      code: 'INGEST.SCHEMA_MISMATCH',
+      errors: [{ path: '/total' }],
+    });
+    app.putSchema(strict, 'order.created', { type: 'object', required: ['currency'] }, first);
+    expect((await send({ total: 1 })).body['code']).toBe('INGEST.SCHEMA_MISMATCH');
+    app.putSchema(strict, '*', { type: 'string' });
+    expect((await send('text', 'anything')).status).toBe(202);
+    expect((await send({ currency: 'EUR' })).status).toBe(202);
+    await app.log.admin.deleteTopic(strict.name);
+  });
+
+  it('stores faulty events, counts them, and shows a tenant only its own', async () => {
+    await publish({});
+    await publish(1, { tenant: 'acme' });
+    expect(await faults()).toMatchObject([{ count: 1, offset: 1 }]);
+    await publish({ totl: 1 }, { tenant: 'acme' });
+    await publish(1, { tenant: 'rival' });
+    await publish(1, { type: 'sent' });
+    const detail: unknown = expect.stringContaining('totl');
+    const own = { tenant: 'acme', type: 'paid', reason: 'mismatch', count: 2, offset: 2, detail };
+    expect(await faults()).toMatchObject([
+      { tenant: null, reason: 'missing' },
+      { tenant: 'rival' },
+      own,
+    ]);
+    expect(await faults(app.createKey({ tenant: 'acme' }).key)).toMatchObject([own]);
+    expect(await app.stored(topic.name)).toHaveLength(5);
+    expect(await app.metrics()).toContain('millrace_ingest_schema_faults_total{reason="missing"}');
+  });
+
+  it('does not count an event that Kafka did not acknowledge', async () => {
+    jest.spyOn(app.log.publisher, 'publish').mockResolvedValueOnce([new LogUnavailable('gone')]);
+    await expect(publish(1)).rejects.toThrow('503');
+    expect(await faults()).toEqual([]);
+  });
+
+  it('saves faults whose texts Postgres could not store unchanged', async () => {
+    await publish({ '\0\uD800': 1 });
+    await publish(1, { type: longName(), tenant: longName() });
+    expect(await faults()).toHaveLength(2);
+  });
+
+  it('publishes while Postgres blocks or fails, and saves the counts afterwards', async () => {
+    const add = jest.spyOn(store, 'add').mockRejectedValueOnce(new Error('Postgres is gone.'));
+    const database = new Client({ connectionString: app.bed.database.url });
+    await database.connect();
+    try {
+      await database.query('BEGIN; LOCK TABLE ingest.schema_faults');
+      await publish(1);
+      await eventually(
+        async () => add.mock.calls.length,
+        (calls) => calls >= 2,
+      );
+      await publish(2);
+    } finally {
+      await database.end();
+    }
+    await eventually(
+      () => faults(),
+      ([group]) => group?.count === 2,
+    );
+  });
+
+  it('adds up concurrent writers, and keeps the most recent groups', async () => {
+    const now = Date.now();
+    const groups = Array.from({ length: 1_010 }, (_, at) => groupAt(at, new Date(now + at)));
+    await Promise.all([store.add(groups), store.add(groups.toReversed())]);
+    const kept = (await faults()).map(({ offset, count }) => [offset, count]);
+    expect(kept.toReversed()).toEqual(groups.slice(10).map(({ offset }) => [offset, 2]));
+  });
+
+  it('forgets a group that has expired', async () => {
+    await store.add([groupAt(0, new Date(0))]);
+    expect(await faults()).toEqual([]);
+    await store.add([groupAt(0, new Date())]);
+    expect(await faults()).toMatchObject([{ count: 1 }]);
+  });
+}
