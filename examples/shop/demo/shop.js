@@ -1,0 +1,107 @@
+import { mkdtempSync } from 'node:fs';
+import { readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Millrace } from '@millrace/client';
+import pg from 'pg';
+import { freePorts } from './ports.js';
+import { Program } from './program.js';
+import { wire } from './wiring.js';
+
+const SERVICES = ['orders', 'kafka/orders', 'payments', 'mail', 'reports', 'live'];
+const ROOT = join(import.meta.dirname, '../../..');
+/** The demo must not touch an installation that the user's variables name. */
+const inherited = Object.fromEntries(
+  Object.entries(process.env).filter(([name]) => !/^(MILLRACE_|KAFKA_|DATABASE_URL$)/.test(name)),
+);
+
+/** The services, their Postgres and a Millrace, with all data in one temporary folder. */
+export class Shop {
+  /** By name, in the order of their first starts. */
+  programs = {};
+  #folder = mkdtempSync(join(tmpdir(), 'millrace-shop-'));
+  #ports;
+  #postgresUrl;
+  #admin;
+
+  /** @param run an AbortController that ends the demo */
+  constructor(run) {
+    this.run = run;
+  }
+
+  /** Starts everything. Call `close` even if it fails. */
+  async open() {
+    this.#ports = await freePorts(['millrace', 'kafka', ...SERVICES]);
+    await Promise.all([this.#startPostgres(), this.#startMillrace()]);
+    const secrets = await wire(this.request, `${this.url('mail')}/hook`);
+    await Promise.all(SERVICES.map((name) => this.#startService(name, secrets[name])));
+  }
+
+  /** Stops every program and removes the data. */
+  async close() {
+    for (const program of Object.values(this.programs).toReversed()) await program.stop();
+    await rm(this.#folder, { recursive: true, force: true, maxRetries: 10 });
+  }
+
+  /** The address of Millrace or of a service. */
+  url = (name) => `http://127.0.0.1:${this.#ports[name]}`;
+
+  /** Calls Millrace with the admin key. */
+  request = (method, path, body) => this.#admin.request(method, path, { body, signal: this.run.signal });
+
+  /** Returns the rows of one statement in a service's database. */
+  async query(database, sql) {
+    const client = new pg.Client(this.#databaseUrl(database));
+    await client.connect();
+    try {
+      return (await client.query(sql)).rows;
+    } finally {
+      await client.end();
+    }
+  }
+
+  #databaseUrl = (name) => new URL(`/${name}`, this.#postgresUrl).href;
+
+  #start(name, path, { env, ...options }) {
+    const settings = { ...options, env: { ...inherited, ...env } };
+    this.programs[name] = new Program(this.run, join(ROOT, path), settings);
+    return this.programs[name].start();
+  }
+
+  async #startPostgres() {
+    const folder = join(this.#folder, 'database');
+    await this.#start('postgres', 'scripts/postgres.mjs', { args: [folder] });
+    this.#postgresUrl = await readFile(join(folder, 'url'), 'utf8');
+    await this.query('postgres', 'CREATE DATABASE orders');
+    await this.query('postgres', 'CREATE DATABASE payments');
+  }
+
+  async #startMillrace() {
+    const env = {
+      MILLRACE_DATA_DIR: join(this.#folder, 'millrace'),
+      MILLRACE_FILES_DIR: join(this.#folder, 'files'),
+      MILLRACE_HTTP_PORT: this.#ports.millrace,
+      MILLRACE_KAFKA_PORT: this.#ports.kafka,
+      MILLRACE_HTTP_ALLOW_ORIGINS: `${this.url('live')},http://localhost:${this.#ports.live}`,
+      MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
+      MILLRACE_LOG_LEVEL: 'warn',
+    };
+    await this.#start('millrace', 'dist/main.js', { env });
+    const key = await readFile(join(env.MILLRACE_DATA_DIR, 'admin.key'), 'utf8');
+    this.#admin = new Millrace({ url: this.url('millrace'), apiKey: key.trim() });
+  }
+
+  #startService(name, secrets) {
+    return this.#start(name, `examples/shop/${name}.js`, {
+      execArgv: ['--import', import.meta.resolve('./end-with-demo.js')],
+      env: {
+        PORT: this.#ports[name],
+        MILLRACE_URL: this.url('millrace'),
+        KAFKA_BROKERS: `127.0.0.1:${this.#ports.kafka}`,
+        DATABASE_URL: this.#databaseUrl(name),
+        SALES_DIR: join(this.#folder, 'files/sales/reports'),
+        ...secrets,
+      },
+    });
+  }
+}

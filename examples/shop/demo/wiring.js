@@ -1,0 +1,38 @@
+const only = (type) => ({ exact: { type } });
+
+/** Leases, retries and files take seconds instead of minutes, to keep the demo short. */
+const subscriptions = (mailUrl) => ({
+  payments: { kind: 'queue', filter: only('order.placed'), queue: { leaseSeconds: 5 } },
+  mail: {
+    kind: 'webhook',
+    filter: only('order.paid'),
+    webhook: { url: mailUrl, retry: { scheduleSeconds: [1, 1, 2, 2, 5, 5, 10, 10, 30, 30] } },
+  },
+  reports: {
+    kind: 'batch',
+    filter: only('order.paid'),
+    batch: { maxSeconds: 2, files: { url: 'file:sales', format: 'ndjson' } },
+  },
+  live: { kind: 'stream' },
+});
+
+/**
+ * Creates the topic, a subscription for each consumer, and keys with few rights.
+ * @returns the secrets of each service, as environment variables
+ */
+export async function wire(request, mailUrl) {
+  await request('PUT', '/v1/topics/orders', {});
+  for (const [id, definition] of Object.entries(subscriptions(mailUrl))) {
+    await request('PUT', `/v1/subscriptions/${id}`, { topic: 'orders', ...definition });
+  }
+  const { secrets } = await request('GET', '/v1/subscriptions/mail/secret');
+  const key = async (rights) => ({
+    MILLRACE_API_KEY: (await request('POST', '/v1/keys', rights)).key,
+  });
+  return {
+    orders: await key({ scopes: ['publish'], topics: ['orders'] }),
+    payments: await key({ scopes: ['publish', 'consume'], topics: ['orders'] }),
+    live: await key({ scopes: ['consume'], subscriptions: ['live'] }),
+    mail: { WEBHOOK_SECRET: secrets[0].secret },
+  };
+}

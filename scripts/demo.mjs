@@ -1,0 +1,11 @@
+/** `npm run demo`: selects the demo by its first argument. */
+const [first = '1'] = process.argv.slice(2);
+
+if (first === 'shop') {
+  await import('../examples/shop/demo/main.js');
+} else if (/^[1-9]\d*$/.test(first)) {
+  await import('../examples/github-webhooks/demo.mjs');
+} else {
+  console.error('Usage: npm run demo [-- ROUNDS], or npm run demo -- shop [--stay]');
+  process.exitCode = 2;
+}
