@@ -27,4 +27,5 @@ async function pay({ messageId, event: { data: order } }) {
 }
 
 console.log('ready for orders');
-await Promise.all([millrace.work('payments', pay, { concurrency: 5 }), box.relay()]);
+const working = millrace.work('payments', pay, { concurrency: 5, leaseSeconds: 10 });
+await Promise.all([working, box.relay()]);

@@ -1,8 +1,8 @@
 const only = (type) => ({ exact: { type } });
 
-/** Leases, retries and files take seconds instead of minutes, to keep the demo short. */
+/** Retries and files take seconds instead of minutes, to keep the demo short. */
 const subscriptions = (mailUrl) => ({
-  payments: { kind: 'queue', filter: only('order.placed'), queue: { leaseSeconds: 5 } },
+  payments: { kind: 'queue', filter: only('order.placed'), queue: { backoffSeconds: [1, 10, 60] } },
   mail: {
     kind: 'webhook',
     filter: only('order.paid'),

@@ -1,0 +1,19 @@
+import { dirname } from 'node:path';
+import { ALL_WELL, DEMO_TIMEOUT_MS, startShopDemo } from '../support/shop-demo.js';
+import { madeReady } from './support/made-ready.js';
+
+/** The demo brings its own broker, so the run on Apache Kafka would only repeat this test. */
+const describeOnce = process.env.KAFKA_CONFORMANCE_BROKERS ? describe.skip : describe;
+
+describeOnce('the shop demo', () => {
+  let demo: ReturnType<typeof startShopDemo> | undefined;
+  afterEach(() => demo?.stop());
+
+  it('writes orders with node-rdkafka if that is installed', async () => {
+    demo = startShopDemo([], { NODE_PATH: dirname(madeReady('MILLRACE_CLIENTS_LIBRDKAFKA')) });
+    const output = await demo.outputUpTo(ALL_WELL);
+    expect(output).toContain('straight into Kafka with node-rdkafka');
+    expect(output).toContain(ALL_WELL);
+    expect(await demo.exitCode).toBe(0);
+  }, DEMO_TIMEOUT_MS);
+});
