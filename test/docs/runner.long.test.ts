@@ -22,7 +22,7 @@ describe('the runner of pages', () => {
     ['a failure before the last line', block('false\ntrue'), 'page.md:1\n'],
     ['a failure in a pipe', block('false | cat'), 'page.md:1\n'],
     ['a missing failure', block('true', 'fails'), 'page.md:1\n'],
-    ['other output', block('echo a', 'prints b'), 'page.md:1\n'],
+    ['other output', block('echo a', 'prints b; prints a'), 'page.md:1\n'],
     ['a missing field', answer + block('{"data":[{"uid":1}]}', 'output', 'json'), 'page.md:1\n'],
     ['another type', answer + block('{"data":[{"id":"1"}]}', 'output', 'json'), 'page.md:1\n'],
     ['an ignored HTTP error', server + block('echo "$(curl -s 127.0.0.1:3000)"'), 'out of order'],

@@ -10,7 +10,7 @@ export interface Block {
   readonly place: string;
   readonly language: string;
   readonly code: string;
-  /** Each annotation's argument, by its first word. */
+  /** Each annotation's argument, by its first word. A repeated word has several lines. */
   readonly notes: Readonly<Record<string, string | undefined>>;
 }
 
@@ -20,8 +20,10 @@ const FENCED =
 const BLOCK = new RegExp(`${HIDDEN.source}|${FENCED.source}`, 'gm');
 
 function notesIn(text = ''): Block['notes'] {
-  const notes = [...text.matchAll(/([^\s;]+)([^;]*)/g)];
-  return Object.fromEntries(notes.map(([, word, argument]) => [word!, argument!.trim()]));
+  const notes = new Map<string, string>();
+  for (const [, word, argument] of text.matchAll(/([^\s;]+)([^;]*)/g))
+    notes.set(word!, `${notes.get(word!) ?? ''}\n${argument}`.trim());
+  return Object.fromEntries(notes);
 }
 
 /** The blocks of a page, in order. */
