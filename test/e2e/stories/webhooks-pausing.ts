@@ -30,7 +30,7 @@ export function webhookPausingStory(millrace: () => MillraceClient): void {
 
     it('stops its retry clocks', async () => {
       const topic = await millrace().createTopic({ partitions: 1 });
-      const retry = { scheduleSeconds: [1], jitter: 0 };
+      const retry = { scheduleSeconds: [3_600], jitter: 0 };
       const subscription = await subscribe(topic, { retry });
       const clock = await subscribe(topic);
       subscription.respond(failing('a1'));
@@ -38,6 +38,9 @@ export function webhookPausingStory(millrace: () => MillraceClient): void {
       await publishLabels(millrace(), topic, 'a1');
       await subscription.shows(({ exceptions }) => exceptions.retrying === 1);
       const paused = await subscription.turn('pause');
+      // Only now, or a slow machine would retry before the pause.
+      const webhook = { retry: { scheduleSeconds: [1] } };
+      await millrace().must('PATCH', subscription.path, { json: { webhook } });
       // Each further attempt is a second later there.
       await clock.tried('a1', 3);
       expect(subscription.arrived).toEqual(['a1']);
