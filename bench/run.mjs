@@ -7,6 +7,7 @@ const benchmarks = {
   webhooks: './webhooks/run.mjs',
   queues: './queues/run.mjs',
   batches: './batches/run.mjs',
+  client: './client/run.mjs',
   cost: './cost/run.mjs',
   subscriptions: './subscriptions/run.mjs',
   broker: './broker/run.mjs',

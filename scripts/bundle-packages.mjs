@@ -10,19 +10,18 @@ const packages = join(import.meta.dirname, '../packages');
 export const ENTRIES = { client: ['index', 'webhooks', 'outbox'], cli: ['main'] };
 const FORMATS = { client: { esm: 'js', cjs: 'cjs' }, cli: { esm: 'js' } };
 
-/** The paths of a package's entry points. */
-export const entriesOf = (name) =>
-  ENTRIES[name].map((entry) => join(packages, name, 'src', `${entry}.ts`)).filter(existsSync);
+/** The bundler's input for a package. Other packages stay outside. */
+export const inputOf = (name) => ({
+  cwd: join(packages, name),
+  input: ENTRIES[name].map((entry) => join(packages, name, 'src', `${entry}.ts`)).filter(existsSync),
+  platform: 'neutral',
+  external: (id, importer, resolved) => Boolean(importer) && !resolved && !id.startsWith('.'),
+});
 
 /** Writes a package's JavaScript to a folder. A running program never sees half a file. */
 export async function bundlePackage(name, target) {
   const { rolldown } = await import('rolldown');
-  const build = await rolldown({
-    cwd: join(packages, name),
-    input: entriesOf(name),
-    platform: 'neutral',
-    external: (id, importer, resolved) => Boolean(importer) && !resolved && !id.startsWith('.'),
-  });
+  const build = await rolldown(inputOf(name));
   for (const [format, extension] of Object.entries(FORMATS[name])) {
     const names = `[name].${extension}`;
     const options = { format, entryFileNames: names, chunkFileNames: names, comments: false };
@@ -46,7 +45,7 @@ function fingerprintOf(name) {
 /** Brings each package's dist/ up to date. It does nothing if the sources are unchanged. */
 export async function bundlePackages() {
   for (const name of Object.keys(ENTRIES)) {
-    if (entriesOf(name).length === 0) continue;
+    if (inputOf(name).input.length === 0) continue;
     const stamp = join(packages, name, 'dist/.sources');
     const fingerprint = fingerprintOf(name);
     if (existsSync(stamp) && readFileSync(stamp, 'utf8') === fingerprint) continue;

@@ -120,6 +120,13 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     to: { path: '^src/(modules/|app\\.|main\\.)' },
   },
   {
+    name: 'packages-know-no-server',
+    comment: 'The client and the command line know Millrace only by its REST interface.',
+    severity: 'error',
+    from: { path: '^packages/(client|cli)/' },
+    to: { path: '^src/' },
+  },
+  {
     name: 'no-circles',
     comment: 'A circle of files cannot be understood one file at a time.',
     severity: 'error',

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
 import { MillraceClient } from '../support/client.js';
@@ -18,14 +18,24 @@ const chromium = ['chromium', 'chromium-browser', 'google-chrome'].find(
 const describeInBrowser = chromium === undefined ? describe.skip : describe;
 
 const LIVE = join(import.meta.dirname, '../../examples/browser/live.js');
-/** Headless Chromium opens only one page, so two readers are two frames of it. */
-const FRAMES = '<iframe src="/page?1"></iframe><iframe src="/page?2"></iframe>';
+const CLIENT = join(import.meta.dirname, '../../packages/client/dist');
+/** Headless Chromium opens only one page, so the readers are frames of it. */
+const FRAMES = ['/page?1', '/page?2', '/client-page'].map((page) => `<iframe src="${page}"></iframe>`).join('');
 /** Reports its messages to the server. */
 const PAGE = `<script type="module">
   import { watchStream } from './live.js';
   const send = (path, body) => fetch(path, { method: 'POST', body });
   const getUrl = async () => (await send('/stream-url')).text();
   watchStream({ getUrl, onEvent: ({ event }) => send('/shown' + location.search, event.id) });
+</script>`;
+
+/** The same with the client's files, as they are built. */
+const clientPage = (url: string, stream: string) => `<script type="module">
+  import { Millrace } from './client/index.js';
+  const send = (path, body) => fetch(path, { method: 'POST', body });
+  const token = async () => new URL(await (await send('/stream-url')).text()).searchParams.get('access_token');
+  for await (const { event } of new Millrace({ url: '${url}' }).watch('${stream}', { token, from: 'earliest' }))
+    await send('/shown?3', event.id);
 </script>`;
 
 describeInBrowser('pages in Chromium', () => {
@@ -35,11 +45,13 @@ describeInBrowser('pages in Chromium', () => {
   let profile: string;
   let stream: string;
   let tokens = 0;
-  const shown: Record<string, string[]> = { '/shown?1': [], '/shown?2': [] };
+  const shown: Record<string, string[]> = { '/shown?1': [], '/shown?2': [], '/shown?3': [] };
 
   const answer = async (request: IncomingMessage): Promise<readonly [string, string | Buffer]> => {
     const { url = '' } = request;
     if (url === '/live.js') return ['text/javascript', await readFile(LIVE)];
+    if (url.startsWith('/client/')) return ['text/javascript', await readFile(join(CLIENT, basename(url)))];
+    if (url === '/client-page') return ['text/html', clientPage(installation.url('GET', '/'), stream)];
     if (request.method === 'GET') return ['text/html', url === '/' ? FRAMES : PAGE];
     shown[url]?.push(await text(request));
     if (url !== '/stream-url') return ['text/plain', ''];
@@ -86,7 +98,7 @@ describeInBrowser('pages in Chromium', () => {
     const published: string[] = [];
     await eventually(
       async () => published.push((await millrace.publish(topic, {})).id),
-      () => tokens >= 6,
+      () => tokens >= 9,
     );
     await eventually(
       () => Object.values(shown).map(({ length }) => length),

@@ -1,4 +1,6 @@
 import { Validator } from '@seriousme/openapi-schema-validator';
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 
 import { startInstallation, type Installation } from '../support/installation.js';
 
@@ -100,6 +102,13 @@ describe('the OpenAPI document of a whole process', () => {
     const { valid, errors } = await new Validator().validate({ ...document });
     expect(errors ?? []).toEqual([]);
     expect(valid).toBe(true);
+  });
+
+  it("is the source of the client's types; if not, run `npm run client:types`", () => {
+    const types = new URL('../../packages/client/src/openapi.generated.ts', import.meta.url);
+    const source = JSON.stringify([document.paths, document.components]);
+    const [, hash] = /Source: (\w+)/.exec(readFileSync(types, 'utf8')) ?? [];
+    expect(hash).toBe(createHash('sha256').update(source).digest('hex'));
   });
 
   it.each(routes)('describes %s %s and its responses', (method, path) => {

@@ -1,3 +1,4 @@
+import { Millrace, type MillraceOptions, type NewEvent, type Published, type Retry } from '@millrace/client';
 import { randomBytes } from 'node:crypto';
 
 import type { Installation } from './installation.js';
@@ -17,14 +18,7 @@ export interface CallOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Where an event was stored, as publish answers it. */
-export interface Published {
-  readonly id: string;
-  readonly messageId: string;
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
-}
+export type { Published };
 
 /** A name that no other test has. */
 export const uniqueName = (prefix: string): string => `${prefix}-${randomBytes(5).toString('hex')}`;
@@ -120,15 +114,23 @@ export class MillraceClient {
     return key;
   }
 
-  /** Publishes plain JSON; `query` may name type, key, id, source and subject. */
-  async publish(
-    topic: string,
-    data: unknown,
-    query: Readonly<Record<string, string>> = {},
-  ): Promise<Published> {
-    const search = new URLSearchParams(query).toString();
-    return this.must<Published>('POST', `/v1/topics/${topic}/events${search ? `?${search}` : ''}`, {
-      json: data,
+  /** Publishes through `@millrace/client`. It does not retry, so that no failure stays hidden. */
+  publish(topic: string, data: unknown, attributes: NewEvent = {}): Promise<Published> {
+    const onRetry = ({ error }: Retry) => {
+      throw error;
+    };
+    return this.library({ onRetry }).publish(topic, { ...attributes, data });
+  }
+
+  /** A new `@millrace/client` with this key. Each request goes to the process that has its route. */
+  library(options: MillraceOptions = {}): Millrace {
+    const url = 'http://gateway.test';
+    return new Millrace({
+      url,
+      apiKey: this.key,
+      ...options,
+      fetch: (address, init) =>
+        (options.fetch ?? fetch)(this.installation.url(init.method!, address.slice(url.length)), init),
     });
   }
 }

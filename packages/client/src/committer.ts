@@ -32,6 +32,7 @@ export class Committer {
 
   /** Notes that everything up to the cursor is handled. */
   advance(cursor: string): void {
+    if (this.finished) return;
     this.handled = cursor;
     this.running ??= this.run().catch((error) => void (this.failure = error));
   }

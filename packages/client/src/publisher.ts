@@ -61,7 +61,7 @@ export class Publisher {
       this.pendingBytes += bytes + CALL_BYTES;
       return await new Promise<Published>((resolve, reject) => {
         const sender = this.senderOf(topic);
-        pending = { json, bytes, key: event.key, doubts: 0, resolve, reject };
+        pending = { json, bytes, doubts: 0, resolve, reject };
         sender.add(pending);
         cancel = onAbort(signal, () => sender.fail(pending!, signal!.reason));
       });

@@ -6,7 +6,6 @@ import type { Published } from './events.js';
 export interface Pending {
   readonly json: string;
   readonly bytes: number;
-  readonly key: string | undefined;
   /** The number of attempts that may have stored it. */
   doubts: number;
   resolve(published: Published): void;
@@ -98,32 +97,29 @@ export class TopicSender {
     throw unexpectedResponse(this.connection.url, { mayBeStored: true });
   }
 
-  /** An event behind a failed one of its key is sent again too, so the key ends with its newest. */
+  /** Millrace stores no event behind one of its partition that needs a retry, so the order holds. */
   private settle(batch: readonly Pending[], outcomes: readonly Outcome[]): void {
-    const failedKeys = new Set<string | undefined>();
     batch.forEach((pending, index) => {
       const outcome = outcomes[index]!;
       const { error } = outcome;
-      if (error?.code === 'LOG.RECORD_TOO_LARGE') {
-        pending.doubts -= 1;
-        this.fail(pending, new MillraceError('INGEST.EVENT_TOO_LARGE', error.detail, { status: 413 }));
-      } else if (error) {
-        failedKeys.add(pending.key);
-        // Millrace returns the true status of this error for an event that comes alone.
-        if (error.code !== 'LOG.UNAVAILABLE') this.maxEvents = 1;
-      } else if (pending.key === undefined || !failedKeys.has(pending.key)) {
+      if (error === undefined) {
         this.remove(pending);
         pending.resolve(outcome);
-      }
+      } else if (error.code === 'LOG.RECORD_TOO_LARGE') {
+        pending.doubts -= 1;
+        this.fail(pending, new MillraceError('INGEST.EVENT_TOO_LARGE', error.detail, { status: 413 }));
+      } else if (error.code !== 'LOG.UNAVAILABLE')
+        this.fail(pending, new MillraceError(error.code, error.detail));
     });
   }
 
   private async recover(batch: readonly Pending[], error: MillraceError): Promise<void> {
     if (!error.mayBeStored) for (const pending of batch) pending.doubts -= 1;
     if (!error.transient) return this.blame(batch, error);
-    if (error.code === 'INGEST.PARTLY_STORED')
+    if (error.code === 'INGEST.PARTLY_STORED') {
       this.settle(batch, error.problem['events'] as Outcome[]);
-    if (batch.some((pending) => this.waiting.has(pending)) || error.code !== 'INGEST.PARTLY_STORED')
+      if (!batch.some((pending) => this.waiting.has(pending))) return;
+    }
       await this.connection.backOff(error, ++this.failures, this.abandoned.signal);
   }
 

@@ -1,6 +1,9 @@
 import { cruise, type ICruiseResult } from 'dependency-cruiser';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { boundaryRules } from '../boundary-rules.js';
+import { WORKSPACE_SOURCES } from './sources.js';
 
 /** One import that a rule forbids. */
 export interface Violation {
@@ -14,7 +17,8 @@ export interface Violation {
  * @param root folder that holds `src`
  */
 export async function violationsIn(root: string): Promise<readonly Violation[]> {
-  const { output } = await cruise(['src'], {
+  const folders = ['src', ...WORKSPACE_SOURCES].filter((path) => existsSync(join(root, path)));
+  const { output } = await cruise(folders, {
     baseDir: root,
     validate: true,
     ruleSet: { forbidden: [...boundaryRules] },

@@ -1,6 +1,9 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 
+/** The source folders of the client and the command line. */
+export const WORKSPACE_SOURCES = ['packages/client/src', 'packages/cli/src'];
+
 /** A source file with its path from the root, slashes forward. */
 export interface Source {
   readonly path: string;

@@ -64,7 +64,7 @@ function runRules(stage: Stage, index: number, project: ProjectFacts): readonly 
   const has = (path: string): boolean => copied.some((source) => isAt(source, path));
   const script = /npm run ([\w:-]+)/.exec(text)?.[1];
   const needed = [
-    ...(text.includes('npm ci') ? ['package.json', 'package-lock.json'] : []),
+    ...(text.includes('npm ci') ? ['package.json', 'package-lock.json', ...project.manifests] : []),
     ...(script === 'build' ? [...project.buildConfiguration, 'src'] : []),
   ];
   return [

@@ -5,8 +5,10 @@ import { readSources } from '../sources.js';
 
 /** What the image and the compose file must agree with. */
 export interface ProjectFacts {
-  /** Paths from the root: files at the top, and everything under src. */
+  /** Paths from the root: files at the top, the manifests, and everything under src. */
   readonly files: readonly string[];
+  /** The package.json of each workspace. */
+  readonly manifests: readonly string[];
   /** Names of package.json's scripts. */
   readonly scripts: readonly string[];
   /** Oldest Node, as [major, minor]. */
@@ -49,10 +51,12 @@ function filesOf(root: string): readonly string[] {
 /** Reads the facts from the project's own files. */
 export function readProjectFacts(root: string): ProjectFacts {
   const read = (path: string): string => readFileSync(join(root, path), 'utf8');
-  const { scripts, engines } = JSON.parse(read('package.json')) as {
+  const { scripts, engines, workspaces } = JSON.parse(read('package.json')) as {
     scripts: Record<string, string>;
     engines: { node: string };
+ workspaces: string[];
   };
+ const manifests = workspaces.map((folder) => `${folder}/package.json`);
   const [major = 0, minor = 0] = (engines.node.match(/\d+/g) ?? []).map(Number);
   const config = readSources(root, 'src/config').filter(({ path }) => isCompiled(path));
   const program = readSources(root, 'src').filter(({ path }) => isCompiled(path));
@@ -61,7 +65,8 @@ export function readProjectFacts(root: string): ProjectFacts {
     /DRAIN_LIMIT_MS = ([\d_]+)/g,
   );
   return {
-    files: filesOf(root),
+    files: [...filesOf(root), ...manifests],
+ manifests,
     scripts: Object.keys(scripts),
     oldestNode: [major, minor],
     variables: new Set(

@@ -49,6 +49,7 @@ const ofTheDockerfile: readonly (readonly [fault: string, from: string, to: stri
     'COPY package.json',
   ],
   ['tsconfig.json was not copied before it', ' tsconfig.json', ''],
+  ['cli/package.json was not copied before it', 'COPY packages/cli/', 'COPY packages/client/'],
   ['.swcrc was not copied before it', ' .swcrc', ''],
 ];
 

@@ -1,0 +1,125 @@
+import { jest } from '@jest/globals';
+
+import { Millrace, type CloudEvent, type MillraceOptions, type Retry } from './index.js';
+import { hang, problem, refuse } from './testing/responses.js';
+
+type Answer = (init: RequestInit) => Response | Promise<Response>;
+
+/** A client whose server gives these answers, and then accepts everything. */
+function setUp(answers: Answer[] = [], options: MillraceOptions = {}) {
+  const sent: CloudEvent[][] = [];
+  const retries: Retry[] = [];
+  const millrace = new Millrace({
+    onRetry: (retry) => retries.push(retry),
+    fetch: async (_, init) => {
+      sent.push(JSON.parse(init.body as string));
+      return answers.shift()?.(init) ?? Response.json({ events: sent.at(-1) });
+    },
+    ...options,
+  });
+  const publish = (id: string, signal?: AbortSignal) =>
+    millrace.publish('t', { id }, { signal }).then((stored) => stored.id, (error) => `${error.code} ${error.mayBeStored}`);
+  const publishAll = (ids: string) => finish([...ids].map((id) => publish(id)));
+  const batches = () => sent.map((events) => events.map(({ id }) => id).join(''));
+  return { millrace, sent, retries, publish, publishAll, batches };
+}
+
+const finish = async <T>(calls: Promise<T>[]) =>
+  (await Promise.all([Promise.all(calls), jest.runAllTimersAsync()]))[0];
+
+beforeEach(() => void jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask'] }));
+afterEach(() => void jest.useRealTimers());
+
+describe('publish', () => {
+  it('sends the same id and data after refusals, silence and the errors of a proxy', async () => {
+    const { millrace, sent, retries } = setUp([refuse, hang, () => new Response('<p>', { status: 502 })]);
+    const data = { n: 1 };
+    const call = millrace.publish('t', { data });
+    data.n = 2;
+    const [stored] = await finish([call]);
+    expect(sent).toMatchObject(Array(4).fill([{ id: stored!.id, data: { n: 1 } }]));
+    expect(retries.map(({ attempt }) => attempt)).toEqual([1, 2, 3]);
+  });
+
+  it('repeats only the failed events, after Retry-After and before later ones', async () => {
+    const events = [{ id: 'a' }, { error: { code: 'LOG.UNAVAILABLE' } }, { error: { code: 'LOG.RECORD_TOO_LARGE' } }];
+    const { publish, batches } = setUp([() => problem(503, 'INGEST.PARTLY_STORED', { events }, { 'retry-after': '9' })]);
+    const calls = [publish('a'), publish('b'), publish('c')];
+    await jest.advanceTimersByTimeAsync(1);
+    calls.push(publish('d'));
+    await jest.advanceTimersByTimeAsync(8_900);
+    expect(batches()).toEqual(['abc']);
+    expect(await finish(calls)).toEqual(['a', 'b', 'INGEST.EVENT_TOO_LARGE false', 'd']);
+    expect(batches()).toEqual(['abc', 'bd']);
+  });
+
+  it('bounds batches in count and in bytes', async () => {
+    const { millrace, publishAll, sent } = setUp();
+    await publishAll('a'.repeat(1001));
+    await finish([1, 2, 3].map(() => millrace.publish('t', { data: 'ü'.repeat(100_000) })));
+    expect(sent.map(({ length }) => length)).toEqual([1000, 1, 2, 1]);
+  });
+
+  it.each([400, 413])('halves a batch until it finds the cause of a %i', async (status) => {
+    const { publishAll, batches } = setUp(Array(3).fill(() => new Response('', { status })));
+    expect(await publishAll('abcd')).toEqual(['CLIENT.UNEXPECTED_RESPONSE false', ...'bcd']);
+    expect(batches().slice(0, 3)).toEqual(['abcd', 'ab', 'a']);
+  });
+
+  it.each<[string, Answer[]]>([
+    ['AUTH.KEY_INVALID false', [refuse, () => problem(401, 'AUTH.KEY_INVALID')]],
+    ['AUTH.KEY_INVALID true', [hang, () => problem(401, 'AUTH.KEY_INVALID')]],
+    ['CLIENT.UNEXPECTED_RESPONSE true', [() => Response.json({})]],
+  ])('says whether any attempt may have stored the event: %s', async (result, answers) => {
+    expect(await setUp(answers).publishAll('ab')).toEqual([result, result]);
+  });
+
+  it('drops aborted events and goes on with the others', async () => {
+    const { publish, batches } = setUp([hang]);
+    const stop = new AbortController();
+    const calls = [publish('a', stop.signal), publish('b')];
+    await jest.advanceTimersByTimeAsync(1);
+    calls.push(publish('c', stop.signal));
+    stop.abort();
+    expect(await finish(calls)).toEqual(['CLIENT.ABORTED true', 'b', 'CLIENT.ABORTED false']);
+    expect(batches()).toEqual(['ab', 'b']);
+  });
+
+  it.each([hang, refuse])('leaves no timer when the last call is aborted', async (answer) => {
+    const stop = new AbortController();
+    void setUp([answer]).publish('a', stop.signal);
+    await jest.advanceTimersByTimeAsync(1);
+    stop.abort();
+    await jest.advanceTimersByTimeAsync(1);
+    expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it('rejects events while its memory is full', async () => {
+    const { publishAll } = setUp([], { maxPendingBytes: 1_200 });
+    expect(await publishAll('abc')).toEqual(['a', 'b', 'CLIENT.BUFFER_FULL false']);
+    expect(await publishAll('de')).toEqual(['d', 'e']);
+  });
+
+  it.each<object>([{ total: 1 }, { data: 1n }, { extensions: { id: 'x' } }, { time: new Date(NaN) }])(
+    'rejects an event that it cannot send whole: %#', async (event) => {
+    await expect(setUp().millrace.publish('t', event)).rejects.toMatchObject({ code: 'CLIENT.EVENT_INVALID' });
+  });
+
+  it('warns about retries by default, but not about each', async () => {
+    const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
+    await setUp([refuse, refuse], { onRetry: undefined }).publishAll('a');
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('ECONNREFUSED')]]);
+    warn.mockRestore();
+  });
+});
+
+describe('request', () => {
+  it("retries a PUT but no POST, under the address's path", async () => {
+    const urls: string[] = [];
+    const fetch = async (url: string) => (urls.push(url) === 2 ? Response.json({}) : refuse());
+    const { millrace } = setUp([], { url: 'http://proxy/mr/', fetch });
+    await finish([millrace.request('PUT', '/v1/topics/{topic}', { params: { topic: 'a/b' } })]);
+    await expect(millrace.request('POST', '/v1/keys')).rejects.toThrow('ECONNREFUSED');
+    expect(urls.slice(1)).toEqual(['http://proxy/mr/v1/topics/a%2Fb', 'http://proxy/mr/v1/keys']);
+  });
+});

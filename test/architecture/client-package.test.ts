@@ -1,0 +1,36 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+import { codesIn } from './support/error-codes.js';
+import { readSources } from './support/sources.js';
+
+const root = resolve(import.meta.dirname, '../..');
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+/** Prints the code of all entry points, as an application's bundler would minify it. */
+const MINIFY = `
+  import { build } from 'rolldown';
+  import { inputOf } from './scripts/bundle-packages.mjs';
+  const { output } = await build({ ...inputOf('client'), write: false, output: { minify: true } });
+  for (const { code } of output) console.log(code);
+`;
+
+describe('@millrace/client', () => {
+  it('has less than 30 kB of minified code', () => {
+    const code = execFileSync(process.execPath, ['--input-type=module', '-e', MINIFY], { cwd: root });
+    expect(code.includes('CLIENT.BUFFER_FULL')).toBe(true);
+    expect(code.length).toBeLessThan(30_000);
+  });
+
+  it('has at most two dependencies', () => {
+    const { dependencies } = JSON.parse(read('packages/client/package.json'));
+    expect(Object.keys(dependencies).length).toBeLessThanOrEqual(2);
+  });
+
+  it('documents its own error codes', () => {
+    const used = [...codesIn(readSources(root, 'packages/client/src'))];
+    const documented = read('docs/client.md').match(/(?<=^\| `)CLIENT\.\w+/gm);
+    expect(documented).toEqual(used.filter((code) => code.startsWith('CLIENT.')).sort());
+  });
+});
