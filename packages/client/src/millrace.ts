@@ -4,6 +4,7 @@ import type { Message, NewEvent, Published } from './events.js';
 import { Publisher } from './publisher.js';
 import { request, type Method, type PathOf, type RequestOptions, type ResponseOf } from './request.js';
 import { subscribe } from './subscribe.js';
+import { tail, tailLines, type StoredMessage, type TailOptions } from './tail.js';
 import { watch, type WatchOptions } from './watch.js';
 
 /** Settings of a client. */
@@ -55,6 +56,20 @@ export class Millrace {
    */
   subscribe<Data = unknown>(id: string, options: ReadOptions = {}): AsyncGenerator<Message<Data>, void> {
     return subscribe(this.connection, id, options);
+  }
+
+  /**
+   * Reads a topic without a subscription, up to `to` or following it. It resumes after restarts and
+   * outages without repeating an event, but stores no position.
+   * @throws MillraceError that a retry cannot cure
+   */
+  tail<Data = unknown>(topic: string, options: TailOptions = {}): AsyncGenerator<StoredMessage<Data>, void> {
+    return tail(this.connection, topic, options);
+  }
+
+  /** Like `tail`, but yields batches of unparsed JSON lines, so long numbers keep their digits. */
+  tailLines(topic: string, options: TailOptions = {}): AsyncGenerator<string[], void> {
+    return tailLines(this.connection, topic, options);
   }
 
   /**

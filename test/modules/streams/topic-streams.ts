@@ -121,10 +121,10 @@ export function topicStreamTests(app: () => StreamsApp): void {
 
     it('counts as a reader while it is open', async () => {
       const counts = (wanted: number) =>
-        eventually(async () => app().get(Readers).count, (count) => count === wanted);
+        eventually(async () => app().app.get(Readers, { strict: false }).count, (count) => count === wanted);
       await counts(0);
       const reader = await open(await topicOf(0));
-      expect(app().get(Readers).count).toBe(1);
+      expect(app().app.get(Readers, { strict: false }).count).toBe(1);
       reader.close();
       await counts(0);
     });

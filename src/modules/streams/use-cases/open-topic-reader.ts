@@ -44,7 +44,7 @@ export class OpenTopicReader {
       },
     });
     const follows = stretches.every(({ to }) => to === Infinity);
-    this.repeat(reader, async () => {
+    this.repeat(reader, follows, async () => {
       const { id, partitions } = await this.look.requireTopic(principal, name);
       if (id !== topic.id) reader.end('deleted');
       else if (!follows) await this.checkEnds(reader, name);
@@ -60,7 +60,7 @@ export class OpenTopicReader {
   }
 
   /** Checks the topic for changes until the reader ends. */
-  private repeat(reader: TopicReader, check: () => Promise<void>): void {
+  private repeat(reader: TopicReader, follows: boolean, check: () => Promise<void>): void {
     setTimeout(async () => {
       if (reader.ended !== undefined) return;
       try {
@@ -68,8 +68,10 @@ export class OpenTopicReader {
       } catch (error) {
         if (error instanceof StreamTopicUnknown) reader.end('deleted');
         else this.logger.warn(`A topic cannot be checked for changes yet: ${messageOf(error)}`);
+        // A client that waits for an end connects again, and so learns that Kafka is away.
+        if (!follows) reader.end('shutdown');
       }
-      this.repeat(reader, check);
+      this.repeat(reader, follows, check);
     }, this.limits.topicRefreshMs).unref();
   }
 }

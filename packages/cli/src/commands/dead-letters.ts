@@ -1,0 +1,38 @@
+import type { Command } from 'commander';
+
+import { finish } from '../operation.js';
+import type { Session } from '../session.js';
+import { examples } from '../text.js';
+
+const PATH = '/v1/subscriptions/{id}/dead-letters';
+
+/** Adds `millrace dead-letters`. */
+export function addDeadLetters(program: Command, session: () => Session): void {
+  const deadLetters = program
+    .command('dead-letters')
+    .summary('list events that could not be delivered, and send them again')
+    .description('An event of a queue or webhook becomes a dead letter when it has used up its attempts. Read its last error, fix the cause, and redrive it.')
+    .addHelpText('after', examples('dead-letters list mail', 'dead-letters redrive mail --wait'));
+  deadLetters
+    .command('list <subscription>')
+    .description('list them with their last errors')
+    .action((id) => list(session(), id));
+  deadLetters
+    .command('redrive <subscription> [ids...]')
+    .description('send all or the named ones again')
+    .option('--wait', 'wait until each is delivered or is a dead letter again')
+    .action((id, ids, { wait }) => redrive(session(), id, ids, wait));
+}
+
+const list = (session: Session, subscription: string) =>
+  session.list(
+    (query) => session.request('GET', PATH, { params: { id: subscription }, query }),
+    ({ id, deadAt, type, key, attempts, error }) => ({ id, deadAt, type, key, attempts, error: error.message }),
+  );
+
+async function redrive(session: Session, id: string, ids: string[], wait = false) {
+  const body = ids.length === 0 ? {} : { ids };
+  const started = await session.request('POST', `${PATH}/redrive`, { params: { id }, body });
+  if (wait) await finish(session, started, ({ delivered, total }) => `Delivered ${delivered} of ${total}.`);
+  else await session.show(started, `Dead letters that Millrace sends again: ${started.total}.`);
+}

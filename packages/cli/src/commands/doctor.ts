@@ -1,0 +1,74 @@
+import { MillraceError } from '@millrace/client';
+import type { Command } from 'commander';
+
+import { codeOf, Failure, failureOf } from '../failure.js';
+import type { Session } from '../session.js';
+import { examples } from '../text.js';
+
+/** The header `Date` has whole seconds, so a small difference means nothing. */
+const TOLERANCE_MS = 5_000;
+
+interface Check {
+  readonly name: string;
+  readonly ok: boolean;
+  readonly detail?: string;
+}
+
+/** Adds `millrace doctor`. */
+export function addDoctor(program: Command, session: () => Session): void {
+  program
+    .command('doctor')
+    .summary('check the address, the server, the key and the clocks')
+    .description("Checks that Millrace answers, that its parts are ready, that it accepts your key, and that its clock agrees with this machine's. It changes nothing.")
+    .addHelpText('after', examples('doctor', 'doctor --url https://example.com/millrace --json'))
+    .action(() => doctor(session()));
+}
+
+async function doctor(session: Session) {
+  const parts = await readiness(session);
+  const address = { name: 'address', ok: true, detail: `Millrace answers at ${session.url}.` };
+  const clock = await checkClock(session);
+  const refusal = await refusalOfKey(session);
+  const key = { name: 'key', ok: !refusal, detail: refusal?.message ?? 'Millrace accepts it.' };
+  const checks: readonly Check[] = [address, ...parts, clock, key];
+  for (const check of checks) {
+    const { name, ok, detail = ok ? 'ready' : 'not ready' } = check;
+    await session.show(check, `${ok ? 'ok    ' : 'FAILED'}  ${name}: ${detail}`);
+  }
+  const failed = checks.filter(({ ok }) => !ok).map(({ name }) => name);
+  if (failed.length > 0) throw new Failure(refusal?.kind ?? 'failed', `Failed checks: ${failed.join(', ')}.`);
+}
+
+async function readiness(session: Session): Promise<readonly Check[]> {
+  try {
+    return (await session.request('GET', '/readyz', { retry: false })).checks;
+  } catch (error) {
+    if (codeOf(error) === 'HEALTH.NOT_READY') return (error as MillraceError).problem['checks'] as Check[];
+    session.note('Start Millrace with `npm start`, or set MILLRACE_URL to its address.');
+    throw error;
+  }
+}
+
+async function checkClock({ host, url, signal, patience }: Session): Promise<Check> {
+  const before = Date.now();
+  const response = await patience.watch(host.fetch(`${url.replace(/\/$/, '')}/livez`, { signal }));
+  await response.body?.cancel();
+  const theirs = Date.parse(response.headers.get('date') ?? '');
+  if (Number.isNaN(theirs)) return { name: 'clock', ok: true, detail: 'Not compared: the response has no date.' };
+  // The time that the request took does not count.
+  const apartMs = Math.max(before - theirs, theirs - Date.now());
+  if (apartMs <= TOLERANCE_MS) return { name: 'clock', ok: true, detail: 'The clocks agree.' };
+  const difference = `${Math.round(apartMs / 1000)} s ${before > theirs ? 'ahead of' : 'behind'}`;
+  const detail = `This machine is ${difference} the server. Synchronise the clocks: times such as --from 15m and the check of webhook signatures depend on them.`;
+  return { name: 'clock', ok: false, detail };
+}
+
+async function refusalOfKey(session: Session): Promise<Failure | undefined> {
+  try {
+    await session.request('GET', '/v1/topics', { query: { limit: 1 }, retry: false });
+    return undefined;
+  } catch (error) {
+    // A key that may not list topics is still a valid key.
+    return error instanceof MillraceError && error.status === 403 ? undefined : failureOf(error);
+  }
+}

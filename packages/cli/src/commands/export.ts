@@ -1,0 +1,65 @@
+import type { Command } from 'commander';
+import { lstatSync } from 'node:fs';
+import { open, rename } from 'node:fs/promises';
+
+import { Failure } from '../failure.js';
+import { Reading, withSelection, type Selection } from '../reading.js';
+import type { Session } from '../session.js';
+import { examples } from '../text.js';
+
+/** Adds `millrace export`. */
+export function addExport(program: Command, session: () => Session): void {
+  withSelection(program.command('export <topic>'))
+    .summary('write a range of a topic as NDJSON')
+    .description('Writes a line of JSON per event, by default from earliest to latest. Times refer to when Millrace stored an event, so consecutive ranges hold each event once. The export is complete only if the exit code is 0.')
+    .option('-o, --output <file>', 'a file, which appears when the export has reached its end')
+    .addHelpText('after', examples('export orders --from 2026-03-01 --to 2026-03-02 -o march-1.ndjson', 'export orders --type order.paid | gzip > paid.ndjson.gz'))
+    .action((topic, options) => exportRange(session(), topic, options));
+}
+
+type Write = (lines: readonly string[]) => Promise<void>;
+
+async function intoFile(path: string, fill: (write: Write) => Promise<void>): Promise<void> {
+  // Renaming would replace a device or a link, such as /dev/stdout.
+  if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false)
+    throw new Failure('usage', `${path} is not a regular file. Omit --output and redirect the output.`);
+  const file = await open(`${path}.partial`, 'w');
+  try {
+    await fill((lines) => file.appendFile(`${lines.join('\n')}\n`));
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  await rename(`${path}.partial`, path);
+}
+
+async function exportRange(session: Session, topic: string, options: Selection & { output?: string }) {
+  const { output, to = 'latest' } = options;
+  const reading = new Reading(session, topic, { ...options, to });
+  let events = 0;
+  const copy = async (write: Write): Promise<void> => {
+    for await (const lines of reading.lines()) {
+      await write(lines);
+      events += lines.length;
+    }
+  };
+  session.progress(() => {
+    const most = reading.range.reduce((sum, part) => sum + part.toOffset! - part.fromOffset, 0);
+    return most === 0 ? 'No events yet…' : `${events} of at most ${most} events…`;
+  });
+  await (output === undefined ? copy((lines) => session.print(lines)) : intoFile(output, copy));
+  const next = nextPlace(reading);
+  const summary = session.json
+    ? JSON.stringify({ events, gaps: reading.gaps, next })
+    : `Exported ${events} events. The next export can use --from ${next}`;
+  if (output === undefined) session.note(summary);
+  else await session.print([summary]);
+  reading.requireWhole();
+}
+
+/** A truncated log ends earlier than the range did. */
+function nextPlace({ range, gaps }: Reading): string {
+  const ends = new Map(range.map(({ partition, toOffset }) => [partition, toOffset]));
+  for (const gap of gaps) if (gap.reason === 'truncated') ends.set(gap.partition, gap.fromOffset);
+  return `offset:${[...ends].map((pair) => pair.join(':')).join(',')}`;
+}

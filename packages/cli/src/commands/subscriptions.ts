@@ -1,0 +1,67 @@
+import type { Command } from 'commander';
+
+import { finish } from '../operation.js';
+import type { Session } from '../session.js';
+import { examples, facts } from '../text.js';
+import { addCreateSubscription } from './create-subscription.js';
+
+const PATH = '/v1/subscriptions/{id}';
+
+/** Adds `millrace subscriptions`. */
+export function addSubscriptions(program: Command, session: () => Session): void {
+  const subscriptions = program
+    .command('subscriptions')
+    .summary('create, inspect and manage subscriptions')
+    .description("Each subscription gets all matching events of its topic, and has its own position in each partition. Its lag is the distance from there to the partition's end.")
+    .addHelpText('after', examples('subscriptions create payments --topic orders --kind queue', 'subscriptions show payments'));
+  subscriptions
+    .command('list', { isDefault: true })
+    .description('list the subscriptions')
+    .option('--topic <topic>', 'only those of this topic')
+    .action(({ topic }) => list(session(), topic));
+  addCreateSubscription(subscriptions, session);
+  const add = (name: string, description: string, act: typeof show) =>
+    subscriptions.command(`${name} <id>`).description(description).action((id) => act(session(), id));
+  add('show', 'show its status, positions, lag and readers', show);
+  add('secret', "print a webhook's signing secret", secret);
+  add('pause', 'stop delivering; events wait in the topic', turn('pause'));
+  add('resume', 'continue where it was paused', turn('resume'));
+  add('enable', 'continue a webhook whose receiver answered 410', turn('enable'));
+  add('flush', 'write the open batches to files now', flush);
+  add('delete', 'delete it, with its positions and dead letters', remove);
+}
+
+const list = (session: Session, only: string | undefined) =>
+  session.list(
+    (page) => session.request('GET', '/v1/subscriptions', { query: { ...page, topic: only } }),
+    ({ id, topic, kind, status, tenant }) => ({ id, topic, kind, status, tenant }),
+  );
+
+async function show(session: Session, id: string) {
+  const found = await session.request('GET', PATH, { params: { id } });
+  const stats: object = await session.request('GET', `${PATH}/stats`, { params: { id } });
+  const { topic, kind, status, reason, tenant, filter } = found;
+  const { partitions, ...numbers } = stats as { partitions?: object[] };
+  const text = facts({ id, topic, kind, status, reason, tenant, filter, ...numbers }, partitions);
+  await session.show({ ...found, stats }, text);
+}
+
+async function secret(session: Session, id: string) {
+  const found = await session.request('GET', `${PATH}/secret`, { params: { id } });
+  await session.show(found, found.secret);
+}
+
+const turn = (verb: 'pause' | 'resume' | 'enable') => async (session: Session, id: string) => {
+  const saved = await session.request('POST', `${PATH}/${verb}`, { params: { id }, retry: true });
+  await session.show(saved, `The subscription ${id} is ${saved.status}.`);
+};
+
+async function flush(session: Session, id: string) {
+  const started = await session.request('POST', `${PATH}/flush`, { params: { id } });
+  await finish(session, started, ({ delivered, total }) => `Flushed ${delivered} of ${total} partitions.`);
+}
+
+async function remove(session: Session, id: string) {
+  await session.request('DELETE', PATH, { params: { id } });
+  await session.show({ deleted: id }, `The subscription ${id} is deleted.`);
+}

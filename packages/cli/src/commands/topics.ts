@@ -1,0 +1,74 @@
+import type { PartitionRange } from '@millrace/client';
+import type { Command } from 'commander';
+
+import { Failure } from '../failure.js';
+import { Reading } from '../reading.js';
+import type { Session } from '../session.js';
+import { examples, facts } from '../text.js';
+import { atLeast, duration, jsonObject } from '../values.js';
+
+const PATH = '/v1/topics/{topic}';
+
+const retentionOf = (text: string): number => (text === 'forever' ? -1 : duration(text));
+
+/** Adds `millrace topics`. */
+export function addTopics(program: Command, session: () => Session): void {
+  const topics = program
+    .command('topics')
+    .summary('list, create, show and delete topics')
+    .description("A topic is a log of events, split into partitions. An event's offset is its number in its partition. Reading removes nothing: events stay until the retention ends.")
+    .addHelpText('after', examples('topics create orders --partitions 4 --retention 30d', 'topics show orders'));
+  topics.command('list', { isDefault: true }).description('list the topics').action(() => list(session()));
+  topics
+    .command('create <topic>')
+    .description('create a topic, or change its settings')
+    .option('--partitions <number>', 'how many readers can share a stream (default: 4)', atLeast(1))
+    .option('--retention <duration>', 'how long events stay: 12h, 30d, forever', retentionOf)
+    .option('--settings <json>', 'other fields of the topic', jsonObject)
+    .action((topic, options) => create(session(), topic, options));
+  topics
+    .command('show <topic>')
+    .description("show its settings, and each partition's first and next offset")
+    .action((topic) => show(session(), topic));
+  topics
+    .command('delete <topic>')
+    .description('delete a topic that has no subscriptions')
+    .option('--with-events', 'confirm that its events are deleted too')
+    .action((topic, { withEvents }) => remove(session(), topic, withEvents));
+}
+
+const list = (session: Session) =>
+  session.list(
+    (query) => session.request('GET', '/v1/topics', { query }),
+    ({ name, partitions, retentionSeconds, status }) => ({ name, partitions, retentionSeconds, status }),
+  );
+
+async function create(session: Session, topic: string, options: { partitions?: number; retention?: number; settings?: object }) {
+  const body = { partitions: options.partitions, retentionSeconds: options.retention, ...options.settings };
+  const saved = await session.request('PUT', PATH, { params: { topic }, body });
+  await session.show(saved, `The topic ${topic} is ready. Partitions: ${saved.partitions}.`);
+}
+
+async function show(session: Session, topic: string) {
+  const found = await session.request('GET', PATH, { params: { topic } });
+  const range = found.status === 'missing' ? [] : await rangeOf(session, topic);
+  const offsets = range.map(({ partition, fromOffset, toOffset }) => ({ partition, firstOffset: fromOffset, nextOffset: toOffset }));
+  await session.show({ ...found, offsets }, facts(found, offsets));
+}
+
+/** A stream begins with its range, before any event. */
+async function rangeOf(session: Session, topic: string): Promise<readonly PartitionRange[]> {
+  const reading = new Reading(session, topic, { to: 'latest' });
+  const lines = reading.lines();
+  await lines.next();
+  await lines.return();
+  return reading.range;
+}
+
+async function remove(session: Session, topic: string, withEvents = false) {
+  const params = { topic };
+  if (!withEvents && (await session.request('GET', PATH, { params })).managed)
+    throw new Failure('usage', `This deletes all events of ${topic}. Confirm with --with-events.`);
+  await session.request('DELETE', PATH, { params, query: withEvents ? { data: 'delete' } : {} });
+  await session.show({ deleted: topic }, `The topic ${topic} is deleted.`);
+}

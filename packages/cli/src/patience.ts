@@ -1,0 +1,51 @@
+import type { Retry } from '@millrace/client';
+
+import { Failure } from './failure.js';
+
+const SILENCE_MS = 3_000;
+
+/** Reports that Millrace does not answer, and gives up after a time. */
+export class Patience {
+  /** Set it to wait without a limit. */
+  endless = false;
+  private timers: NodeJS.Timeout[] = [];
+  private reported: string | undefined;
+
+  constructor(
+    private readonly seconds: number,
+    private readonly note: (text: string) => void,
+    private readonly giveUp: (failure: Failure) => void,
+  ) {}
+
+  /** Awaits one attempt. The time runs on through attempts that fail. */
+  async watch(attempt: Promise<Response>): Promise<Response> {
+    if (this.timers.length === 0) this.start();
+    const response = await attempt;
+    if (response.status >= 500 || [408, 429].includes(response.status)) return response;
+    if (this.reported !== undefined) this.note('Millrace has answered.');
+    this.stop();
+    return response;
+  }
+
+  /** Reports each new reason for a retry. */
+  onRetry({ error }: Retry): void {
+    if (error.message !== this.reported) this.note(`${error.message} Retrying…`);
+    this.reported = error.message;
+    // This wait is short and expected.
+    if (error.code === 'STREAMS.RANGE_NOT_OVER') this.stop();
+  }
+
+  /** Ends the present wait. */
+  stop(): void {
+    this.timers.splice(0).forEach(clearTimeout);
+    this.reported = undefined;
+  }
+
+  private start(): void {
+    this.timers.push(setTimeout(() => this.note('Waiting for Millrace…'), SILENCE_MS));
+    if (this.endless) return;
+    const message = `Millrace was not available for ${this.seconds} s. Check that it runs, and check MILLRACE_URL.`;
+    const giveUp = () => this.giveUp(new Failure('unavailable', message));
+    this.timers.push(setTimeout(giveUp, Math.min(this.seconds * 1000, 2 ** 31 - 1)));
+  }
+}

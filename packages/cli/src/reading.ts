@@ -1,0 +1,69 @@
+import type { Gap, PartitionRange } from '@millrace/client';
+import type { Command } from 'commander';
+
+import { Failure } from './failure.js';
+import type { Session } from './session.js';
+import { atLeast, filterOf, filterOption, place, PLACES, typeOption, type FilterOptions } from './values.js';
+
+/** The options that select events of a topic. */
+export interface Selection extends FilterOptions {
+  readonly from?: string;
+  readonly to?: string;
+  readonly key?: string;
+  readonly partition?: number;
+}
+
+/** Adds the options of a selection. */
+export const withSelection = (command: Command): Command =>
+  command
+    .option('--from <place>', `where to begin: ${PLACES}`, place)
+    .option('--to <place>', 'where to end, exclusive; then --from defaults to earliest', place)
+    .addOption(typeOption())
+    .addOption(filterOption())
+    .option('--key <key>', 'only events with this key')
+    .option('--partition <number>', 'only this partition', atLeast(0));
+
+/** Reads a selection, and reports its gaps. */
+export class Reading {
+  readonly gaps: Gap[] = [];
+  /** The offsets at the start. Empty until Millrace has answered. */
+  range: readonly PartitionRange[] = [];
+
+  constructor(
+    private readonly session: Session,
+    private readonly topic: string,
+    private readonly selection: Selection,
+  ) {}
+
+  /** Yields batches of JSON lines. It ends without an error only at the end of the range. */
+  async *lines(): AsyncGenerator<string[], void> {
+    const { client, signal } = this.session;
+    yield* client.tailLines(this.topic, {
+      ...this.selection,
+      filter: filterOf(this.selection),
+      signal,
+      onRange: (range) => this.onRange(range),
+      onGap: (gap) => this.onGap(gap),
+    });
+    signal.throwIfAborted();
+  }
+
+  /** @throws Failure if there was a gap */
+  requireWhole(): void {
+    if (this.gaps.length > 0) throw new Failure('gap', 'Events are missing: the range has a gap.');
+  }
+
+  private onRange(range: readonly PartitionRange[]): void {
+    if (this.range.length > 0) return;
+    this.range = range;
+    if (this.selection.to !== undefined) return;
+    this.session.patience.endless = true;
+    this.session.note(`Following ${this.topic}. Stop with Ctrl-C.`);
+  }
+
+  private onGap(gap: Gap): void {
+    this.gaps.push(gap);
+    const { partition, fromOffset, toOffset, reason } = gap;
+    this.session.note(`Gap in partition ${partition}: offsets ${fromOffset} to ${toOffset - 1} are ${reason}.`);
+  }
+}

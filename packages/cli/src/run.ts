@@ -1,0 +1,56 @@
+import { Command, CommanderError } from 'commander';
+
+import { addDeadLetters } from './commands/dead-letters.js';
+import { addDoctor } from './commands/doctor.js';
+import { addExport } from './commands/export.js';
+import { addListen } from './commands/listen.js';
+import { addPublish } from './commands/publish.js';
+import { addSeek } from './commands/seek.js';
+import { addSubscriptions } from './commands/subscriptions.js';
+import { addTail } from './commands/tail.js';
+import { addTopics } from './commands/topics.js';
+import { ExitCode, failureOf } from './failure.js';
+import { Session, type GlobalOptions, type Host } from './session.js';
+import { examples } from './text.js';
+import { atLeast } from './values.js';
+
+const commands = [addPublish, addTail, addExport, addListen, addTopics, addSubscriptions, addDeadLetters, addSeek, addDoctor];
+
+const FOOTER = `
+The key is MILLRACE_API_KEY, or for a local address .millrace/admin.key.
+
+Exit codes: 0 done, 1 failed, 2 wrong usage, 3 Millrace is away, 4 key rejected,
+5 events are missing (a gap), 130 interrupted, 141 output closed.
+${examples('topics create orders', `publish orders '{"order":7}'`, 'tail orders --from earliest', 'help export')}`;
+
+const programOf = ({ stdout, stderr }: Host): Command =>
+  new Command('millrace')
+    .description('You publish events to a topic. Subscriptions deliver them as a stream, a queue, webhooks or files.')
+    .option('--url <url>', "Millrace's address (default: MILLRACE_URL, else http://127.0.0.1:8080)")
+    .option('--json', 'print each result as one line of JSON')
+    .option('--patience <seconds>', 'how long to wait while Millrace is away', atLeast(1), 30)
+    .addHelpText('after', FOOTER)
+    .configureHelp({ showGlobalOptions: true })
+    .configureOutput({ writeOut: (text) => stdout.write(text), writeErr: (text) => stderr.write(text) })
+    .showHelpAfterError('Add --help for the options and examples.')
+    .exitOverride();
+
+/** Runs a command line and returns its exit code. */
+export async function run(args: readonly string[], host: Host): Promise<number> {
+  // A result gets its error from the write's callback. A note has no other place to go.
+  for (const stream of [host.stdout, host.stderr]) stream.on('error', () => {});
+  const program = programOf(host);
+  let session: Session | undefined;
+  for (const add of commands) add(program, () => (session ??= new Session(host, program.opts<GlobalOptions>())));
+  try {
+    await program.parseAsync(args, { from: 'user' });
+    return ExitCode.done;
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.done : ExitCode.usage;
+    const { kind, message } = failureOf(session?.signal.reason ?? error);
+    if (kind !== 'outputClosed' && kind !== 'interrupted') host.stderr.write(`error: ${message}\n`);
+    return ExitCode[kind];
+  } finally {
+    session?.close();
+  }
+}

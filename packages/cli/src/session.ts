@@ -1,0 +1,118 @@
+import { Millrace } from '@millrace/client';
+import type { Readable, Writable } from 'node:stream';
+
+import { Failure } from './failure.js';
+import { Patience } from './patience.js';
+import { keyFor } from './secrets.js';
+import { table } from './text.js';
+
+/** The surroundings of a command. */
+export interface Host {
+  readonly stdin: Readable & { readonly isTTY?: boolean };
+  readonly stdout: Writable;
+  readonly stderr: Writable;
+  readonly env: NodeJS.ProcessEnv;
+  /** Sends requests to Millrace. */
+  readonly fetch: (url: string, init: RequestInit) => Promise<Response>;
+  /** Ctrl-C. */
+  readonly signal: AbortSignal;
+}
+
+/** The options of every command. */
+export interface GlobalOptions {
+  readonly url?: string;
+  readonly json?: boolean;
+  readonly patience: number;
+}
+
+interface Page<Entry> {
+  readonly data: readonly Entry[];
+  readonly nextCursor: string | null;
+}
+
+const PROGRESS_MS = 2_000;
+
+/** One run of a command: its client, its output, and the signal that stops it. */
+export class Session {
+  readonly url: string;
+  readonly json: boolean;
+  readonly client: Millrace;
+  readonly patience: Patience;
+  private readonly stopped = new AbortController();
+  /** Aborts with the failure that stops the command. */
+  readonly signal = this.stopped.signal;
+  private progressTimer: NodeJS.Timeout | undefined;
+
+  constructor(
+    readonly host: Host,
+    options: GlobalOptions,
+  ) {
+    const stop = (reason: Failure) => this.stopped.abort(reason);
+    host.signal.addEventListener('abort', () => stop(new Failure('interrupted', 'Interrupted.')));
+    this.url = options.url ?? (host.env['MILLRACE_URL'] || 'http://127.0.0.1:8080');
+    this.json = options.json ?? false;
+    this.patience = new Patience(options.patience, (text) => this.note(text), stop);
+    this.client = new Millrace({
+      url: this.url,
+      apiKey: keyFor(this.url, host.env),
+      onRetry: (retry) => this.patience.onRetry(retry),
+      fetch: (url, init) => this.patience.watch(host.fetch(url, init)),
+    });
+  }
+
+  /** The client's `request`, which stops with the command. */
+  readonly request: Millrace['request'] = (method, path, options) =>
+    this.client.request(method, path, { ...options, signal: this.signal });
+
+  /** Writes a line to standard error. */
+  note(text: string): void {
+    this.host.stderr.write(`${text}\n`);
+  }
+
+  /** Reports progress at intervals until the command ends. */
+  progress(describe: () => string): void {
+    this.progressTimer = setInterval(() => this.note(describe()), PROGRESS_MS);
+  }
+
+  /** Writes lines to standard output, and waits until it has accepted them. */
+  print(lines: readonly string[]): Promise<void> {
+    if (lines.length === 0) return Promise.resolve();
+    const { signal } = this;
+    return new Promise((resolve, reject) => {
+      const abort = () => reject(signal.reason);
+      signal.addEventListener('abort', abort);
+      this.host.stdout.write(`${lines.join('\n')}\n`, (error) => {
+        signal.removeEventListener('abort', abort);
+        if (error) reject(error);
+        else resolve();
+      });
+    });
+  }
+
+  /** Prints a result: the value with `--json`, otherwise the text. */
+  show(value: unknown, text: string): Promise<void> {
+    return this.print([this.json ? JSON.stringify(value) : text]);
+  }
+
+  /** Prints all pages of a list. */
+  async list<Entry>(
+    pageAt: (query: { limit: number; cursor?: string }) => Promise<Page<Entry>>,
+    rowOf: (entry: Entry) => object,
+  ): Promise<void> {
+    const rows: object[] = [];
+    let cursor: string | undefined;
+    do {
+      const { data, nextCursor } = await pageAt({ limit: 500, cursor });
+      if (this.json) await this.print(data.map((entry) => JSON.stringify(entry)));
+      else rows.push(...data.map(rowOf));
+      cursor = nextCursor ?? undefined;
+    } while (cursor !== undefined);
+    if (!this.json) await this.print([rows.length === 0 ? 'There are none.' : table(rows)]);
+  }
+
+  /** Ends its timers. */
+  close(): void {
+    clearInterval(this.progressTimer);
+    this.patience.stop();
+  }
+}

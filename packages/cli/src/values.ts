@@ -1,0 +1,77 @@
+/** Parsers for the values of options. Each throws InvalidArgumentError. */
+import { InvalidArgumentError, Option } from 'commander';
+
+const SECONDS = { s: 1, m: 60, h: 3_600, d: 86_400 };
+const DURATION = /^\d{1,7}[smhd]$/;
+const PLACE = /^(earliest|latest|offset:\d+:\d+(,\d+:\d+)*|\d{4}-\d\d-\d\dT.+(Z|[+-]\d\d:\d\d))$/;
+
+/** The forms of a place, for help. */
+export const PLACES = 'earliest, latest, 2026-03-01 (UTC), 2026-03-01T12:00:00Z, 15m (ago), or offset:0:42,1:17';
+
+/** A whole number. */
+export const atLeast = (least: number) => (text: string): number => {
+  if (/^\d{1,15}$/.test(text) && Number(text) >= least) return Number(text);
+  throw new InvalidArgumentError(`Use a whole number, at least ${least}.`);
+};
+
+/** A duration such as `15m`, in seconds. */
+export function duration(text: string): number {
+  if (!DURATION.test(text)) throw new InvalidArgumentError('Use a duration such as 90s, 15m, 2h or 7d.');
+  return Number.parseInt(text, 10) * SECONDS[text.at(-1) as keyof typeof SECONDS];
+}
+
+/** A place in a topic, in the form of a query. */
+export function place(text: string): string {
+  if (PLACE.test(text)) return text;
+  if (/^\d{4}-\d\d-\d\d$/.test(text)) return `${text}T00:00:00Z`;
+  if (DURATION.test(text)) return new Date(Date.now() - duration(text) * 1000).toISOString();
+  throw new InvalidArgumentError(`Use ${PLACES}.`);
+}
+
+/** A place in a topic, in the form of a body. */
+export type Position = 'earliest' | 'latest' | { time: string } | { offsets: Record<string, number> };
+
+/** Like `place`, for a body. */
+export function position(text: string): Position {
+  if (text === 'earliest' || text === 'latest') return text;
+  const checked = place(text);
+  if (!checked.startsWith('offset:')) return { time: checked };
+  const pairs = [...checked.matchAll(/(\d+):(\d+)/g)];
+  return { offsets: Object.fromEntries(pairs.map(([, partition, at]) => [partition, Number(at)])) };
+}
+
+/** A JSON object. It rejects long numbers, which JavaScript would round. */
+export function jsonObject(text: string): Record<string, unknown> {
+  try {
+    if (!text.trimStart().startsWith('{')) throw new Error('It must begin with {');
+    return JSON.parse(text, (_, value: unknown) => {
+      if (Number.isInteger(value) && !Number.isSafeInteger(value))
+        throw new Error('Numbers beyond 2^53 need the REST API');
+      return value;
+    });
+  } catch (error) {
+    throw new InvalidArgumentError(`Use a JSON object in single quotes. ${(error as Error).message}.`);
+  }
+}
+
+/** An HTTP address. */
+export function httpUrl(text: string): string {
+  if (/^https?:\/\//.test(text) && URL.canParse(text)) return text;
+  throw new InvalidArgumentError('Use an address such as http://localhost:3000/hook.');
+}
+
+/** The values of `--type` and `--filter`. */
+export interface FilterOptions {
+  readonly type?: string;
+  readonly filter?: Record<string, unknown>;
+}
+
+/** `--type`, a short form of `--filter`. */
+export const typeOption = () => new Option('--type <type>', 'only events of this type').conflicts('filter');
+
+/** `--filter`. */
+export const filterOption = () =>
+  new Option('--filter <json>', `only matching events, such as '{"prefix":{"type":"order."}}'`).argParser(jsonObject);
+
+/** The filter expression of both options. */
+export const filterOf = ({ type, filter }: FilterOptions) => (type === undefined ? filter : { exact: { type } });
