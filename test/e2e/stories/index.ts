@@ -1,6 +1,7 @@
 import type { MillraceClient } from '../../support/client.js';
 import { badInputStory } from './bad-input.js';
 import { batchJobsStory } from './batch-jobs.js';
+import { commandLineStory } from './command-line.js';
 import { commandsStory } from './commands.js';
 import { everyKindStory } from './every-kind.js';
 import { filesStory } from './files.js';
@@ -55,6 +56,7 @@ export const stories: readonly Story[] = [
   ...storiesBetweenModules,
   badInputStory,
   batchJobsStory,
+  commandLineStory,
   filesStory,
   publishingStory,
   queuesStory,

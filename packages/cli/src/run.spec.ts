@@ -1,0 +1,122 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Writable } from 'node:stream';
+
+import { jsonLines, startCommand } from '../../../test/support/command-line.js';
+import { eventually } from '../../../test/support/eventually.js';
+import type { Host } from './session.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'millrace-cli-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const millrace = (line: string, host?: Partial<Host>) => startCommand(line, host).ended;
+const control = (name: string, more: object) => `${JSON.stringify({ cursor: 'c', control: name, ...more })}\n`;
+const event = (offset: number) => `{"cursor":"after-${offset}","offset":${offset}}\n`;
+const range = control('range', { partitions: [{ partition: 0, fromOffset: 0, toOffset: 2 }] });
+const end = (reason: string) => control('end', { reason });
+
+/** A server that gives these responses, and then goes away. */
+function serving(...bodies: string[]) {
+  const asked: Headers[] = [];
+  const fetch: Host['fetch'] = async (_, { headers }) => {
+    asked.push(new Headers(headers));
+    if (bodies.length === 0) throw new Error('refused');
+    return new Response(bodies.shift(), { headers: { 'content-type': 'application/x-ndjson' } });
+  };
+  return { fetch, asked };
+}
+
+describe('millrace export', () => {
+  it('resumes after the last whole line', async () => {
+    const server = serving(range + event(0) + event(1).slice(0, -3), event(1) + end('complete'));
+    expect(await millrace('export t', server)).toMatchObject({ code: 0, stdout: '{"offset":0}\n{"offset":1}\n' });
+    expect(server.asked[1]!.get('last-event-id')).toBe('after-0');
+  });
+
+  it.each([
+    ['the topic is deleted', end('deleted'), 1],
+    ['Millrace stays away', '', 3],
+    ['the key is revoked', end('revoked'), 4],
+  ])('fails and leaves no whole file if %s', async (_, last, code) => {
+    const file = join(folder, `${code}.ndjson`);
+    expect(await millrace(`export t -o ${file} --patience 1`, serving(range + event(0) + last))).toMatchObject({ code });
+    expect(existsSync(file)).toBe(false);
+  });
+
+  it('writes the rest after a gap, and exits with 5', async () => {
+    const file = join(folder, 'gap.ndjson');
+    const gap = { partition: 0, fromOffset: 0, toOffset: 1, reason: 'expired' };
+    const server = serving(range + control('gap', gap) + event(1) + end('complete'));
+    const { code, stdout } = await millrace(`export t -o ${file} --json`, server);
+    expect([code, JSON.parse(stdout)]).toEqual([5, { events: 1, gaps: [gap], next: 'offset:0:2' }]);
+    expect(readFileSync(file, 'utf8')).toBe('{"offset":1}\n');
+  });
+
+  it('ends quietly when the reader of its output has gone', async () => {
+    const closed = Object.assign(new Error('closed'), { code: 'EPIPE' });
+    const stdout = new Writable({ write: (_chunk, _encoding, done) => done(closed) });
+    const ended = await millrace('export t', { ...serving(range + event(0)), stdout });
+    expect(ended).toMatchObject({ code: 141, stderr: expect.not.stringContaining('error') });
+  });
+
+  it('can be interrupted while its output is blocked', async () => {
+    const stdout = new Writable({ write: () => {} });
+    const command = startCommand('export t', { ...serving(range + event(0)), stdout });
+    await eventually(async () => stdout.writableLength, (length) => length > 0);
+    command.interrupt();
+    expect((await command.ended).code).toBe(130);
+  });
+});
+
+describe('millrace', () => {
+  it.each([
+    ['http://localhost:1', 'Bearer mr_admin'],
+    ['http://127.0.0.1:1/path', 'Bearer mr_admin'],
+    ['http://[::1]:1', 'Bearer mr_admin'],
+    ['https://example.com/localhost', null],
+    ['http://127.0.0.1.example.com', null],
+    ['http://localhost.example.com', null],
+  ])("sends the admin key's file only to this machine: %s", async (url, sent) => {
+    writeFileSync(join(folder, 'admin.key'), 'mr_admin\n');
+    const server = serving(end('complete'));
+    await millrace(`export t --url ${url}`, { ...server, env: { MILLRACE_DATA_DIR: folder } });
+    expect(server.asked[0]!.get('authorization')).toBe(sent);
+  });
+
+  it('keeps the secret of listen, for its owner only', async () => {
+    const print = () => millrace('listen --print-secret', { env: { XDG_CONFIG_HOME: folder } });
+    const { stdout } = await print();
+    expect(stdout).toMatch(/^whsec_.{44}\n$/);
+    expect((await print()).stdout).toBe(stdout);
+    expect(statSync(join(folder, 'millrace/listen.secret')).mode & 0o777).toBe(0o600);
+  });
+
+  it.each([
+    ['tial t', 'Did you mean tail'],
+    ['tail t --from yesterday', 'Use earliest'],
+    ['publish t {', 'not JSON'],
+    ['publish t --id 1', 'names one event'],
+    ['subscriptions create s --topic t --kind webhook', 'needs --endpoint'],
+    ['subscriptions create s --topic t --kind stream --ordering key', 'not take --ordering'],
+  ])('explains wrong usage: %s', async (line, text) => {
+    expect(await millrace(line, serving())).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(text) });
+  });
+
+  it('names the id of an event that may be stored', async () => {
+    const ended = await millrace('publish t 1 --id seven --patience 1', serving());
+    expect(ended).toMatchObject({ code: 3, stderr: expect.stringContaining('with --id seven') });
+  });
+
+  it('finds a part that is not ready, and a wrong clock', async () => {
+    const problem = { code: 'HEALTH.NOT_READY', detail: '', checks: [{ name: 'kafka', ok: false }] };
+    const fetch = async (url: string) =>
+      url.endsWith('/readyz') ? Response.json(problem, { status: 503 }) : Response.json({}, { headers: { date: new Date(0).toUTCString() } });
+    const { code, stdout } = await millrace('doctor --json', { fetch });
+    expect(code).toBe(1);
+    expect(jsonLines(stdout).filter(({ ok }) => !ok)).toMatchObject([
+      { name: 'kafka' },
+      { name: 'clock', detail: expect.stringContaining('ahead of') },
+    ]);
+  });
+});
