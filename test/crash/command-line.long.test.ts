@@ -16,14 +16,21 @@ const EVENTS = 2_000;
 const PADDING = 'x'.repeat(16_000);
 
 const says = ({ seen }: ReturnType<typeof startCommand>, text: string) =>
-  eventually(async () => seen.stderr, (said) => said.includes(text));
+  eventually(
+    async () => seen.stderr,
+    (said) => said.includes(text),
+  );
 
 describe('the command line', () => {
   let millrace: RealMillrace;
   /** Each start of Millrace has another port. */
-  const routed: Host['fetch'] = (url, init) => fetch(url.replace(new URL(url).origin, millrace.url ?? 'http://127.0.0.1:1'), init);
+  const routed: Host['fetch'] = (url, init) =>
+    fetch(url.replace(new URL(url).origin, millrace.url ?? 'http://127.0.0.1:1'), init);
   const start = (line: string, host: Partial<Host> = {}) => {
-    const env = { MILLRACE_API_KEY: millrace.adminKey, MILLRACE_WEBHOOK_SECRET: `whsec_${'A'.repeat(32)}` };
+    const env = {
+      MILLRACE_API_KEY: millrace.adminKey,
+      MILLRACE_WEBHOOK_SECRET: `whsec_${'A'.repeat(32)}`,
+    };
     return startCommand(`${line} --patience 170`, { ...host, env, fetch: routed });
   };
 
@@ -31,7 +38,11 @@ describe('the command line', () => {
     millrace = await RealMillrace.create();
     const client = new Millrace({ url: millrace.url, apiKey: millrace.adminKey });
     for (const topic of ['large', 'live']) await start(`topics create ${topic}`).ended;
-    await Promise.all(Array.from({ length: EVENTS }, (_, id) => client.publish('large', { id: `${id}`, data: PADDING })));
+    await Promise.all(
+      Array.from({ length: EVENTS }, (_, id) =>
+        client.publish('large', { id: `${id}`, data: PADDING }),
+      ),
+    );
   });
   afterAll(() => millrace.remove());
 
@@ -50,7 +61,10 @@ describe('the command line', () => {
     await millrace.start();
     expect((await start('publish large 1 --id late').ended).code).toBe(0);
     stdout.uncork();
-    expect(await command.ended).toMatchObject({ code: 0, stderr: expect.stringContaining('Retrying') });
+    expect(await command.ended).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('Retrying'),
+    });
     const ids = jsonLines(text).map(({ event }) => Number(event.id));
     expect(ids.sort((one, other) => one - other)).toEqual([...Array(EVENTS).keys()]);
   });

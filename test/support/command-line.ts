@@ -22,4 +22,8 @@ export function startCommand(line: string | readonly string[], host: Partial<Hos
 }
 
 /** Parses lines of JSON. */
-export const jsonLines = (text: string) => text.split('\n').slice(0, -1).map((line) => JSON.parse(line));
+export const jsonLines = (text: string) =>
+  text
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => JSON.parse(line));

@@ -6,7 +6,14 @@ const interrupt = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => interrupt.abort());
 
 const { stdin, stdout, stderr, env } = process;
-const code = await run(process.argv.slice(2), { stdin, stdout, stderr, env, fetch, signal: interrupt.signal });
+const code = await run(process.argv.slice(2), {
+  stdin,
+  stdout,
+  stderr,
+  env,
+  fetch,
+  signal: interrupt.signal,
+});
 // A pipe that nobody reads would keep the process alive.
 if (code === ExitCode.interrupted) process.exit(code);
 process.exitCode = code;

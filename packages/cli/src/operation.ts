@@ -12,9 +12,15 @@ const POLL_MS = 200;
  * Waits until an operation is done, and prints it.
  * @throws Failure if a part of it failed
  */
-export async function finish(session: Session, started: Operation, describe: (done: Operation) => string): Promise<void> {
+export async function finish(
+  session: Session,
+  started: Operation,
+  describe: (done: Operation) => string,
+): Promise<void> {
   let now = started;
-  session.progress(() => `${now.delivered + now.failed} of ${now.total} done. Ctrl-C stops only the waiting.`);
+  session.progress(
+    () => `${now.delivered + now.failed} of ${now.total} done. Ctrl-C stops only the waiting.`,
+  );
   while (now.status !== 'done') {
     await sleep(POLL_MS, undefined, { signal: session.signal });
     now = await session.request('GET', '/v1/operations/{id}', { params: { id: now.id } });

@@ -14,7 +14,11 @@ export function dataTextOf(line: string, { event, dataText }: StoredMessage): st
 /** The body that Millrace sends to a webhook with the payload `standard`. */
 export function webhookBodyOf(line: string, message: StoredMessage): string {
   const { type, time, data_base64 } = message.event;
-  const about = JSON.stringify({ type, timestamp: time ?? message.storedAt ?? undefined, data_base64 });
+  const about = JSON.stringify({
+    type,
+    timestamp: time ?? message.storedAt ?? undefined,
+    data_base64,
+  });
   const data = dataTextOf(line, message);
   return data === undefined ? about : `${about.slice(0, -1)}${DATA}${data}}`;
 }

@@ -3,7 +3,15 @@ import type { Command } from 'commander';
 
 import { Failure } from './failure.js';
 import type { Session } from './session.js';
-import { atLeast, filterOf, filterOption, place, PLACES, typeOption, type FilterOptions } from './values.js';
+import {
+  atLeast,
+  filterOf,
+  filterOption,
+  place,
+  PLACES,
+  typeOption,
+  type FilterOptions,
+} from './values.js';
 
 /** The options that select events of a topic. */
 export interface Selection extends FilterOptions {
@@ -64,6 +72,8 @@ export class Reading {
   private onGap(gap: Gap): void {
     this.gaps.push(gap);
     const { partition, fromOffset, toOffset, reason } = gap;
-    this.session.note(`Gap in partition ${partition}: offsets ${fromOffset} to ${toOffset - 1} are ${reason}.`);
+    this.session.note(
+      `Gap in partition ${partition}: offsets ${fromOffset} to ${toOffset - 1} are ${reason}.`,
+    );
   }
 }

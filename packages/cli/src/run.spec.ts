@@ -11,7 +11,8 @@ const folder = mkdtempSync(join(tmpdir(), 'millrace-cli-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const millrace = (line: string, host?: Partial<Host>) => startCommand(line, host).ended;
-const control = (name: string, more: object) => `${JSON.stringify({ cursor: 'c', control: name, ...more })}\n`;
+const control = (name: string, more: object) =>
+  `${JSON.stringify({ cursor: 'c', control: name, ...more })}\n`;
 const event = (offset: number) => `{"cursor":"after-${offset}","offset":${offset}}\n`;
 const range = control('range', { partitions: [{ partition: 0, fromOffset: 0, toOffset: 2 }] });
 const end = (reason: string) => control('end', { reason });
@@ -30,7 +31,10 @@ function serving(...bodies: string[]) {
 describe('millrace export', () => {
   it('resumes after the last whole line', async () => {
     const server = serving(range + event(0) + event(1).slice(0, -3), event(1) + end('complete'));
-    expect(await millrace('export t', server)).toMatchObject({ code: 0, stdout: '{"offset":0}\n{"offset":1}\n' });
+    expect(await millrace('export t', server)).toMatchObject({
+      code: 0,
+      stdout: '{"offset":0}\n{"offset":1}\n',
+    });
     expect(server.asked[1]!.get('last-event-id')).toBe('after-0');
   });
 
@@ -40,7 +44,9 @@ describe('millrace export', () => {
     ['the key is revoked', end('revoked'), 4],
   ])('fails and leaves no whole file if %s', async (_, last, code) => {
     const file = join(folder, `${code}.ndjson`);
-    expect(await millrace(`export t -o ${file} --patience 1`, serving(range + event(0) + last))).toMatchObject({ code });
+    expect(
+      await millrace(`export t -o ${file} --patience 1`, serving(range + event(0) + last)),
+    ).toMatchObject({ code });
     expect(existsSync(file)).toBe(false);
   });
 
@@ -63,7 +69,10 @@ describe('millrace export', () => {
   it('can be interrupted while its output is blocked', async () => {
     const stdout = new Writable({ write: () => {} });
     const command = startCommand('export t', { ...serving(range + event(0)), stdout });
-    await eventually(async () => stdout.writableLength, (length) => length > 0);
+    await eventually(
+      async () => stdout.writableLength,
+      (length) => length > 0,
+    );
     command.interrupt();
     expect((await command.ended).code).toBe(130);
   });
@@ -100,7 +109,11 @@ describe('millrace', () => {
     ['subscriptions create s --topic t --kind webhook', 'needs --endpoint'],
     ['subscriptions create s --topic t --kind stream --ordering key', 'not take --ordering'],
   ])('explains wrong usage: %s', async (line, text) => {
-    expect(await millrace(line, serving())).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(text) });
+    expect(await millrace(line, serving())).toEqual({
+      code: 2,
+      stdout: '',
+      stderr: expect.stringContaining(text),
+    });
   });
 
   it('names the id of an event that may be stored', async () => {
@@ -109,9 +122,15 @@ describe('millrace', () => {
   });
 
   it('finds a part that is not ready, and a wrong clock', async () => {
-    const problem = { code: 'HEALTH.NOT_READY', detail: '', checks: [{ name: 'kafka', ok: false }] };
+    const problem = {
+      code: 'HEALTH.NOT_READY',
+      detail: '',
+      checks: [{ name: 'kafka', ok: false }],
+    };
     const fetch = async (url: string) =>
-      url.endsWith('/readyz') ? Response.json(problem, { status: 503 }) : Response.json({}, { headers: { date: new Date(0).toUTCString() } });
+      url.endsWith('/readyz')
+        ? Response.json(problem, { status: 503 })
+        : Response.json({}, { headers: { date: new Date(0).toUTCString() } });
     const { code, stdout } = await millrace('doctor --json', { fetch });
     expect(code).toBe(1);
     expect(jsonLines(stdout).filter(({ ok }) => !ok)).toMatchObject([

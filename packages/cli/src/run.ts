@@ -14,7 +14,17 @@ import { Session, type GlobalOptions, type Host } from './session.js';
 import { examples } from './text.js';
 import { atLeast } from './values.js';
 
-const commands = [addPublish, addTail, addExport, addListen, addTopics, addSubscriptions, addDeadLetters, addSeek, addDoctor];
+const commands = [
+  addPublish,
+  addTail,
+  addExport,
+  addListen,
+  addTopics,
+  addSubscriptions,
+  addDeadLetters,
+  addSeek,
+  addDoctor,
+];
 
 const FOOTER = `
 The key is MILLRACE_API_KEY, or for a local address .millrace/admin.key.
@@ -25,13 +35,18 @@ ${examples('topics create orders', `publish orders '{"order":7}'`, 'tail orders 
 
 const programOf = ({ stdout, stderr }: Host): Command =>
   new Command('millrace')
-    .description('You publish events to a topic. Subscriptions deliver them as a stream, a queue, webhooks or files.')
+    .description(
+      'You publish events to a topic. Subscriptions deliver them as a stream, a queue, webhooks or files.',
+    )
     .option('--url <url>', "Millrace's address (default: MILLRACE_URL, else http://127.0.0.1:8080)")
     .option('--json', 'print each result as one line of JSON')
     .option('--patience <seconds>', 'how long to wait while Millrace is away', atLeast(1), 30)
     .addHelpText('after', FOOTER)
     .configureHelp({ showGlobalOptions: true })
-    .configureOutput({ writeOut: (text) => stdout.write(text), writeErr: (text) => stderr.write(text) })
+    .configureOutput({
+      writeOut: (text) => stdout.write(text),
+      writeErr: (text) => stderr.write(text),
+    })
     .showHelpAfterError('Add --help for the options and examples.')
     .exitOverride();
 
@@ -41,12 +56,14 @@ export async function run(args: readonly string[], host: Host): Promise<number> 
   for (const stream of [host.stdout, host.stderr]) stream.on('error', () => {});
   const program = programOf(host);
   let session: Session | undefined;
-  for (const add of commands) add(program, () => (session ??= new Session(host, program.opts<GlobalOptions>())));
+  for (const add of commands)
+    add(program, () => (session ??= new Session(host, program.opts<GlobalOptions>())));
   try {
     await program.parseAsync(args, { from: 'user' });
     return ExitCode.done;
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.done : ExitCode.usage;
+    if (error instanceof CommanderError)
+      return error.exitCode === 0 ? ExitCode.done : ExitCode.usage;
     const { kind, message } = failureOf(session?.signal.reason ?? error);
     if (kind !== 'outputClosed' && kind !== 'interrupted') host.stderr.write(`error: ${message}\n`);
     return ExitCode[kind];

@@ -8,14 +8,17 @@ function cell(value: unknown): string {
 
 function aligned(rows: readonly (readonly string[])[]): string {
   const widths: number[] = [];
-  for (const row of rows) row.forEach(({ length }, at) => (widths[at] = Math.max(widths[at] ?? 0, length)));
+  for (const row of rows)
+    row.forEach(({ length }, at) => (widths[at] = Math.max(widths[at] ?? 0, length)));
   const padded = rows.map((row) => row.map((text, at) => text.padEnd(widths[at]!)));
   return padded.map((row) => row.join('  ').trimEnd()).join('\n');
 }
 
 /** Shows objects as rows. The fields of the first one are the columns. */
 export function table(rows: readonly object[]): string {
-  const heads = Object.keys(rows[0] ?? {}).map((name) => name.replaceAll(/[A-Z]/g, ' $&').toUpperCase());
+  const heads = Object.keys(rows[0] ?? {}).map((name) =>
+    name.replaceAll(/[A-Z]/g, ' $&').toUpperCase(),
+  );
   return aligned([heads, ...rows.map((row) => Object.values(row).map(cell))]);
 }
 

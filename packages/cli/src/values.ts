@@ -6,17 +6,21 @@ const DURATION = /^\d{1,7}[smhd]$/;
 const PLACE = /^(earliest|latest|offset:\d+:\d+(,\d+:\d+)*|\d{4}-\d\d-\d\dT.+(Z|[+-]\d\d:\d\d))$/;
 
 /** The forms of a place, for help. */
-export const PLACES = 'earliest, latest, 2026-03-01 (UTC), 2026-03-01T12:00:00Z, 15m (ago), or offset:0:42,1:17';
+export const PLACES =
+  'earliest, latest, 2026-03-01 (UTC), 2026-03-01T12:00:00Z, 15m (ago), or offset:0:42,1:17';
 
 /** A whole number. */
-export const atLeast = (least: number) => (text: string): number => {
-  if (/^\d{1,15}$/.test(text) && Number(text) >= least) return Number(text);
-  throw new InvalidArgumentError(`Use a whole number, at least ${least}.`);
-};
+export const atLeast =
+  (least: number) =>
+  (text: string): number => {
+    if (/^\d{1,15}$/.test(text) && Number(text) >= least) return Number(text);
+    throw new InvalidArgumentError(`Use a whole number, at least ${least}.`);
+  };
 
 /** A duration such as `15m`, in seconds. */
 export function duration(text: string): number {
-  if (!DURATION.test(text)) throw new InvalidArgumentError('Use a duration such as 90s, 15m, 2h or 7d.');
+  if (!DURATION.test(text))
+    throw new InvalidArgumentError('Use a duration such as 90s, 15m, 2h or 7d.');
   return Number.parseInt(text, 10) * SECONDS[text.at(-1) as keyof typeof SECONDS];
 }
 
@@ -29,7 +33,8 @@ export function place(text: string): string {
 }
 
 /** A place in a topic, in the form of a body. */
-export type Position = 'earliest' | 'latest' | { time: string } | { offsets: Record<string, number> };
+export type Position =
+  'earliest' | 'latest' | { time: string } | { offsets: Record<string, number> };
 
 /** Like `place`, for a body. */
 export function position(text: string): Position {
@@ -50,7 +55,9 @@ export function jsonObject(text: string): Record<string, unknown> {
       return value;
     });
   } catch (error) {
-    throw new InvalidArgumentError(`Use a JSON object in single quotes. ${(error as Error).message}.`);
+    throw new InvalidArgumentError(
+      `Use a JSON object in single quotes. ${(error as Error).message}.`,
+    );
   }
 }
 
@@ -67,11 +74,16 @@ export interface FilterOptions {
 }
 
 /** `--type`, a short form of `--filter`. */
-export const typeOption = () => new Option('--type <type>', 'only events of this type').conflicts('filter');
+export const typeOption = () =>
+  new Option('--type <type>', 'only events of this type').conflicts('filter');
 
 /** `--filter`. */
 export const filterOption = () =>
-  new Option('--filter <json>', `only matching events, such as '{"prefix":{"type":"order."}}'`).argParser(jsonObject);
+  new Option(
+    '--filter <json>',
+    `only matching events, such as '{"prefix":{"type":"order."}}'`,
+  ).argParser(jsonObject);
 
 /** The filter expression of both options. */
-export const filterOf = ({ type, filter }: FilterOptions) => (type === undefined ? filter : { exact: { type } });
+export const filterOf = ({ type, filter }: FilterOptions) =>
+  type === undefined ? filter : { exact: { type } };

@@ -2,7 +2,13 @@ import { Connection, type ConnectionOptions } from './connection.js';
 import type { ReadOptions } from './control.js';
 import type { Message, NewEvent, Published } from './events.js';
 import { Publisher } from './publisher.js';
-import { request, type Method, type PathOf, type RequestOptions, type ResponseOf } from './request.js';
+import {
+  request,
+  type Method,
+  type PathOf,
+  type RequestOptions,
+  type ResponseOf,
+} from './request.js';
 import { subscribe } from './subscribe.js';
 import { tail, tailLines, type StoredMessage, type TailOptions } from './tail.js';
 import { watch, type WatchOptions } from './watch.js';
@@ -54,7 +60,10 @@ export class Millrace {
    * loop asks for the next one. After `break` or an error, the event in hand is delivered again.
    * @throws MillraceError that a retry cannot cure
    */
-  subscribe<Data = unknown>(id: string, options: ReadOptions = {}): AsyncGenerator<Message<Data>, void> {
+  subscribe<Data = unknown>(
+    id: string,
+    options: ReadOptions = {},
+  ): AsyncGenerator<Message<Data>, void> {
     return subscribe(this.connection, id, options);
   }
 
@@ -63,7 +72,10 @@ export class Millrace {
    * outages without repeating an event, but stores no position.
    * @throws MillraceError that a retry cannot cure
    */
-  tail<Data = unknown>(topic: string, options: TailOptions = {}): AsyncGenerator<StoredMessage<Data>, void> {
+  tail<Data = unknown>(
+    topic: string,
+    options: TailOptions = {},
+  ): AsyncGenerator<StoredMessage<Data>, void> {
     return tail(this.connection, topic, options);
   }
 

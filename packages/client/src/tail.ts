@@ -37,8 +37,19 @@ export interface StoredMessage<Data = unknown> extends Message<Data> {
 const CURSOR_AT = '{"cursor":"'.length;
 
 /** See `Millrace.tailLines`. */
-export async function* tailLines(connection: Connection, topic: string, options: TailOptions): AsyncGenerator<string[], void> {
-  const { to, from = to === undefined ? 'latest' : 'earliest', filter, key, partition, signal } = options;
+export async function* tailLines(
+  connection: Connection,
+  topic: string,
+  options: TailOptions,
+): AsyncGenerator<string[], void> {
+  const {
+    to,
+    from = to === undefined ? 'latest' : 'earliest',
+    filter,
+    key,
+    partition,
+    signal,
+  } = options;
   let cursor: string | undefined;
   const call = (): Call => ({
     path: '/v1/topics/{topic}/events',
@@ -66,7 +77,11 @@ export async function* tailLines(connection: Connection, topic: string, options:
 }
 
 /** See `Millrace.tail`. */
-export async function* tail<Data>(connection: Connection, topic: string, options: TailOptions): AsyncGenerator<StoredMessage<Data>, void> {
+export async function* tail<Data>(
+  connection: Connection,
+  topic: string,
+  options: TailOptions,
+): AsyncGenerator<StoredMessage<Data>, void> {
   for await (const lines of tailLines(connection, topic, options))
     for (const line of lines) {
       if (options.signal?.aborted) return;

@@ -18,7 +18,9 @@ const PAYLOADS = [
 ] as const;
 
 const comparable = (requests: readonly ReceivedRequest[]) =>
-  requests.map(({ headers, body }) => `${headers['webhook-id']} ${headers['content-type']} ${body}`).sort();
+  requests
+    .map(({ headers, body }) => `${headers['webhook-id']} ${headers['content-type']} ${body}`)
+    .sort();
 
 /** The command line, and the client's `tail` under it. */
 export function commandLineStory(millrace: () => MillraceClient): void {
@@ -44,11 +46,19 @@ export function commandLineStory(millrace: () => MillraceClient): void {
       const topic = uniqueName('topic');
       await must(`topics create ${topic} --partitions 1 --retention 2d`);
       const stdin = Readable.from([Buffer.from('1\n\n123456789'), Buffer.from('01234567890\n3')]);
-      expect(await must(`publish ${topic} --key k --type counted`, { stdin })).toContain('offset 2');
+      expect(await must(`publish ${topic} --key k --type counted`, { stdin })).toContain(
+        'offset 2',
+      );
       expect(await must(`topics show ${topic}`)).toMatch(/172800[^]*NEXT OFFSET\n0 +0 +3\n$/);
       expect(await must('topics')).toContain(topic);
-      expect((await must(`export ${topic}`)).match(/(?<="data":)\d+/g)).toEqual(['1', '12345678901234567890', '3']);
-      expect(await must(`tail ${topic} --from 1h --limit 1`)).toMatch(/^\S+Z +0:0 +counted +k +1\n$/);
+      expect((await must(`export ${topic}`)).match(/(?<="data":)\d+/g)).toEqual([
+        '1',
+        '12345678901234567890',
+        '3',
+      ]);
+      expect(await must(`tail ${topic} --from 1h --limit 1`)).toMatch(
+        /^\S+Z +0:0 +counted +k +1\n$/,
+      );
       expect((await start(`topics delete ${topic}`).ended).code).toBe(2);
       await must(`topics delete ${topic} --with-events`);
       expect((await start(`topics show ${topic}`).ended).code).toBe(1);
@@ -59,19 +69,29 @@ export function commandLineStory(millrace: () => MillraceClient): void {
       const client = new Millrace({ apiKey: millrace().installation.adminKey, fetch: routed });
       await client.publish(topic, { id: 'fast', time: '2999-01-01T00:00:00Z' });
       const stored = Date.now();
-      await eventually(async () => Date.now(), (now) => now > stored + 5);
+      await eventually(
+        async () => Date.now(),
+        (now) => now > stored + 5,
+      );
       await client.publish(topic, { id: 'slow', time: '1999-01-01T00:00:00Z' });
       const times = [];
       for await (const { storedAt } of client.tail(topic, { to: 'latest' })) times.push(storedAt);
-      expect(await json(`export ${topic} --to ${times[1]}`)).toMatchObject([{ event: { id: 'fast' } }]);
-      expect(await json(`export ${topic} --from ${times[1]}`)).toMatchObject([{ event: { id: 'slow' } }]);
+      expect(await json(`export ${topic} --to ${times[1]}`)).toMatchObject([
+        { event: { id: 'fast' } },
+      ]);
+      expect(await json(`export ${topic} --from ${times[1]}`)).toMatchObject([
+        { event: { id: 'slow' } },
+      ]);
     });
 
     it('follows new events until Ctrl-C', async () => {
       const topic = await millrace().createTopic({ partitions: 1 });
       await must(`publish ${topic} 1 --type wanted`);
       const tail = start(`tail ${topic} --type wanted --json`);
-      await eventually(async () => tail.seen.stderr, (text) => text.includes('Following'));
+      await eventually(
+        async () => tail.seen.stderr,
+        (text) => text.includes('Following'),
+      );
       await must(`publish ${topic} 2`);
       await must(`publish ${topic} 3 --type wanted`);
       await eventually(async () => tail.seen.stdout, Boolean);
@@ -83,13 +103,21 @@ export function commandLineStory(millrace: () => MillraceClient): void {
     it("creates, shows, moves and pauses a subscription, also with a tenant's key", async () => {
       const [topic, id] = [await millrace().createTopic({ partitions: 1 }), uniqueName('stream')];
       await publishLabels(millrace(), topic, 'a1', 'a2');
-      const env = { MILLRACE_API_KEY: await millrace().createKey({ scopes: ['manage'], tenant: 'blue' }) };
-      await must(`subscriptions create ${id} --topic ${topic} --kind stream --start earliest`, { env });
+      const env = {
+        MILLRACE_API_KEY: await millrace().createKey({ scopes: ['manage'], tenant: 'blue' }),
+      };
+      await must(`subscriptions create ${id} --topic ${topic} --kind stream --start earliest`, {
+        env,
+      });
       expect(await must(`seek ${id} --to latest --dry-run`)).toMatch(/\n0 +0 +2\n/);
-      expect(await json(`seek ${id} --to offset:0:1`)).toMatchObject([{ partitions: [{ from: 0, to: 1 }] }]);
+      expect(await json(`seek ${id} --to offset:0:1`)).toMatchObject([
+        { partitions: [{ from: 0, to: 1 }] },
+      ]);
       expect(await must(`subscriptions show ${id}`)).toMatch(/readers +0[^]*\n0 +1 +0 +2 +1 /);
       await must(`subscriptions pause ${id}`);
-      expect(await json(`subscriptions --topic ${topic}`)).toMatchObject([{ id, status: 'paused', tenant: 'blue' }]);
+      expect(await json(`subscriptions --topic ${topic}`)).toMatchObject([
+        { id, status: 'paused', tenant: 'blue' },
+      ]);
       await must(`subscriptions delete ${id}`);
       expect(await json(`subscriptions --topic ${topic}`)).toEqual([]);
     });
@@ -97,7 +125,9 @@ export function commandLineStory(millrace: () => MillraceClient): void {
     it('forwards the same requests as a webhook', async () => {
       const [topic, id] = [await millrace().createTopic({ partitions: 1 }), uniqueName('hook')];
       const [real, local] = [await Receiver.listen(), await Receiver.listen()];
-      await must(`subscriptions create ${id} --topic ${topic} --kind webhook --endpoint ${real.url}`);
+      await must(
+        `subscriptions create ${id} --topic ${topic} --kind webhook --endpoint ${real.url}`,
+      );
       try {
         for (const [index, [type, body]] of PAYLOADS.entries()) {
           const attributes = { 'ce-specversion': '1.0', 'ce-source': '/s', 'ce-type': 't' };
@@ -108,7 +138,10 @@ export function commandLineStory(millrace: () => MillraceClient): void {
         const env = { MILLRACE_WEBHOOK_SECRET: secret };
         const listen = `listen ${topic} --to latest --forward ${local.url}`;
         await must(listen, { env });
-        const [sent, forwarded] = [await real.received(PAYLOADS.length), await local.received(PAYLOADS.length)];
+        const [sent, forwarded] = [
+          await real.received(PAYLOADS.length),
+          await local.received(PAYLOADS.length),
+        ];
         expect(comparable(forwarded)).toEqual(comparable(sent));
         for (const request of [...sent, ...forwarded]) verifySignature(request, secret);
         local.respond(() => ({ status: 500 }));

@@ -11,7 +11,9 @@ export function addDeadLetters(program: Command, session: () => Session): void {
   const deadLetters = program
     .command('dead-letters')
     .summary('list events that could not be delivered, and send them again')
-    .description('An event of a queue or webhook becomes a dead letter when it has used up its attempts. Read its last error, fix the cause, and redrive it.')
+    .description(
+      'An event of a queue or webhook becomes a dead letter when it has used up its attempts. Read its last error, fix the cause, and redrive it.',
+    )
     .addHelpText('after', examples('dead-letters list mail', 'dead-letters redrive mail --wait'));
   deadLetters
     .command('list <subscription>')
@@ -27,12 +29,20 @@ export function addDeadLetters(program: Command, session: () => Session): void {
 const list = (session: Session, subscription: string) =>
   session.list(
     (query) => session.request('GET', PATH, { params: { id: subscription }, query }),
-    ({ id, deadAt, type, key, attempts, error }) => ({ id, deadAt, type, key, attempts, error: error.message }),
+    ({ id, deadAt, type, key, attempts, error }) => ({
+      id,
+      deadAt,
+      type,
+      key,
+      attempts,
+      error: error.message,
+    }),
   );
 
 async function redrive(session: Session, id: string, ids: string[], wait = false) {
   const body = ids.length === 0 ? {} : { ids };
   const started = await session.request('POST', `${PATH}/redrive`, { params: { id }, body });
-  if (wait) await finish(session, started, ({ delivered, total }) => `Delivered ${delivered} of ${total}.`);
+  if (wait)
+    await finish(session, started, ({ delivered, total }) => `Delivered ${delivered} of ${total}.`);
   else await session.show(started, `Dead letters that Millrace sends again: ${started.total}.`);
 }

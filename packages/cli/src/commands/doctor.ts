@@ -19,7 +19,9 @@ export function addDoctor(program: Command, session: () => Session): void {
   program
     .command('doctor')
     .summary('check the address, the server, the key and the clocks')
-    .description("Checks that Millrace answers, that its parts are ready, that it accepts your key, and that its clock agrees with this machine's. It changes nothing.")
+    .description(
+      "Checks that Millrace answers, that its parts are ready, that it accepts your key, and that its clock agrees with this machine's. It changes nothing.",
+    )
     .addHelpText('after', examples('doctor', 'doctor --url https://example.com/millrace --json'))
     .action(() => doctor(session()));
 }
@@ -36,14 +38,16 @@ async function doctor(session: Session) {
     await session.show(check, `${ok ? 'ok    ' : 'FAILED'}  ${name}: ${detail}`);
   }
   const failed = checks.filter(({ ok }) => !ok).map(({ name }) => name);
-  if (failed.length > 0) throw new Failure(refusal?.kind ?? 'failed', `Failed checks: ${failed.join(', ')}.`);
+  if (failed.length > 0)
+    throw new Failure(refusal?.kind ?? 'failed', `Failed checks: ${failed.join(', ')}.`);
 }
 
 async function readiness(session: Session): Promise<readonly Check[]> {
   try {
     return (await session.request('GET', '/readyz', { retry: false })).checks;
   } catch (error) {
-    if (codeOf(error) === 'HEALTH.NOT_READY') return (error as MillraceError).problem['checks'] as Check[];
+    if (codeOf(error) === 'HEALTH.NOT_READY')
+      return (error as MillraceError).problem['checks'] as Check[];
     session.note('Start Millrace with `npm start`, or set MILLRACE_URL to its address.');
     throw error;
   }
@@ -54,7 +58,8 @@ async function checkClock({ host, url, signal, patience }: Session): Promise<Che
   const response = await patience.watch(host.fetch(`${url.replace(/\/$/, '')}/livez`, { signal }));
   await response.body?.cancel();
   const theirs = Date.parse(response.headers.get('date') ?? '');
-  if (Number.isNaN(theirs)) return { name: 'clock', ok: true, detail: 'Not compared: the response has no date.' };
+  if (Number.isNaN(theirs))
+    return { name: 'clock', ok: true, detail: 'Not compared: the response has no date.' };
   // The time that the request took does not count.
   const apartMs = Math.max(before - theirs, theirs - Date.now());
   if (apartMs <= TOLERANCE_MS) return { name: 'clock', ok: true, detail: 'The clocks agree.' };

@@ -11,9 +11,17 @@ import { examples } from '../text.js';
 export function addExport(program: Command, session: () => Session): void {
   withSelection(program.command('export <topic>'))
     .summary('write a range of a topic as NDJSON')
-    .description('Writes a line of JSON per event, by default from earliest to latest. Times refer to when Millrace stored an event, so consecutive ranges hold each event once. The export is complete only if the exit code is 0.')
+    .description(
+      'Writes a line of JSON per event, by default from earliest to latest. Times refer to when Millrace stored an event, so consecutive ranges hold each event once. The export is complete only if the exit code is 0.',
+    )
     .option('-o, --output <file>', 'a file, which appears when the export has reached its end')
-    .addHelpText('after', examples('export orders --from 2026-03-01 --to 2026-03-02 -o march-1.ndjson', 'export orders --type order.paid | gzip > paid.ndjson.gz'))
+    .addHelpText(
+      'after',
+      examples(
+        'export orders --from 2026-03-01 --to 2026-03-02 -o march-1.ndjson',
+        'export orders --type order.paid | gzip > paid.ndjson.gz',
+      ),
+    )
     .action((topic, options) => exportRange(session(), topic, options));
 }
 
@@ -22,7 +30,10 @@ type Write = (lines: readonly string[]) => Promise<void>;
 async function intoFile(path: string, fill: (write: Write) => Promise<void>): Promise<void> {
   // Renaming would replace a device or a link, such as /dev/stdout.
   if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false)
-    throw new Failure('usage', `${path} is not a regular file. Omit --output and redirect the output.`);
+    throw new Failure(
+      'usage',
+      `${path} is not a regular file. Omit --output and redirect the output.`,
+    );
   const file = await open(`${path}.partial`, 'w');
   try {
     await fill((lines) => file.appendFile(`${lines.join('\n')}\n`));
@@ -33,7 +44,11 @@ async function intoFile(path: string, fill: (write: Write) => Promise<void>): Pr
   await rename(`${path}.partial`, path);
 }
 
-async function exportRange(session: Session, topic: string, options: Selection & { output?: string }) {
+async function exportRange(
+  session: Session,
+  topic: string,
+  options: Selection & { output?: string },
+) {
   const { output, to = 'latest' } = options;
   const reading = new Reading(session, topic, { ...options, to });
   let events = 0;

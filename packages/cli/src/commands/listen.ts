@@ -20,10 +20,18 @@ const RETRY_MS = 500;
 export function addListen(program: Command, session: () => Session): void {
   withSelection(program.command('listen [topic]'))
     .summary('send events to a receiver on this machine, as signed webhooks')
-    .description('Posts each new event to your receiver, with the body and signature of a webhook. Millrace needs no access to your machine. The secret is MILLRACE_WEBHOOK_SECRET, or one that is created once and kept.')
+    .description(
+      'Posts each new event to your receiver, with the body and signature of a webhook. Millrace needs no access to your machine. The secret is MILLRACE_WEBHOOK_SECRET, or one that is created once and kept.',
+    )
     .option('--forward <url>', "your receiver's address", httpUrl)
     .option('--print-secret', 'print the signing secret and end')
-    .addHelpText('after', examples('listen --print-secret', 'listen orders --forward http://localhost:3000/hook --from 10m'))
+    .addHelpText(
+      'after',
+      examples(
+        'listen --print-secret',
+        'listen orders --forward http://localhost:3000/hook --from 10m',
+      ),
+    )
     .action((topic, options) => listen(session(), topic, options));
 }
 
@@ -40,7 +48,8 @@ async function listen(session: Session, topic: string | undefined, options: Opti
   const forwarder = new Forwarder(session, options.forward, new Webhook(secret));
   session.note('Your receiver needs the secret that `millrace listen --print-secret` prints.');
   const reading = new Reading(session, topic, options);
-  for await (const lines of reading.lines()) for (const line of lines) await forwarder.forward(line);
+  for await (const lines of reading.lines())
+    for (const line of lines) await forwarder.forward(line);
   reading.requireWhole();
   if (forwarder.failed > 0) throw new Failure('failed', `Failed deliveries: ${forwarder.failed}.`);
 }
@@ -73,7 +82,8 @@ class Forwarder {
         return { status: await this.post(id, body) };
       } catch (error) {
         signal.throwIfAborted();
-        if (codeOf(error) !== 'ECONNREFUSED') return { error: codeOf(error) ?? (error as Error).message };
+        if (codeOf(error) !== 'ECONNREFUSED')
+          return { error: codeOf(error) ?? (error as Error).message };
         if (attempt === 1) this.session.note(`Waiting for a receiver at ${this.url}…`);
         await sleep(RETRY_MS, undefined, { signal });
       }

@@ -11,7 +11,9 @@ export function addPublish(program: Command, session: () => Session): void {
   program
     .command('publish')
     .summary('publish events')
-    .description('Publishes an event, and prints its place when it is stored. Without a payload, it publishes each line of standard input. It stops after an error, and names the lines that failed.')
+    .description(
+      'Publishes an event, and prints its place when it is stored. Without a payload, it publishes each line of standard input. It stops after an error, and names the lines that failed.',
+    )
     .argument('<topic>')
     .argument('[json]', 'the payload')
     .option('--type <type>', "what happened, such as order.placed (default: the topic's name)")
@@ -20,7 +22,13 @@ export function addPublish(program: Command, session: () => Session): void {
     .option('--source <uri>', 'who publishes it')
     .option('--subject <subject>', 'what it is about')
     .option('--tenant <tenant>', 'the customer that it belongs to')
-    .addHelpText('after', examples(`publish orders '{"total":25}' --type order.placed --key order-7`, 'publish orders < payloads.ndjson'))
+    .addHelpText(
+      'after',
+      examples(
+        `publish orders '{"total":25}' --type order.placed --key order-7`,
+        'publish orders < payloads.ndjson',
+      ),
+    )
     .action((topic, json, attributes) => publish(session(), topic, json, attributes));
 }
 
@@ -29,9 +37,15 @@ interface Line {
   readonly text: string;
 }
 
-async function publish(session: Session, topic: string, json: string | undefined, attributes: NewEvent) {
+async function publish(
+  session: Session,
+  topic: string,
+  json: string | undefined,
+  attributes: NewEvent,
+) {
   if (json !== undefined) return send(session, topic, [{ number: 1, text: json }], attributes);
-  if (session.host.stdin.isTTY) throw new Failure('usage', 'Give a JSON payload, or pipe lines of JSON in.');
+  if (session.host.stdin.isTTY)
+    throw new Failure('usage', 'Give a JSON payload, or pipe lines of JSON in.');
   if (attributes.id !== undefined)
     throw new Failure('usage', '--id names one event. Give its payload as an argument.');
   for await (const lines of inputOf(session)) {
@@ -62,7 +76,10 @@ function requireJson(lines: readonly Line[]): void {
       JSON.parse(text);
     } catch (error) {
       const reason = (error as Error).message;
-      throw new Failure('usage', `Line ${number} is not JSON: ${reason}. Nothing from line ${lines[0]!.number} on was sent.`);
+      throw new Failure(
+        'usage',
+        `Line ${number} is not JSON: ${reason}. Nothing from line ${lines[0]!.number} on was sent.`,
+      );
     }
   }
 }
@@ -76,7 +93,9 @@ async function send(session: Session, topic: string, lines: readonly Line[], att
   // As bytes, so that long numbers keep their digits.
   const event = { ...attributes, extensions: { datacontenttype: 'application/json' } };
   const results = await Promise.allSettled(
-    lines.map(({ text }) => client.publish(topic, { ...event, data: Uint8Array.from(Buffer.from(text)) }, { signal })),
+    lines.map(({ text }) =>
+      client.publish(topic, { ...event, data: Uint8Array.from(Buffer.from(text)) }, { signal }),
+    ),
   );
   let firstError: PublishError | undefined;
   for (const [index, result] of results.entries()) {
@@ -85,7 +104,9 @@ async function send(session: Session, topic: string, lines: readonly Line[], att
       continue;
     }
     const error = result.reason as PublishError;
-    const outcome = error.mayBeStored ? `may be stored. Repeat it with --id ${error.eventId}` : 'is not stored';
+    const outcome = error.mayBeStored
+      ? `may be stored. Repeat it with --id ${error.eventId}`
+      : 'is not stored';
     session.note(`The event of line ${lines[index]!.number} ${outcome}.`);
     firstError ??= error;
   }

@@ -10,7 +10,9 @@ export function addSeek(program: Command, session: () => Session): void {
   program
     .command('seek <subscription>')
     .summary('move a subscription, to replay or skip events')
-    .description('Moves one subscription in its topic. Events from the new place on are delivered, again if need be, with the same message ids. Events before it are skipped.')
+    .description(
+      'Moves one subscription in its topic. Events from the new place on are delivered, again if need be, with the same message ids. Events before it are skipped.',
+    )
     .requiredOption('--to <place>', PLACES, position)
     .option('--dry-run', 'show the offsets without moving')
     .addHelpText('after', examples('seek mail --to 2h --dry-run', 'seek reports --to earliest'))
@@ -18,7 +20,10 @@ export function addSeek(program: Command, session: () => Session): void {
 }
 
 async function seek(session: Session, id: string, body: { to: Position; dryRun?: boolean }) {
-  const answer = await session.request('POST', '/v1/subscriptions/{id}/seek', { params: { id }, body });
+  const answer = await session.request('POST', '/v1/subscriptions/{id}/seek', {
+    params: { id },
+    body,
+  });
   const places = table(answer.partitions);
   if ('status' in answer) await finish(session, answer, () => places);
   else await session.show(answer, `${places}\nNothing has moved: this is a dry run.`);

@@ -12,8 +12,16 @@ export function addSubscriptions(program: Command, session: () => Session): void
   const subscriptions = program
     .command('subscriptions')
     .summary('create, inspect and manage subscriptions')
-    .description("Each subscription gets all matching events of its topic, and has its own position in each partition. Its lag is the distance from there to the partition's end.")
-    .addHelpText('after', examples('subscriptions create payments --topic orders --kind queue', 'subscriptions show payments'));
+    .description(
+      "Each subscription gets all matching events of its topic, and has its own position in each partition. Its lag is the distance from there to the partition's end.",
+    )
+    .addHelpText(
+      'after',
+      examples(
+        'subscriptions create payments --topic orders --kind queue',
+        'subscriptions show payments',
+      ),
+    );
   subscriptions
     .command('list', { isDefault: true })
     .description('list the subscriptions')
@@ -21,7 +29,10 @@ export function addSubscriptions(program: Command, session: () => Session): void
     .action(({ topic }) => list(session(), topic));
   addCreateSubscription(subscriptions, session);
   const add = (name: string, description: string, act: typeof show) =>
-    subscriptions.command(`${name} <id>`).description(description).action((id) => act(session(), id));
+    subscriptions
+      .command(`${name} <id>`)
+      .description(description)
+      .action((id) => act(session(), id));
   add('show', 'show its status, positions, lag and readers', show);
   add('secret', "print a webhook's signing secret", secret);
   add('pause', 'stop delivering; events wait in the topic', turn('pause'));
@@ -58,7 +69,11 @@ const turn = (verb: 'pause' | 'resume' | 'enable') => async (session: Session, i
 
 async function flush(session: Session, id: string) {
   const started = await session.request('POST', `${PATH}/flush`, { params: { id } });
-  await finish(session, started, ({ delivered, total }) => `Flushed ${delivered} of ${total} partitions.`);
+  await finish(
+    session,
+    started,
+    ({ delivered, total }) => `Flushed ${delivered} of ${total} partitions.`,
+  );
 }
 
 async function remove(session: Session, id: string) {

@@ -11,9 +11,18 @@ import { atLeast } from '../values.js';
 export function addTail(program: Command, session: () => Session): void {
   withSelection(program.command('tail <topic>'))
     .summary("show a topic's events as they arrive")
-    .description('Shows events from now on: time, partition:offset, type, key and payload. It takes no event away from any subscription. Events are in order within each partition.')
+    .description(
+      'Shows events from now on: time, partition:offset, type, key and payload. It takes no event away from any subscription. Events are in order within each partition.',
+    )
     .option('--limit <number>', 'stop after so many events', atLeast(1))
-    .addHelpText('after', examples('tail orders', 'tail orders --from 15m --type order.paid', 'tail orders --to latest --key order-7 --json'))
+    .addHelpText(
+      'after',
+      examples(
+        'tail orders',
+        'tail orders --from 15m --type order.paid',
+        'tail orders --to latest --key order-7 --json',
+      ),
+    )
     .action((topic, options) => tail(session(), topic, options));
 }
 

@@ -16,9 +16,17 @@ export function addTopics(program: Command, session: () => Session): void {
   const topics = program
     .command('topics')
     .summary('list, create, show and delete topics')
-    .description("A topic is a log of events, split into partitions. An event's offset is its number in its partition. Reading removes nothing: events stay until the retention ends.")
-    .addHelpText('after', examples('topics create orders --partitions 4 --retention 30d', 'topics show orders'));
-  topics.command('list', { isDefault: true }).description('list the topics').action(() => list(session()));
+    .description(
+      "A topic is a log of events, split into partitions. An event's offset is its number in its partition. Reading removes nothing: events stay until the retention ends.",
+    )
+    .addHelpText(
+      'after',
+      examples('topics create orders --partitions 4 --retention 30d', 'topics show orders'),
+    );
+  topics
+    .command('list', { isDefault: true })
+    .description('list the topics')
+    .action(() => list(session()));
   topics
     .command('create <topic>')
     .description('create a topic, or change its settings')
@@ -40,11 +48,24 @@ export function addTopics(program: Command, session: () => Session): void {
 const list = (session: Session) =>
   session.list(
     (query) => session.request('GET', '/v1/topics', { query }),
-    ({ name, partitions, retentionSeconds, status }) => ({ name, partitions, retentionSeconds, status }),
+    ({ name, partitions, retentionSeconds, status }) => ({
+      name,
+      partitions,
+      retentionSeconds,
+      status,
+    }),
   );
 
-async function create(session: Session, topic: string, options: { partitions?: number; retention?: number; settings?: object }) {
-  const body = { partitions: options.partitions, retentionSeconds: options.retention, ...options.settings };
+async function create(
+  session: Session,
+  topic: string,
+  options: { partitions?: number; retention?: number; settings?: object },
+) {
+  const body = {
+    partitions: options.partitions,
+    retentionSeconds: options.retention,
+    ...options.settings,
+  };
   const saved = await session.request('PUT', PATH, { params: { topic }, body });
   await session.show(saved, `The topic ${topic} is ready. Partitions: ${saved.partitions}.`);
 }
@@ -52,7 +73,11 @@ async function create(session: Session, topic: string, options: { partitions?: n
 async function show(session: Session, topic: string) {
   const found = await session.request('GET', PATH, { params: { topic } });
   const range = found.status === 'missing' ? [] : await rangeOf(session, topic);
-  const offsets = range.map(({ partition, fromOffset, toOffset }) => ({ partition, firstOffset: fromOffset, nextOffset: toOffset }));
+  const offsets = range.map(({ partition, fromOffset, toOffset }) => ({
+    partition,
+    firstOffset: fromOffset,
+    nextOffset: toOffset,
+  }));
   await session.show({ ...found, offsets }, facts(found, offsets));
 }
 
