@@ -1,11 +1,8 @@
 import type { MillraceClient } from '../../support/client.js';
 import { badInputStory } from './bad-input.js';
 import { batchJobsStory } from './batch-jobs.js';
-<<<<<<< HEAD
 import { commandLineStory } from './command-line.js';
-=======
 import { clientStory } from './client.js';
->>>>>>> c1
 import { commandsStory } from './commands.js';
 import { everyKindStory } from './every-kind.js';
 import { filesStory } from './files.js';
@@ -60,11 +57,8 @@ export const stories: readonly Story[] = [
   ...storiesBetweenModules,
   badInputStory,
   batchJobsStory,
-<<<<<<< HEAD
   commandLineStory,
-=======
   clientStory,
->>>>>>> c1
   filesStory,
   publishingStory,
   queuesStory,
