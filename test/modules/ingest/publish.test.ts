@@ -208,7 +208,9 @@ describe('publishing over REST', () => {
     ]);
   });
 
-  describe('with schemas', () => schemaChecks(() => app));
+  describe('with schemas', () => {
+    schemaChecks(() => app);
+  });
 
   it('returns 429 if too many events are waiting for Kafka', async () => {
     const { publisher } = app.log;

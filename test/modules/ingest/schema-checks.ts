@@ -118,6 +118,7 @@ export function schemaChecks(started: () => IngestApp): void {
       () => faults(),
       ([group]) => group?.count === 2,
     );
+    expect(await app.stored(topic.name)).toHaveLength(2);
   });
 
   it('adds up concurrent writers, and keeps the most recent groups', async () => {
