@@ -1,0 +1,31 @@
+/** A service with an outbox relay, on the driver in its argument, and a worker that records events. */
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { Millrace } from '@millrace/client';
+import { outbox } from '@millrace/client/outbox';
+import { Pool } from 'pg';
+
+/** The test causes errors on purpose, and judges the recorded events. */
+const expected = () => {};
+
+async function connect(driver, url) {
+  if (driver === 'pg') return new Pool({ connectionString: url }).on('error', expected);
+  const { DataSource } = await import('typeorm');
+  return new DataSource({ type: 'postgres', url }).initialize();
+}
+
+const stop = new AbortController();
+process.once('SIGTERM', () => stop.abort());
+const database = await connect(process.argv[2], process.env.DATABASE_URL);
+const millrace = new Millrace({ onRetry: expected });
+const options = { signal: stop.signal, leaseSeconds: 2, onError: expected };
+
+async function record({ messageId, event }, { signal }) {
+  // Only an extended lease lets each key's first event pass.
+  if (event.data === 1) await sleep(3_000, undefined, { signal });
+  await database.query('INSERT INTO handled VALUES ($1, $2, $3) ON CONFLICT DO NOTHING', [messageId, event.partitionkey, event.data]);
+}
+
+process.stdout.write('ready');
+await Promise.all([outbox(database, millrace).relay(options), millrace.work('orders', record, { ...options, concurrency: 4 })]);
+await (database.end?.() ?? database.destroy());
