@@ -26,7 +26,11 @@ beforeAll(async () => {
   postgres = await TcpProxy.start(url.hostname, Number(url.port || 5432));
   url.host = `127.0.0.1:${postgres.ownPort}`;
   shop = await new DataSource({ type: 'postgres', url: database.url }).initialize();
-  cleanUps.unshift(() => shop.destroy(), () => postgres.stop(), () => database.drop());
+  cleanUps.unshift(
+    () => shop.destroy(),
+    () => postgres.stop(),
+    () => database.drop(),
+  );
   await shop.query(`CREATE TABLE orders (key text PRIMARY KEY, version int);
     CREATE TABLE handled (id text PRIMARY KEY, key text, version int, turn serial)`);
   const settings: Record<string, string> = {};
@@ -35,7 +39,11 @@ beforeAll(async () => {
   settings['MILLRACE_HTTP_PORT'] = new URL(millrace.url!).port;
   await createLoadTopic(millrace, 'orders', []);
   const queue = { ordering: 'key', maxDeliveries: 1_000, backoffSeconds: [1] };
-  await call(millrace, 'PUT', '/v1/subscriptions/orders', { topic: 'orders', kind: 'queue', queue });
+  await call(millrace, 'PUT', '/v1/subscriptions/orders', {
+    topic: 'orders',
+    kind: 'queue',
+    queue,
+  });
   env = { DATABASE_URL: url.href, MILLRACE_URL: millrace.url, MILLRACE_API_KEY: millrace.adminKey };
 });
 afterAll(async () => {
@@ -44,7 +52,10 @@ afterAll(async () => {
 
 async function startService(driver: 'pg' | 'typeorm'): Promise<ChildProcess> {
   const program = join(import.meta.dirname, 'support/client-service.mjs');
-  const child = spawn(process.execPath, [program, driver], { env, stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [program, driver], {
+    env,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   cleanUps.unshift(() => child.kill('SIGKILL'));
   await once(child.stdout, 'data');
   return child;
@@ -75,7 +86,11 @@ const written = () => numberOf('SELECT sum(version) FROM orders');
 /** Waits until as many events are handled as are committed now, and some more. */
 async function catchUp(more = 20): Promise<void> {
   const wanted = (await written()) + more;
-  await eventually(() => numberOf('SELECT count(*) FROM handled'), (count) => count >= wanted, 120);
+  await eventually(
+    () => numberOf('SELECT count(*) FROM handled'),
+    (count) => count >= wanted,
+    120,
+  );
 }
 
 it('outbox and worker keep every event in order through kills, a freeze and outages', async () => {
@@ -103,9 +118,14 @@ it('outbox and worker keep every event in order through kills, a freeze and outa
   await catchUp(0);
 
   for (const service of services) service.kill('SIGTERM');
-  const codes = await eventually(() => services.map(({ exitCode }) => exitCode), (all) => !all.includes(null));
+  const codes = await eventually(
+    () => services.map(({ exitCode }) => exitCode),
+    (all) => !all.includes(null),
+  );
   expect(codes).toEqual([0, 0]);
   expect(await shop.query('SELECT key, version FROM handled ORDER BY key, turn')).toEqual(
-    await shop.query('SELECT key, generate_series(1, version) AS version FROM orders ORDER BY 1, 2'),
+    await shop.query(
+      'SELECT key, generate_series(1, version) AS version FROM orders ORDER BY 1, 2',
+    ),
   );
 }, 600_000);

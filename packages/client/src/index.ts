@@ -7,4 +7,9 @@ export type { components, paths } from './openapi.generated.js';
 export { PublishError } from './publisher.js';
 export type { Method, PathOf, RequestOptions, ResponseOf } from './request.js';
 export type { WatchOptions } from './watch.js';
-export { RejectMessage, type QueueMessage, type WorkHandler, type WorkOptions } from './work/handler.js';
+export {
+  RejectMessage,
+  type QueueMessage,
+  type WorkHandler,
+  type WorkOptions,
+} from './work/handler.js';

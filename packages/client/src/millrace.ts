@@ -2,7 +2,13 @@ import { Connection, type ConnectionOptions } from './connection.js';
 import type { ReadOptions } from './control.js';
 import type { Message, NewEvent, Published } from './events.js';
 import { Publisher } from './publisher.js';
-import { request, type Method, type PathOf, type RequestOptions, type ResponseOf } from './request.js';
+import {
+  request,
+  type Method,
+  type PathOf,
+  type RequestOptions,
+  type ResponseOf,
+} from './request.js';
 import { subscribe } from './subscribe.js';
 import { watch, type WatchOptions } from './watch.js';
 import type { WorkHandler, WorkOptions } from './work/handler.js';
@@ -55,7 +61,11 @@ export class Millrace {
    * acknowledges the message when the handler returns, and returns it when the handler throws.
    * @throws MillraceError that a retry cannot cure
    */
-  work<Data = unknown>(id: string, handler: WorkHandler<Data>, options: WorkOptions = {}): Promise<void> {
+  work<Data = unknown>(
+    id: string,
+    handler: WorkHandler<Data>,
+    options: WorkOptions = {},
+  ): Promise<void> {
     return new Worker(this.connection, id, handler, options).run();
   }
 
@@ -64,7 +74,10 @@ export class Millrace {
    * loop asks for the next one. After `break` or an error, the event in hand is delivered again.
    * @throws MillraceError that a retry cannot cure
    */
-  subscribe<Data = unknown>(id: string, options: ReadOptions = {}): AsyncGenerator<Message<Data>, void> {
+  subscribe<Data = unknown>(
+    id: string,
+    options: ReadOptions = {},
+  ): AsyncGenerator<Message<Data>, void> {
     return subscribe(this.connection, id, options);
   }
 

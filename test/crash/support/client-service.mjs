@@ -23,9 +23,16 @@ const options = { signal: stop.signal, leaseSeconds: 2, onError: expected };
 async function record({ messageId, event }, { signal }) {
   // Only an extended lease lets each key's first event pass.
   if (event.data === 1) await sleep(3_000, undefined, { signal });
-  await database.query('INSERT INTO handled VALUES ($1, $2, $3) ON CONFLICT DO NOTHING', [messageId, event.partitionkey, event.data]);
+  await database.query('INSERT INTO handled VALUES ($1, $2, $3) ON CONFLICT DO NOTHING', [
+    messageId,
+    event.partitionkey,
+    event.data,
+  ]);
 }
 
 process.stdout.write('ready');
-await Promise.all([outbox(database, millrace).relay(options), millrace.work('orders', record, { ...options, concurrency: 4 })]);
+await Promise.all([
+  outbox(database, millrace).relay(options),
+  millrace.work('orders', record, { ...options, concurrency: 4 }),
+]);
 await (database.end?.() ?? database.destroy());

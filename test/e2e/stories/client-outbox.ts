@@ -15,9 +15,13 @@ export function clientOutboxStory(millrace: () => MillraceClient): void {
     let pool: Pool;
     let topic: string;
     const box = () => outbox(pool, millrace().library());
-    const relay = (options: RelayOptions = {}, of = box()) => run((signal) => of.relay({ pollSeconds: 0.02, signal, ...options }));
+    const relay = (options: RelayOptions = {}, of = box()) =>
+      run((signal) => of.relay({ pollSeconds: 0.02, signal, ...options }));
     const rowsLeft = (count: number) =>
-      eventually(async () => (await pool.query('SELECT * FROM millrace_outbox ORDER BY position')).rows, ({ length }) => length === count);
+      eventually(
+        async () => (await pool.query('SELECT * FROM millrace_outbox ORDER BY position')).rows,
+        ({ length }) => length === count,
+      );
 
     async function stored(): Promise<CloudEvent[]> {
       const path = `/v1/topics/${topic}/events?from=earliest`;
@@ -82,8 +86,13 @@ export function clientOutboxStory(millrace: () => MillraceClient): void {
       relay({ onError: (error) => errors.push(error), leaseSeconds: 600 });
       await eventually(() => errors.length, Boolean);
       await commit(['b2']);
-      expect(await rowsLeft(2)).toMatchObject([{ error: expect.stringContaining('time') }, { error: null }]);
-      await pool.query("UPDATE millrace_outbox SET event = replace(event, 'never', $1)", [new Date().toISOString()]);
+      expect(await rowsLeft(2)).toMatchObject([
+        { error: expect.stringContaining('time') },
+        { error: null },
+      ]);
+      await pool.query("UPDATE millrace_outbox SET event = replace(event, 'never', $1)", [
+        new Date().toISOString(),
+      ]);
       await rowsLeft(0);
       expect(await labels()).toEqual(['b1', 'b2', 'a1', 'a2']);
     });
@@ -93,7 +102,9 @@ export function clientOutboxStory(millrace: () => MillraceClient): void {
       let thaw: (() => void) | undefined;
       const publish: Millrace['publish'] = async (...call) => {
         await new Promise<void>((resolve) => void (thaw = resolve));
-        return millrace().library().publish(...call);
+        return millrace()
+          .library()
+          .publish(...call);
       };
       const stop = relay({ leaseSeconds: 0.1 }, outbox(pool, { publish }));
       await eventually(() => thaw, Boolean);

@@ -2,7 +2,12 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { expressWebhook, fastifyWebhook, type WebhookHandler, type WebhookMessage } from '@millrace/client/webhooks';
+import {
+  expressWebhook,
+  fastifyWebhook,
+  type WebhookHandler,
+  type WebhookMessage,
+} from '@millrace/client/webhooks';
 import express from 'express';
 import Fastify from 'fastify';
 
@@ -42,7 +47,10 @@ const PAYLOADS = [
 
 /** Receivers that use `@millrace/client/webhooks`. */
 export function clientWebhooksStory(millrace: () => MillraceClient): void {
-  describe.each([['Express', withExpress], ['Fastify', withFastify]])("the client's webhook in %s", (_, serve) => {
+  describe.each([
+    ['Express', withExpress],
+    ['Fastify', withFastify],
+  ])("the client's webhook in %s", (_, serve) => {
     let server: Server;
     let url: string;
     const handled: WebhookMessage[] = [];
@@ -72,33 +80,53 @@ export function clientWebhooksStory(millrace: () => MillraceClient): void {
       const topic = await millrace().createTopic({ partitions: 1 });
       const wanted = [];
       for (const [id, [type, body, payload]] of PAYLOADS.entries()) {
-        const headers = { 'content-type': type, 'ce-specversion': '1.0', 'ce-id': `${id}`, 'ce-source': '/shop', 'ce-type': 'gr%C3%BCn' };
-        const { messageId } = await millrace().must('POST', `/v1/topics/${topic}/events`, { body, headers });
+        const headers = {
+          'content-type': type,
+          'ce-specversion': '1.0',
+          'ce-id': `${id}`,
+          'ce-source': '/shop',
+          'ce-type': 'gr%C3%BCn',
+        };
+        const { messageId } = await millrace().must('POST', `/v1/topics/${topic}/events`, {
+          body,
+          headers,
+        });
         wanted.push({ messageId, event: { type: 'grün', ...payload } });
       }
-      const forms = ['standard', 'cloudevents-structured', 'cloudevents-binary'].map((payload) => ({ payload }));
+      const forms = ['standard', 'cloudevents-structured', 'cloudevents-binary'].map((payload) => ({
+        payload,
+      }));
       for (const form of [...forms, { batch: { maxSeconds: 0 } }]) {
         await subscribe(topic, form);
-        await eventually(() => handled.length, (length) => length >= wanted.length);
-        expect(wanted.map((one) => handled.find(({ messageId }) => messageId === one.messageId))).toMatchObject(wanted);
+        await eventually(
+          () => handled.length,
+          (length) => length >= wanted.length,
+        );
+        expect(
+          wanted.map((one) => handled.find(({ messageId }) => messageId === one.messageId)),
+        ).toMatchObject(wanted);
       }
     });
 
-    it.each([null, { maxSeconds: 0 }])('fails only the bad event with the batch %j', async (batch) => {
-      const topic = await millrace().createTopic({ partitions: 1 });
-      await publishLabels(millrace(), topic, 'first', 'bad', 'last');
-      const id = await subscribe(topic, { batch, retry: { scheduleSeconds: [] } });
-      const dead = await eventually(
-        () => millrace().must<{ data: object[] }>('GET', `/v1/subscriptions/${id}/dead-letters`),
-        ({ data }) => data.length > 0 && handled.length >= 2,
-      );
-      expect(dead.data).toMatchObject([{ eventId: 'bad' }]);
-      expect(handled.map(({ event }) => event.data).sort()).toEqual(['first', 'last']);
-    });
+    it.each([null, { maxSeconds: 0 }])(
+      'fails only the bad event with the batch %j',
+      async (batch) => {
+        const topic = await millrace().createTopic({ partitions: 1 });
+        await publishLabels(millrace(), topic, 'first', 'bad', 'last');
+        const id = await subscribe(topic, { batch, retry: { scheduleSeconds: [] } });
+        const dead = await eventually(
+          () => millrace().must<{ data: object[] }>('GET', `/v1/subscriptions/${id}/dead-letters`),
+          ({ data }) => data.length > 0 && handled.length >= 2,
+        );
+        expect(dead.data).toMatchObject([{ eventId: 'bad' }]);
+        expect(handled.map(({ event }) => event.data).sort()).toEqual(['first', 'last']);
+      },
+    );
 
     it('rejects forged and large requests, and leaves other routes alone', async () => {
       const headers = { 'content-type': 'application/json', 'webhook-signature': 'v1,x' };
-      const post = (path: string, ...texts: string[]) => fetch(url + path, { method: 'POST', headers, body: JSON.stringify(texts) });
+      const post = (path: string, ...texts: string[]) =>
+        fetch(url + path, { method: 'POST', headers, body: JSON.stringify(texts) });
       expect((await post('/hook')).status).toBe(401);
       expect(await (await post('/echo', 'a')).json()).toEqual(['a']);
       // Fastify closes the connection at once, which a sender may notice before the status.

@@ -20,17 +20,32 @@ export function clientWorkersStory(millrace: () => MillraceClient): void {
         if (data === 'bad') throw new RejectMessage('No total.'.repeat(200));
         if (data === 'flaky' && deliveryCount === 1) throw new Error('Not now.');
       };
-      const options = { concurrency: 3, leaseSeconds: 600, onError: (error: unknown) => errors.push(error) };
-      const stop = run((signal) => millrace().library().work(queue, handle, { ...options, signal }));
-      await eventually(() => seen, ({ length }) => length === 4);
+      const options = {
+        concurrency: 3,
+        leaseSeconds: 600,
+        onError: (error: unknown) => errors.push(error),
+      };
+      const stop = run((signal) =>
+        millrace()
+          .library()
+          .work(queue, handle, { ...options, signal }),
+      );
+      await eventually(
+        () => seen,
+        ({ length }) => length === 4,
+      );
       await stop();
 
       expect(seen.sort()).toEqual(['bad 1', 'flaky 1', 'flaky 2', 'good 1']);
       expect(errors).toHaveLength(2);
-      expect(await millrace().must('GET', `/v1/queues/${queue}/stats`)).toMatchObject({ backlog: 0 });
-      expect(await millrace().must('GET', `/v1/subscriptions/${queue}/dead-letters`)).toMatchObject({
-        data: [{ eventId: 'bad', error: { message: expect.stringContaining('No total.') } }],
+      expect(await millrace().must('GET', `/v1/queues/${queue}/stats`)).toMatchObject({
+        backlog: 0,
       });
+      expect(await millrace().must('GET', `/v1/subscriptions/${queue}/dead-letters`)).toMatchObject(
+        {
+          data: [{ eventId: 'bad', error: { message: expect.stringContaining('No total.') } }],
+        },
+      );
     });
   });
 }

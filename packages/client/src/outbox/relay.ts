@@ -40,7 +40,12 @@ function byKey(rows: Row[]): Row[][] {
 }
 
 /** Sends a key's next event only when the previous one is stored. */
-async function publishAll(millrace: Target, rows: Row[], leaseMs: number, stop?: AbortSignal): Promise<Round> {
+async function publishAll(
+  millrace: Target,
+  rows: Row[],
+  leaseMs: number,
+  stop?: AbortSignal,
+): Promise<Round> {
   const round: Round = { published: [], failed: [] };
   const limit = new AbortController();
   const cancel = onAbort(stop, () => limit.abort());
@@ -76,11 +81,15 @@ async function save(database: Queryable, { published, failed }: Round): Promise<
 }
 
 /** See `Outbox.relay`. */
-export async function relay(database: Queryable, millrace: Target, options: RelayOptions): Promise<void> {
+export async function relay(
+  database: Queryable,
+  millrace: Target,
+  options: RelayOptions,
+): Promise<void> {
   const { signal, pollSeconds = 0.2, leaseSeconds = 10, onError = logError } = options;
   requireThat(pollSeconds > 0 && leaseSeconds > 0, 'Set pollSeconds and leaseSeconds above 0.');
   const name = crypto.randomUUID();
-  for (let failures = 0; !signal?.aborted; ) {
+  for (let failures = 0; !signal?.aborted;) {
     try {
       const rows = rowsOf(await database.query(TAKE, [name, leaseSeconds]));
       const round = await publishAll(millrace, rows, leaseSeconds * 1000, signal);

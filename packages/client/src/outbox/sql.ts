@@ -53,4 +53,5 @@ FROM unnest($1::bigint[], $2::text[], $3::int[]) f (failed, reason, seconds) WHE
 export const LEAVE = 'DELETE FROM millrace_outbox_lease WHERE relay = $1';
 
 /** Returns the rows of a result of either driver. */
-export const rowsOf = (result: unknown): Row[] => (result as { rows?: Row[] }).rows ?? (result as Row[]);
+export const rowsOf = (result: unknown): Row[] =>
+  (result as { rows?: Row[] }).rows ?? (result as Row[]);

@@ -11,7 +11,8 @@ const PARSER_ERRORS = ['entity.too.large', 'entity.parse.failed', 'charset.unsup
 
 /** Express recognises an error handler by its four parameters. */
 function forgiveParser(error: unknown, request: Step[0], _: Step[1], next: Step[2]): void {
-  const forgiven = request.method === 'POST' && PARSER_ERRORS.includes((error as { type: string }).type);
+  const forgiven =
+    request.method === 'POST' && PARSER_ERRORS.includes((error as { type: string }).type);
   next(forgiven ? undefined : error);
 }
 

@@ -15,13 +15,20 @@ export function jsonMessages(messageId: string, text: string): WebhookMessage[] 
   const json = JSON.parse(text);
   // The signature covers the id, but not the content type.
   if (messageId.startsWith('batch_'))
-    return (json as CloudEvent[]).map((event) => ({ messageId: event['millracemessageid'] as string, event }));
+    return (json as CloudEvent[]).map((event) => ({
+      messageId: event['millracemessageid'] as string,
+      event,
+    }));
   const { timestamp: time, ...rest } = json;
   return [{ messageId, event: json.specversion ? json : { time, ...rest } }];
 }
 
 /** Reads the payload `cloudevents-binary`. `text` is the body, if that is UTF-8. */
-export function binaryEvent(headers: ReadonlyMap<string, string>, body: Uint8Array, text?: string): WebhookEvent {
+export function binaryEvent(
+  headers: ReadonlyMap<string, string>,
+  body: Uint8Array,
+  text?: string,
+): WebhookEvent {
   const datacontenttype = headers.get('content-type');
   const event: Record<string, unknown> = {};
   for (const [name, value] of headers)

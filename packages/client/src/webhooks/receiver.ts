@@ -1,6 +1,12 @@
 import { logError, MillraceError } from '../errors.js';
 import type { WebhookMessage } from './messages.js';
-import { requireSecrets, verifyWebhook, type RequestHeaders, type Secrets, type VerifyOptions } from './verify.js';
+import {
+  requireSecrets,
+  verifyWebhook,
+  type RequestHeaders,
+  type Secrets,
+  type VerifyOptions,
+} from './verify.js';
 
 /** Handles one event. If it throws, Millrace sends the event again. */
 export type WebhookHandler<Data = unknown> = (message: WebhookMessage<Data>) => unknown;
@@ -20,11 +26,19 @@ type Reply = [status: number, body?: object];
 type Receiver = (headers: RequestHeaders, body: Uint8Array | Promise<Uint8Array>) => Promise<Reply>;
 
 /** Returns a function that verifies a request, handles its events and chooses the response. */
-export function receiver<Data>(secrets: Secrets, handler: WebhookHandler<Data>, options: WebhookOptions): Receiver {
+export function receiver<Data>(
+  secrets: Secrets,
+  handler: WebhookHandler<Data>,
+  options: WebhookOptions,
+): Receiver {
   requireSecrets(secrets);
   return async (headers, body) => {
     try {
-      return handleAll(verifyWebhook<Data>(secrets, await body, headers, options), handler, options);
+      return handleAll(
+        verifyWebhook<Data>(secrets, await body, headers, options),
+        handler,
+        options,
+      );
     } catch (error) {
       if (!(error instanceof MillraceError && error.status)) throw error;
       return [error.status, { code: error.code, detail: error.message }];
@@ -33,7 +47,11 @@ export function receiver<Data>(secrets: Secrets, handler: WebhookHandler<Data>, 
 }
 
 /** The framework never gets a handler's error: one with `status: 410` would disable the webhook. */
-async function handleAll<Data>(messages: WebhookMessage<Data>[], handler: WebhookHandler<Data>, { onError = logError }: WebhookOptions): Promise<Reply> {
+async function handleAll<Data>(
+  messages: WebhookMessage<Data>[],
+  handler: WebhookHandler<Data>,
+  { onError = logError }: WebhookOptions,
+): Promise<Reply> {
   const batchItemFailures = [];
   for (const [itemIdentifier, message] of messages.entries()) {
     try {

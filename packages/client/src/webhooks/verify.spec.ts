@@ -8,7 +8,11 @@ const BODY = '{"type": "paid", "data": 1.0}';
 function signed(body: string | Buffer, ageSeconds = 0) {
   const time = `${Math.floor(Date.now() / 1000) - ageSeconds}`;
   const hmac = createHmac('sha256', Buffer.alloc(32, 1)).update(`msg_1.${time}.`).update(body);
-  return { 'Webhook-Id': 'msg_1', 'webhook-timestamp': time, 'webhook-signature': `v1,other v1,${hmac.digest('base64')}` };
+  return {
+    'Webhook-Id': 'msg_1',
+    'webhook-timestamp': time,
+    'webhook-signature': `v1,other v1,${hmac.digest('base64')}`,
+  };
 }
 
 describe('verifyWebhook', () => {
@@ -25,7 +29,12 @@ describe('verifyWebhook', () => {
     ['another id', BODY, () => ({ ...signed(BODY), 'Webhook-Id': 'msg_2' }), 'No signature'],
     ['an old request', BODY, () => signed(BODY, 600), 'clocks'],
     ['a future request', BODY, () => signed(BODY, -600), 'clocks'],
-    ['unsigned attributes', BODY, () => ({ ...signed(BODY), 'ce-specversion': '1.0' }), 'allowBinary'],
+    [
+      'unsigned attributes',
+      BODY,
+      () => ({ ...signed(BODY), 'ce-specversion': '1.0' }),
+      'allowBinary',
+    ],
     ['a parsed body', JSON.parse(BODY), () => signed(BODY), 'unparsed'],
   ])('rejects %s', (_, body, headers, message) => {
     expect(() => verifyWebhook(secretOf(1), body, headers())).toThrow(message);

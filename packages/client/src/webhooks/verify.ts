@@ -39,15 +39,22 @@ function sign(secret: string, id: string, seconds: number, body: string | Buffer
   return `v1,${hmac.update(`${id}.${seconds}.`).update(body).digest('base64')}`;
 }
 
-function authenticId(secrets: string[], headers: Map<string, string>, body: string | Buffer): string {
-  const [id, time, signatures] = ['id', 'timestamp', 'signature'].map((name) => headers.get(`webhook-${name}`));
+function authenticId(
+  secrets: string[],
+  headers: Map<string, string>,
+  body: string | Buffer,
+): string {
+  const [id, time, signatures] = ['id', 'timestamp', 'signature'].map((name) =>
+    headers.get(`webhook-${name}`),
+  );
   if (!id || !time || !signatures) throw invalidWebhook(401, 'The request is not signed.');
   if (!(Math.abs(Date.now() / 1000 - +time) <= TOLERANCE_SECONDS))
     throw invalidWebhook(401, 'The timestamp is over five minutes off. Check the clocks.');
   const given = signatures.split(' ').map((one) => Buffer.from(one));
   for (const secret of secrets) {
     const wanted = Buffer.from(sign(secret, id, +time, body));
-    if (given.some((one) => one.length === wanted.length && timingSafeEqual(one, wanted))) return id;
+    if (given.some((one) => one.length === wanted.length && timingSafeEqual(one, wanted)))
+      return id;
   }
   throw invalidWebhook(401, 'No signature matches. Check the secret.');
 }
@@ -62,16 +69,22 @@ export function verifyWebhook<Data = unknown>(
   headers: RequestHeaders,
   { allowBinary }: VerifyOptions = {},
 ): WebhookMessage<Data>[] {
-  requireThat(typeof body === 'string' || ArrayBuffer.isView(body), 'Pass the unparsed body, as a Buffer or Uint8Array.');
+  requireThat(
+    typeof body === 'string' || ArrayBuffer.isView(body),
+    'Pass the unparsed body, as a Buffer or Uint8Array.',
+  );
   const entries = Symbol.iterator in headers ? [...headers] : Object.entries(headers);
   const named = new Map(entries.map(([name, value]) => [name.toLowerCase(), `${value}`]));
   const bytes = Buffer.from(body);
   const text = isUtf8(bytes) ? bytes.toString() : undefined;
   const messageId = authenticId(requireSecrets(secrets), named, text ?? bytes);
   const isBinary = named.has('ce-specversion');
-  if (isBinary && !allowBinary) throw invalidWebhook(415, 'Set allowBinary to accept the payload cloudevents-binary.');
+  if (isBinary && !allowBinary)
+    throw invalidWebhook(415, 'Set allowBinary to accept the payload cloudevents-binary.');
   try {
-    const messages = isBinary ? [{ messageId, event: binaryEvent(named, bytes, text) }] : jsonMessages(messageId, text ?? '');
+    const messages = isBinary
+      ? [{ messageId, event: binaryEvent(named, bytes, text) }]
+      : jsonMessages(messageId, text ?? '');
     return messages as WebhookMessage<Data>[];
   } catch (error) {
     throw invalidWebhook(400, 'The request contains no event.', error);

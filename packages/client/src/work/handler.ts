@@ -9,7 +9,10 @@ export interface QueueMessage<Data = unknown> extends Message<Data> {
 }
 
 /** Handles one message. The signal aborts when its lease is lost. */
-export type WorkHandler<Data = unknown> = (message: QueueMessage<Data>, lease: { readonly signal: AbortSignal }) => unknown;
+export type WorkHandler<Data = unknown> = (
+  message: QueueMessage<Data>,
+  lease: { readonly signal: AbortSignal },
+) => unknown;
 
 /** Options of `work`. */
 export interface WorkOptions {

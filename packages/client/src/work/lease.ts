@@ -3,7 +3,11 @@ import type { Reporter } from './reporter.js';
 
 /** The error for a lease that has ended without a result. */
 export const leaseLost = (cause?: unknown): MillraceError =>
-  new MillraceError('CLIENT.LEASE_LOST', 'The lease has ended, so the message may be delivered again.', { cause });
+  new MillraceError(
+    'CLIENT.LEASE_LOST',
+    'The lease has ended, so the message may be delivered again.',
+    { cause },
+  );
 
 /** Extends a lease until `end`. It uses timers only, because Millrace's clock may differ. */
 export class Lease {
@@ -32,7 +36,10 @@ export class Lease {
     if (this.ended.signal.aborted) return;
     const leftMs = Math.max(0, start + this.leaseSeconds * 1000 - performance.now());
     this.timers.forEach(clearTimeout);
-    this.timers = [setTimeout(() => this.extend(), leftMs / 3), setTimeout(() => this.lose(), leftMs)];
+    this.timers = [
+      setTimeout(() => this.extend(), leftMs / 3),
+      setTimeout(() => this.lose(), leftMs),
+    ];
   }
 
   private extend(): void {

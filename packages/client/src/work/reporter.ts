@@ -52,7 +52,7 @@ export class Reporter {
 
   private async run(kind: string, report: Report, waiting: Set<Pending>): Promise<void> {
     this.waiting.set(kind, waiting);
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       // Meanwhile settled reports leave, and handlers that finish together join.
       await sleep(0);
       const batch = [...waiting].slice(0, MAX_MESSAGES);

@@ -4,7 +4,10 @@ import { Millrace, type WorkHandler, type WorkOptions } from '../index.js';
 import { sleep } from '../signals.js';
 
 const pass = (seconds: number) => jest.advanceTimersByTimeAsync(seconds * 1000);
-const takes = (seconds: number): WorkHandler => () => sleep(seconds * 1000);
+const takes =
+  (seconds: number): WorkHandler =>
+  () =>
+    sleep(seconds * 1000);
 const problem = (status: number) => ({ status, code: `STATUS_${status}`, detail: '' });
 const respond = (body: object, status = 200) =>
   Object.assign(Response.json(null, { status }), { json: async () => body });
@@ -16,19 +19,29 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {})
   const stop = new AbortController();
   async function fetch(url: string, init: RequestInit) {
     const verb = url.split('/').at(-1)!;
-    const { max, receipts } = JSON.parse(init.body as string) as { max: number; receipts: string[] };
+    const { max, receipts } = JSON.parse(init.body as string) as {
+      max: number;
+      receipts: string[];
+    };
     if (statuses.has(verb)) return respond(problem(statuses.get(verb)!), statuses.get(verb));
     if (verb === 'receive') {
       if (ready.length === 0) await sleep(2_000);
       return respond({ messages: ready.splice(0, max).map((receipt) => ({ receipt })) });
     }
     reports.push(`${verb} ${receipts}`);
-    const problems = receipts.map((one) => statuses.get(`${verb} ${one}`)).map((status) => (status ? problem(status) : undefined));
+    const problems = receipts
+      .map((one) => statuses.get(`${verb} ${one}`))
+      .map((status) => (status ? problem(status) : undefined));
     const first = problems.every(Boolean) ? problems[0] : undefined;
     return respond({ ...first, results: problems.map((one) => ({ problem: one })) }, first?.status);
   }
   const done = new Millrace({ fetch, onRetry() {} })
-    .work('queue', handler, { concurrency: 2, signal: stop.signal, onError: (error) => errors.push(error), ...options })
+    .work('queue', handler, {
+      concurrency: 2,
+      signal: stop.signal,
+      onError: (error) => errors.push(error),
+      ...options,
+    })
     .catch((error: unknown) => error);
   async function drain() {
     stop.abort();
@@ -71,7 +84,10 @@ describe('a worker', () => {
     expect(worker.errors).toMatchObject([{ status: 409 }]);
   });
 
-  it.each([[409, 10], [503, 30]])('aborts the handler whose extension gets %i after %i s', async (status, seconds) => {
+  it.each([
+    [409, 10],
+    [503, 30],
+  ])('aborts the handler whose extension gets %i after %i s', async (status, seconds) => {
     const signals: AbortSignal[] = [];
     const worker = start(['a', 'b'], async (_, { signal }) => {
       signals.push(signal);

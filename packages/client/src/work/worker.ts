@@ -57,7 +57,7 @@ export class Worker<Data> {
   }
 
   private async poll(concurrency: number): Promise<void> {
-    for (let failures = 0; !this.stopping.signal.aborted; ) {
+    for (let failures = 0; !this.stopping.signal.aborted;) {
       const room = Math.min(MAX_MESSAGES, concurrency - this.running.size);
       try {
         if (room === 0) await new Promise<void>((resolve) => void (this.onRoom = resolve));
@@ -80,7 +80,9 @@ export class Worker<Data> {
   }
 
   private start(message: QueueMessage<Data>): void {
-    const work = this.stopping.signal.aborted ? this.report({ verb: 'release' }, message) : this.handle(message);
+    const work = this.stopping.signal.aborted
+      ? this.report({ verb: 'release' }, message)
+      : this.handle(message);
     const running = work.finally(() => {
       this.running.delete(running);
       this.onRoom();
@@ -111,7 +113,9 @@ export class Worker<Data> {
     const cancel = onAbort(this.stopping.signal, () => {
       timer = setTimeout(() => limit.abort(leaseLost()), this.leaseSeconds * 1000);
     });
-    await this.reporter.send(report, message.receipt, limit.signal).catch((error) => this.notify(error, message));
+    await this.reporter
+      .send(report, message.receipt, limit.signal)
+      .catch((error) => this.notify(error, message));
     cancel();
     clearTimeout(timer);
   }
