@@ -8,3 +8,9 @@ export { PublishError } from './publisher.js';
 export type { Method, PathOf, RequestOptions, ResponseOf } from './request.js';
 export type { PartitionRange, StoredMessage, TailOptions } from './tail.js';
 export type { WatchOptions } from './watch.js';
+export {
+  RejectMessage,
+  type QueueMessage,
+  type WorkHandler,
+  type WorkOptions,
+} from './work/handler.js';
