@@ -10,9 +10,11 @@ const shared = {
   extensionsToTreatAsEsm: ['.ts'],
   // Sources first: most imports name one.
   moduleFileExtensions: ['ts', 'js', 'mjs', 'cjs', 'json', 'node'],
-  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1',
-'^@millrace/client$': '<rootDir>/packages/client/src/index.ts',
-'^@millrace/client/(webhooks|outbox)$': '<rootDir>/packages/client/src/$1.ts' },
+  moduleNameMapper: {
+    '^(\\.{1,2}/.*)\\.js$': '$1',
+    '^@millrace/client$': '<rootDir>/packages/client/src/index.ts',
+    '^@millrace/client/(webhooks|outbox)$': '<rootDir>/packages/client/src/$1.ts',
+  },
   setupFiles: ['<rootDir>/test/support/property-cases.ts'],
   transform: { '^.+\\.ts$': ['@swc/jest', swcOptions] },
 };

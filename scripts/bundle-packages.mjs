@@ -13,7 +13,7 @@ const FORMATS = { client: { esm: 'js', cjs: 'cjs' }, cli: { esm: 'js' } };
 /** The bundler's input for a package. Other packages stay outside. */
 export const inputOf = (name) => ({
   cwd: join(packages, name),
-  input: ENTRIES[name].map((entry) => join(packages, name, 'src', `${entry}.ts`)).filter(existsSync),
+  input: ENTRIES[name].map((entry) => join(packages, name, 'src', `${entry}.ts`)),
   platform: 'neutral',
   external: (id, importer, resolved) => Boolean(importer) && !resolved && !id.startsWith('.'),
 });
@@ -45,7 +45,6 @@ function fingerprintOf(name) {
 /** Brings each package's dist/ up to date. It does nothing if the sources are unchanged. */
 export async function bundlePackages() {
   for (const name of Object.keys(ENTRIES)) {
-    if (inputOf(name).input.length === 0) continue;
     const stamp = join(packages, name, 'dist/.sources');
     const fingerprint = fingerprintOf(name);
     if (existsSync(stamp) && readFileSync(stamp, 'utf8') === fingerprint) continue;

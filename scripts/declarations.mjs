@@ -27,6 +27,7 @@ export function declarations(config) {
     for (const { fileName } of ts.preProcessFile(written.get(path)).importedFiles)
       if (fileName.startsWith('.')) add(join(dirname(path), fileName.replace(/\.js$/, '.d.ts')));
   };
-  for (const entry of parsed.fileNames) add(resolve(ts.getOutputFileNames(parsed, entry, false)[0]));
+  for (const entry of parsed.fileNames)
+    add(resolve(ts.getOutputFileNames(parsed, entry, false)[0]));
   return needed;
 }

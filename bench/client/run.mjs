@@ -56,7 +56,11 @@ async function barePublish({ type, key, data }) {
 
 async function bareRead(stream) {
   const headers = { authorization, accept: 'application/x-ndjson' };
-  const { body } = await pool.request({ method: 'GET', path: `/v1/streams/${stream}/events`, headers });
+  const { body } = await pool.request({
+    method: 'GET',
+    path: `/v1/streams/${stream}/events`,
+    headers,
+  });
   let [count, rest] = [0, ''];
   for await (const chunk of body) {
     const lines = (rest + chunk).split('\n');
@@ -101,13 +105,18 @@ async function rates(...contenders) {
 }
 
 const shown = (rate) => `${Math.round(rate).toLocaleString('en')}/s`;
-const compared = ([own, bare]) => `${shown(own)}, bare ${shown(bare)}: ${(own / bare).toFixed(2)} (target 0.9)`;
+const compared = ([own, bare]) =>
+  `${shown(own)}, bare ${shown(bare)}: ${(own / bare).toFixed(2)} (target 0.9)`;
 
 try {
   for (const topic of ['written', 'stored']) await platform.call('PUT', `/v1/topics/${topic}`, {});
   const publishers = [(event) => millrace.publish('written', event), barePublish];
   console.log(`publish    ${compared(await rates(...publishers.map(publishing)))}`);
-  await load(1_000, (count) => count < STORED, (event) => millrace.publish('stored', event));
+  await load(
+    1_000,
+    (count) => count < STORED,
+    (event) => millrace.publish('stored', event),
+  );
   console.log(`subscribe  ${compared(await rates(subscribe, bareRead))}`);
   console.log(`export     ${shown(...(await rates(exportAll)))} (target 50,000/s)`);
 } finally {

@@ -18,7 +18,9 @@ const MINIFY = `
 
 describe('@millrace/client', () => {
   it('has less than 30 kB of minified code', () => {
-    const code = execFileSync(process.execPath, ['--input-type=module', '-e', MINIFY], { cwd: root });
+    const code = execFileSync(process.execPath, ['--input-type=module', '-e', MINIFY], {
+      cwd: root,
+    });
     expect(code.includes('CLIENT.BUFFER_FULL')).toBe(true);
     expect(code.length).toBeLessThan(30_000);
   });

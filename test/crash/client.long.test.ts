@@ -25,7 +25,8 @@ describe('the client', () => {
       apiKey: server.adminKey,
       onRetry: () => (retries += 1),
       // Each start has another port, and nothing listens on port 2.
-      fetch: (address, init) => fetch(address.replace(url, server.url ?? 'http://127.0.0.1:2'), init),
+      fetch: (address, init) =>
+        fetch(address.replace(url, server.url ?? 'http://127.0.0.1:2'), init),
     });
     const sent: number[][] = Array.from({ length: 8 }, () => []);
     const received = sent.map((): number[] => []);
@@ -48,7 +49,11 @@ describe('the client', () => {
         places.push(`${partition}:${offset}`);
       }
     })();
-    const reach = (count: number) => eventually(() => messageIds.size, (size) => size >= count);
+    const reach = (count: number) =>
+      eventually(
+        () => messageIds.size,
+        (size) => size >= count,
+      );
 
     for (const part of ['everything', 'broker', 'application', 'SIGTERM'] as const) {
       await reach(messageIds.size + 2_000);

@@ -20,7 +20,9 @@ const describeInBrowser = chromium === undefined ? describe.skip : describe;
 const LIVE = join(import.meta.dirname, '../../examples/browser/live.js');
 const CLIENT = join(import.meta.dirname, '../../packages/client/dist');
 /** Headless Chromium opens only one page, so the readers are frames of it. */
-const FRAMES = ['/page?1', '/page?2', '/client-page'].map((page) => `<iframe src="${page}"></iframe>`).join('');
+const FRAMES = ['/page?1', '/page?2', '/client-page']
+  .map((page) => `<iframe src="${page}"></iframe>`)
+  .join('');
 /** Reports its messages to the server. */
 const PAGE = `<script type="module">
   import { watchStream } from './live.js';
@@ -50,8 +52,10 @@ describeInBrowser('pages in Chromium', () => {
   const answer = async (request: IncomingMessage): Promise<readonly [string, string | Buffer]> => {
     const { url = '' } = request;
     if (url === '/live.js') return ['text/javascript', await readFile(LIVE)];
-    if (url.startsWith('/client/')) return ['text/javascript', await readFile(join(CLIENT, basename(url)))];
-    if (url === '/client-page') return ['text/html', clientPage(installation.url('GET', '/'), stream)];
+    if (url.startsWith('/client/'))
+      return ['text/javascript', await readFile(join(CLIENT, basename(url)))];
+    if (url === '/client-page')
+      return ['text/html', clientPage(installation.url('GET', '/'), stream)];
     if (request.method === 'GET') return ['text/html', url === '/' ? FRAMES : PAGE];
     shown[url]?.push(await text(request));
     if (url !== '/stream-url') return ['text/plain', ''];

@@ -36,9 +36,14 @@ describe('the tarballs, installed in an empty folder', () => {
 
   const run = (command: string) =>
     new Promise<string>((done, fail) => {
-      const env = { ...process.env, MILLRACE_URL: installation.url('GET', '/'), MILLRACE_API_KEY: installation.adminKey };
+      const env = {
+        ...process.env,
+        MILLRACE_URL: installation.url('GET', '/'),
+        MILLRACE_API_KEY: installation.adminKey,
+      };
       exec(command, { cwd: folder, env }, (error, output) =>
-        error ? fail(new Error(error.message + output)) : done(output));
+        error ? fail(new Error(error.message + output)) : done(output),
+      );
     });
 
   beforeAll(async () => {
@@ -61,7 +66,9 @@ describe('the tarballs, installed in an empty folder', () => {
     const options = `--strict --module node16 --types node --typeRoots "${root}/node_modules/@types"`;
     await run(`node "${root}/node_modules/typescript/bin/tsc" ${options} a.mts a.cts`);
     for (const name of ['a.mjs', 'a.cjs'])
-      expect(await run(`node --no-experimental-require-module ${name}`)).toBe(`${topic} function function\n`);
+      expect(await run(`node --no-experimental-require-module ${name}`)).toBe(
+        `${topic} function function\n`,
+      );
   });
 
   it('bring their commands', async () => {

@@ -1,4 +1,10 @@
-import { Millrace, type MillraceOptions, type NewEvent, type Published, type Retry } from '@millrace/client';
+import {
+  Millrace,
+  type MillraceOptions,
+  type NewEvent,
+  type Published,
+  type Retry,
+} from '@millrace/client';
 import { randomBytes } from 'node:crypto';
 
 import type { Installation } from './installation.js';
@@ -143,7 +149,10 @@ export class MillraceClient {
       apiKey: this.key,
       ...options,
       fetch: (address, init) =>
-        (options.fetch ?? fetch)(this.installation.url(init.method!, address.slice(url.length)), init),
+        (options.fetch ?? fetch)(
+          this.installation.url(init.method!, address.slice(url.length)),
+          init,
+        ),
     });
   }
 }

@@ -46,7 +46,9 @@ export class Committer {
     this.leaving.abort();
     if (this.running) await within(LAST_COMMIT_MS, this.limit, this.running);
     if (this.failure)
-      warn(`The last commit of "${this.id}" failed, so events may come again: ${messageOf(this.failure)}`);
+      warn(
+        `The last commit of "${this.id}" failed, so events may come again: ${messageOf(this.failure)}`,
+      );
   }
 
   private async run(): Promise<void> {

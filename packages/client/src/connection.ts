@@ -85,7 +85,9 @@ export class Connection {
     const env = globalThis.process?.env ?? {};
     this.url = (options.url ?? (env['MILLRACE_URL'] || 'http://127.0.0.1:8080')).replace(/\/$/, '');
     if (!/^https?:\/\/[^@?#]+$/.test(this.url) || !URL.canParse(this.url))
-      throw invalid('The address of Millrace must look like http://host:8080 or https://host/path.');
+      throw invalid(
+        'The address of Millrace must look like http://host:8080 or https://host/path.',
+      );
     this.#apiKey = (options.apiKey ?? env['MILLRACE_API_KEY'])?.trim();
     if (/[^!-~]/.test(this.#apiKey ?? '')) throw invalid('The API key has invalid characters.');
     this.onRetry = options.onRetry ?? retryWarning();

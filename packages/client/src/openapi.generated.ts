@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 8d670ee5ba662ce6c4b3de965834cc2dc932f441eda4111a550e2a9f3c5341c6
+ * Source: 90b02841204d1bfb954e486b1545c70536234b0775a8c3f46ea815bad5d15887
  */
 export interface paths {
     "/livez": {
@@ -10,7 +10,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Check whether the process responds. */
+        /**
+         * Check whether the process responds
+         * @description Does not depend on Kafka or Postgres. If it fails, restart the process.
+         */
         get: operations["HealthController_live"];
         put?: never;
         post?: never;
@@ -27,7 +30,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Check whether the process is ready, with the result of each check. */
+        /**
+         * Check whether the process is ready
+         * @description Returns the result of each check. After a 503, send requests to another process.
+         */
         get: operations["HealthController_ready"];
         put?: never;
         post?: never;
@@ -44,8 +50,31 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Read the metrics in the Prometheus text format. */
+        /**
+         * Read the metrics
+         * @description Returns the metrics of this process for Prometheus. Any valid key may read them.
+         */
         get: operations["MetricsController_read"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Find the API
+         * @description Returns links to the API documents, and says how to send a key.
+         */
+        get: operations["DocumentsController_root"];
         put?: never;
         post?: never;
         delete?: never;
@@ -61,7 +90,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Read the OpenAPI document of this process. */
+        /**
+         * Read the OpenAPI document
+         * @description Describes the REST routes of the modules that this process runs.
+         */
         get: operations["DocumentsController_rest"];
         put?: never;
         post?: never;
@@ -78,7 +110,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Read the AsyncAPI document of the Kafka interface. */
+        /**
+         * Read the AsyncAPI document
+         * @description Describes the states, events and commands that Millrace exchanges over Kafka.
+         */
         get: operations["DocumentsController_kafka"];
         put?: never;
         post?: never;
@@ -95,10 +130,16 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** List keys by id. */
+        /**
+         * List keys
+         * @description Returns the rights of each key, sorted by id, but not the keys themselves.
+         */
         get: operations["KeysController_list"];
         put?: never;
-        /** Create a key. Only this response contains it. */
+        /**
+         * Create a key
+         * @description Only this response contains the key. Scopes select its actions; `topics`, `subscriptions` and `tenant` limit its reach.
+         */
         post: operations["KeysController_create"];
         delete?: never;
         options?: never;
@@ -113,11 +154,17 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Read a key's rights. */
+        /**
+         * Read a key's rights
+         * @description Returns scopes and limits. To change them, create another key.
+         */
         get: operations["KeysController_read"];
         put?: never;
         post?: never;
-        /** Revoke a key. It stops working everywhere within a second. */
+        /**
+         * Revoke a key
+         * @description The key and its read tokens stop working in all processes within a second.
+         */
         delete: operations["KeysController_revoke"];
         options?: never;
         head?: never;
@@ -131,7 +178,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** List topics by name. */
+        /**
+         * List topics
+         * @description Returns the topics within the key's limits, sorted by name. The scope `consume` is enough.
+         */
         get: operations["TopicsController_list"];
         put?: never;
         post?: never;
@@ -148,12 +198,21 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Read a topic with its current state in Kafka. */
+        /**
+         * Read a topic
+         * @description Returns its settings, with partitions and retention as Kafka has them now.
+         */
         get: operations["TopicsController_read"];
-        /** Create a topic, adopt one from Kafka, or change one. */
+        /**
+         * Create, adopt or change a topic
+         * @description Omitted fields keep their values. Millrace adopts a topic that already exists in Kafka, and does not change it there.
+         */
         put: operations["TopicsController_put"];
         post?: never;
-        /** Delete a topic with its events, or remove an adopted one from the catalog. */
+        /**
+         * Delete a topic
+         * @description Deletes a managed topic with its events, which needs `?data=delete`. An adopted topic stays in Kafka. Returns 409 while it has subscriptions.
+         */
         delete: operations["TopicsController_remove"];
         options?: never;
         head?: never;
@@ -167,7 +226,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** List the event types that have a schema. */
+        /**
+         * List the types that have a schema
+         * @description Returns the newest version number and the compatibility mode of each event type.
+         */
         get: operations["SchemasController_list"];
         put?: never;
         post?: never;
@@ -184,9 +246,15 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Read the newest schema of an event type. */
+        /**
+         * Read the newest schema
+         * @description Returns the version that applies to new events of this type.
+         */
         get: operations["SchemasController_newest"];
-        /** Register a schema. Repeating the newest one changes nothing. */
+        /**
+         * Register a schema
+         * @description A changed schema becomes the next version. Millrace checks events only if the topic has `checkSchemas` or a stricter setting; `checking` shows which.
+         */
         put: operations["SchemasController_put"];
         post?: never;
         delete?: never;
@@ -202,10 +270,36 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Read a version of a schema. */
+        /**
+         * Read a version of a schema
+         * @description Versions are numbered from 1, and their schemas never change.
+         */
         get: operations["SchemasController_read"];
-        /** Register a schema as the next version, or repeat an existing version. */
+        /**
+         * Register a schema under a version
+         * @description The version must be the next one, or already contain this schema.
+         */
         put: operations["SchemasController_putVersion"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/schema-faults": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a topic's schema faults
+         * @description Counts stored events that failed their schema check, by type, tenant and reason. Returns up to 1,000 groups, the most recent first. A tenant's key gets only its own.
+         */
+        get: operations["SchemaFaultsController_list"];
+        put?: never;
         post?: never;
         delete?: never;
         options?: never;
@@ -220,8 +314,16 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * List subscriptions
+         * @description Returns the subscriptions that the key may see, sorted by id.
+         */
         get: operations["SubscriptionsController_list"];
         put?: never;
+        /**
+         * Create a subscription
+         * @description Subscribes to a topic as a stream, queue, webhook or batch. By default, it gets only events from now on. Returns 409 if the id is taken.
+         */
         post: operations["SubscriptionsController_create"];
         delete?: never;
         options?: never;
@@ -236,12 +338,28 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Read a subscription
+         * @description Returns its definition and status, with an `ETag` for `If-Match`.
+         */
         get: operations["SubscriptionsController_get"];
+        /**
+         * Create or replace a subscription
+         * @description A repeat is safe: PUT never moves a position, rotates a secret or ends a pause.
+         */
         put: operations["SubscriptionsController_put"];
         post?: never;
+        /**
+         * Delete a subscription
+         * @description Also deletes its positions, gaps and dead letters. The topic keeps its events.
+         */
         delete: operations["SubscriptionsController_delete"];
         options?: never;
         head?: never;
+        /**
+         * Change a subscription
+         * @description Applies a JSON merge patch. Omitted fields keep their values.
+         */
         patch: operations["SubscriptionsController_patch"];
         trace?: never;
     };
@@ -254,6 +372,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Pause a subscription
+         * @description Millrace starts no new deliveries. Events wait in the topic, within its retention.
+         */
         post: operations["SubscriptionActionsController_pause"];
         delete?: never;
         options?: never;
@@ -270,6 +392,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Resume a paused subscription
+         * @description Delivery continues where it stopped.
+         */
         post: operations["SubscriptionActionsController_resume"];
         delete?: never;
         options?: never;
@@ -286,6 +412,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Enable a disabled subscription
+         * @description Resumes a subscription that Millrace disabled, for example after a 410 of its endpoint.
+         */
         post: operations["SubscriptionActionsController_enable"];
         delete?: never;
         options?: never;
@@ -302,6 +432,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Replay or skip events
+         * @description Moves the subscription to a time, to offsets, or to an end of the topic. `dryRun` only returns the places.
+         */
         post: operations["SubscriptionActionsController_seek"];
         delete?: never;
         options?: never;
@@ -316,6 +450,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Read a subscription's progress
+         * @description Shows how far it is behind its topic. The fields depend on its kind.
+         */
         get: operations["SubscriptionActionsController_stats"];
         put?: never;
         post?: never;
@@ -332,6 +470,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * List missed events
+         * @description Returns the ranges that were gone or unreadable when the subscription reached them.
+         */
         get: operations["SubscriptionActionsController_gaps"];
         put?: never;
         post?: never;
@@ -348,6 +490,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * List written files
+         * @description Returns the files of a batch subscription, each with its range of offsets.
+         */
         get: operations["FilesController_files"];
         put?: never;
         post?: never;
@@ -366,6 +512,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Write open batches now
+         * @description Writes the events that a batch subscription has not yet put into files. They are there when the operation is `done`.
+         */
         post: operations["FilesController_flush"];
         delete?: never;
         options?: never;
@@ -380,6 +530,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Read a webhook's secrets
+         * @description Returns the secrets that sign its requests according to Standard Webhooks.
+         */
         get: operations["SecretsController_get"];
         put?: never;
         post?: never;
@@ -398,6 +552,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Rotate a webhook's secret
+         * @description Adds a secret. Millrace also signs with the previous ones until they expire.
+         */
         post: operations["SecretsController_rotate"];
         delete?: never;
         options?: never;
@@ -412,6 +570,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * List dead letters
+         * @description Returns the events that Millrace gave up, oldest first, without payloads.
+         */
         get: operations["SubscriptionDeadLettersController_list"];
         put?: never;
         post?: never;
@@ -428,9 +590,17 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Read a dead letter
+         * @description Returns the event and its last error, even if the topic no longer has the event.
+         */
         get: operations["SubscriptionDeadLettersController_get"];
         put?: never;
         post?: never;
+        /**
+         * Delete a dead letter
+         * @description Deletes it permanently. The topic does not change.
+         */
         delete: operations["SubscriptionDeadLettersController_delete"];
         options?: never;
         head?: never;
@@ -446,6 +616,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Redrive dead letters
+         * @description Delivers dead letters again with all their attempts: those in `ids`, those that match `filter`, or all.
+         */
         post: operations["SubscriptionDeadLettersController_redrive"];
         delete?: never;
         options?: never;
@@ -460,6 +634,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * List waiting events
+         * @description Returns undelivered events with their last error and next attempt, without payloads.
+         */
         get: operations["DeliveriesController_waiting"];
         put?: never;
         post?: never;
@@ -478,6 +656,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Retry waiting events now
+         * @description Ends the wait of the events in `messageIds`, or of all. Dead letters need a redrive.
+         */
         post: operations["DeliveriesController_retryNow"];
         delete?: never;
         options?: never;
@@ -494,6 +676,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Send events again
+         * @description Sends up to 1,000 events of the topic again, whether they were delivered or not. They keep their message ids.
+         */
         post: operations["DeliveriesController_resend"];
         delete?: never;
         options?: never;
@@ -510,6 +696,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Test a webhook
+         * @description Sends one event at once and returns the result. Millrace does not store or retry it.
+         */
         post: operations["DeliveriesController_test"];
         delete?: never;
         options?: never;
@@ -524,6 +714,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Read an operation's progress
+         * @description Shows a redrive, resend, retry, seek, purge or flush. The `Location` of their 202 responses leads here.
+         */
         get: operations["OperationsController_get"];
         put?: never;
         post?: never;
@@ -540,6 +734,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Read a stream
+         * @description `Accept` selects SSE, NDJSON or a long poll. Readers with a key share the partitions; each reader with a token gets every event. Reading commits nothing.
+         */
         get: operations["StreamsController_read"];
         put?: never;
         post?: never;
@@ -558,6 +756,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Commit a cursor
+         * @description Saves a reader's position, so the next reader resumes after it. Returns 409 if the reader has lost its partitions.
+         */
         post: operations["StreamsController_commit"];
         delete?: never;
         options?: never;
@@ -574,6 +776,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Create a read token
+         * @description The token lets a browser read this stream with `?access_token=` until it expires.
+         */
         post: operations["ReadTokensController_issue"];
         delete?: never;
         options?: never;
@@ -588,11 +794,15 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Read a topic's events
+         * @description Reads from `from` up to `to`, without a subscription. `Accept` selects a page of JSON, or SSE or NDJSON, which follow the topic if `to` is missing.
+         */
         get: operations["LookController_look"];
         put?: never;
         /**
          * Publish one event or a batch
-         * @description Responds when Kafka has acknowledged every event. Send CloudEvents 1.0 in structured, binary or batch mode, or plain JSON, which becomes the data of an event. An event without a time gets the time of receipt. If one event of a batch is invalid, none is stored. After a 503, events may have been stored: send them again with the same ids.
+         * @description Responds when Kafka has acknowledged every event. Send CloudEvents 1.0 in structured, binary or batch mode, or plain JSON, which becomes the data of an event. For plain JSON, the parameter `ext.<name>` sets an extension. If one event of a batch is invalid, none is stored. After a 503, events may have been stored: send them again with the same ids.
          */
         post: operations["publishEvents"];
         delete?: never;
@@ -608,6 +818,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Read one event
+         * @description Returns the event at a place, such as the one that a publish response names.
+         */
         get: operations["LookController_one"];
         put?: never;
         post?: never;
@@ -624,8 +838,16 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * List batch jobs
+         * @description Returns the jobs that the key may see, sorted by id.
+         */
         get: operations["JobsController_list"];
         put?: never;
+        /**
+         * Create a batch job
+         * @description Fixes a range of a topic and cuts it into slices for workers. With `files`, Millrace exports the range itself.
+         */
         post: operations["JobsController_create"];
         delete?: never;
         options?: never;
@@ -640,9 +862,17 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Read a batch job
+         * @description Returns its definition and progress, with an estimate of the remaining time.
+         */
         get: operations["JobsController_get"];
         put?: never;
         post?: never;
+        /**
+         * Delete a batch job
+         * @description Deletes the job and its results. Exported files stay.
+         */
         delete: operations["JobsController_delete"];
         options?: never;
         head?: never;
@@ -656,6 +886,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * List a job's slices
+         * @description Returns the offsets, result, error and gaps of each slice.
+         */
         get: operations["JobsController_slices"];
         put?: never;
         post?: never;
@@ -672,6 +906,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * List an export's files
+         * @description Returns the written files with their ranges, oldest first.
+         */
         get: operations["JobsController_files"];
         put?: never;
         post?: never;
@@ -690,6 +928,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Retry failed slices
+         * @description Each failed slice resumes at its saved progress.
+         */
         post: operations["JobsController_retry"];
         delete?: never;
         options?: never;
@@ -706,6 +948,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Cancel a batch job
+         * @description Ends the job and its leases permanently, unless it is done.
+         */
         post: operations["JobsController_cancel"];
         delete?: never;
         options?: never;
@@ -722,6 +968,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Claim a slice
+         * @description Leases a slice to the caller. If none is free, `lease` and `slice` are null.
+         */
         post: operations["JobWorkersController_claim"];
         delete?: never;
         options?: never;
@@ -736,6 +986,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Read a leased slice
+         * @description Returns a page of its events, by default from the saved progress.
+         */
         get: operations["JobWorkersController_events"];
         put?: never;
         post?: never;
@@ -754,6 +1008,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Save a slice's progress
+         * @description Saves `nextOffset` together with `result`, and extends the lease.
+         */
         post: operations["JobWorkersController_progress"];
         delete?: never;
         options?: never;
@@ -770,6 +1028,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Complete a slice
+         * @description Ends the slice. Without `result`, the saved one stays. A repeat changes nothing.
+         */
         post: operations["JobWorkersController_complete"];
         delete?: never;
         options?: never;
@@ -786,6 +1048,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Fail a slice
+         * @description Ends the slice with an error. No worker gets it until the job is retried.
+         */
         post: operations["JobWorkersController_fail"];
         delete?: never;
         options?: never;
@@ -800,6 +1066,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * List a module's dead letters
+         * @description Returns the messages between modules that this module could not handle, oldest first. Ask a process that runs the module.
+         */
         get: operations["DeadLettersController_list"];
         put?: never;
         post?: never;
@@ -818,6 +1088,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Redrive a module's dead letters
+         * @description Handles the messages in `ids` again, or all of them, up to 1,000 per call.
+         */
         post: operations["DeadLettersController_redrive"];
         delete?: never;
         options?: never;
@@ -834,6 +1108,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Receive messages
+         * @description Leases up to `max` messages, and waits up to `waitSeconds` for the first. A message returns to the queue if its lease ends without a result.
+         */
         post: operations["QueuesController_receive"];
         delete?: never;
         options?: never;
@@ -850,6 +1128,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Acknowledge messages
+         * @description Finishes messages permanently. Check `results`: each receipt has its own.
+         */
         post: operations["QueuesController_ack"];
         delete?: never;
         options?: never;
@@ -866,6 +1148,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Return failed messages
+         * @description The messages return after `delaySeconds` or the queue's back-off. The delivery counts towards `maxDeliveries`.
+         */
         post: operations["QueuesController_nack"];
         delete?: never;
         options?: never;
@@ -882,6 +1168,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Return untouched messages
+         * @description The messages return at once, and the delivery does not count.
+         */
         post: operations["QueuesController_release"];
         delete?: never;
         options?: never;
@@ -898,6 +1188,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Extend leases
+         * @description The leases last `leaseSeconds` from now on. The receipts stay valid.
+         */
         post: operations["QueuesController_extend"];
         delete?: never;
         options?: never;
@@ -914,6 +1208,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Reject messages
+         * @description The messages become dead letters without further deliveries.
+         */
         post: operations["QueuesController_reject"];
         delete?: never;
         options?: never;
@@ -928,6 +1226,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Look at waiting messages
+         * @description Returns messages that wait for a worker, without leasing them.
+         */
         get: operations["QueuesController_peek"];
         put?: never;
         post?: never;
@@ -944,6 +1246,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Count a queue's messages
+         * @description Returns the number of messages in each state. Scale workers by `backlog`.
+         */
         get: operations["QueuesController_stats"];
         put?: never;
         post?: never;
@@ -962,6 +1268,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
+        /**
+         * Empty a queue
+         * @description Finishes all messages from before the request, also leased ones. Dead letters stay.
+         */
         post: operations["PurgeController_purge"];
         delete?: never;
         options?: never;
@@ -1048,7 +1358,9 @@ export interface components {
             retentionSeconds: number;
             /** @description Per partition; -1: unlimited. */
             retentionBytes: number;
+            checkSchemas: boolean;
             enforceSchemas: boolean;
+            requireSchemas: boolean;
             maxEventBytes: number;
             /** Format: date-time */
             createdAt: string;
@@ -1069,11 +1381,12 @@ export interface components {
             retentionSeconds?: number;
             /** @description How much Kafka keeps per partition; -1: unlimited. */
             retentionBytes?: number;
-            /**
-             * @description Reject events without a schema and events that do not match theirs.
-             * @default false
-             */
+            /** @description Count the schema faults of stored events. Off in a new topic. */
+            checkSchemas?: boolean;
+            /** @description Reject events that do not match their schema. Includes `checkSchemas`. */
             enforceSchemas?: boolean;
+            /** @description Reject events whose type has no schema. Includes `enforceSchemas`. */
+            requireSchemas?: boolean;
             /**
              * @description Maximum size of an event's key, headers and data together.
              * @default 1000000
@@ -1091,7 +1404,7 @@ export interface components {
             uid: string;
             newestVersion: number;
             /** @enum {string} */
-            compatibility: "NONE" | "BACKWARD" | "FORWARD" | "FULL";
+            compatibility: "NONE" | "BACKWARD" | "BACKWARD_LENIENT" | "FORWARD" | "FULL";
         };
         SchemaPageView: {
             data: components["schemas"]["SchemaSummaryView"][];
@@ -1110,7 +1423,7 @@ export interface components {
             version: number;
             newestVersion: number;
             /** @enum {string} */
-            compatibility: "NONE" | "BACKWARD" | "FORWARD" | "FULL";
+            compatibility: "NONE" | "BACKWARD" | "BACKWARD_LENIENT" | "FORWARD" | "FULL";
             schema: {
                 [key: string]: unknown;
             } | boolean;
@@ -1119,6 +1432,13 @@ export interface components {
              * @description When the version was registered.
              */
             createdAt: string;
+            /**
+             * @description The topic's strictest schema setting.
+             * @enum {string}
+             */
+            checking: "off" | "check" | "enforce" | "require";
+            /** @description Explains `checking` to people; may change. */
+            notice: string;
         };
         SchemaBody: {
             /** @description JSON Schema, draft 2020-12 or draft-07. Each $ref must point into the same schema. */
@@ -1130,7 +1450,7 @@ export interface components {
              * @default NONE
              * @enum {string}
              */
-            compatibility?: "NONE" | "BACKWARD" | "FORWARD" | "FULL";
+            compatibility?: "NONE" | "BACKWARD" | "BACKWARD_LENIENT" | "FORWARD" | "FULL";
         };
         QueueBody: {
             /**
@@ -2080,6 +2400,23 @@ export interface components {
             /** @description The reason, for the list of slices. */
             error?: string;
         };
+        DeadLetterView: {
+            id: string;
+            /** @description The event contract. */
+            contract: string;
+            key: string | null;
+            /** @description The topic, partition and offset of the event. */
+            origin: Record<string, unknown>;
+            errorCode: string;
+            errorMessage: string;
+            attempts: number;
+            /** Format: date-time */
+            at: string;
+        };
+        ModuleDeadLetterPageView: {
+            data: components["schemas"]["DeadLetterView"][];
+            nextCursor: string | null;
+        };
         RedriveInput: {
             /** @description If omitted: all waiting ones. */
             ids?: string[];
@@ -2154,6 +2491,11 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "status": "alive"
+                     *     }
+                     */
                     "application/json": {
                         /** @enum {string} */
                         status: "alive";
@@ -2185,6 +2527,17 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "status": "ready",
+                     *       "checks": [
+                     *         {
+                     *           "name": "kafka",
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": {
                         /** @enum {string} */
                         status: "ready";
@@ -2221,7 +2574,55 @@ export interface operations {
                 headers: {
                     [name: string]: unknown;
                 };
-                content?: never;
+                content: {
+                    /** @example millrace_ingest_events_total{outcome="stored"} 42 */
+                    "text/plain": string;
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DocumentsController_root: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "name": "Millrace",
+                     *       "message": "The API is under v1/. Send a key as \"Authorization: Bearer mr_…\". The first key is MILLRACE_ADMIN_KEY, or admin.key in the data directory. docs/guide.md shows the first steps.",
+                     *       "links": {
+                     *         "openapi": "openapi.json",
+                     *         "asyncapi": "asyncapi.json",
+                     *         "readiness": "readyz"
+                     *       }
+                     *     }
+                     */
+                    "application/json": {
+                        name: string;
+                        message: string;
+                        links: {
+                            [key: string]: string;
+                        };
+                    };
+                };
             };
             /** @description An error; docs/errors.md explains the codes. */
             default: {
@@ -2247,7 +2648,21 @@ export interface operations {
                 headers: {
                     [name: string]: unknown;
                 };
-                content?: never;
+                content: {
+                    /**
+                     * @example {
+                     *       "openapi": "3.0.0",
+                     *       "info": {
+                     *         "title": "Millrace",
+                     *         "version": "1"
+                     *       },
+                     *       "paths": {}
+                     *     }
+                     */
+                    "application/json": {
+                        [key: string]: unknown;
+                    };
+                };
             };
             /** @description An error; docs/errors.md explains the codes. */
             default: {
@@ -2273,7 +2688,21 @@ export interface operations {
                 headers: {
                     [name: string]: unknown;
                 };
-                content?: never;
+                content: {
+                    /**
+                     * @example {
+                     *       "asyncapi": "3.0.0",
+                     *       "info": {
+                     *         "title": "Millrace",
+                     *         "version": "1"
+                     *       },
+                     *       "channels": {}
+                     *     }
+                     */
+                    "application/json": {
+                        [key: string]: unknown;
+                    };
+                };
             };
             /** @description An error; docs/errors.md explains the codes. */
             default: {
@@ -2304,6 +2733,26 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "id": "shop",
+                     *           "scopes": [
+                     *             "publish"
+                     *           ],
+                     *           "topics": [
+                     *             "orders"
+                     *           ],
+                     *           "subscriptions": null,
+                     *           "tenant": null,
+                     *           "createdAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["KeyPageView"];
                 };
             };
@@ -2327,6 +2776,17 @@ export interface operations {
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "id": "shop",
+                 *       "scopes": [
+                 *         "publish"
+                 *       ],
+                 *       "topics": [
+                 *         "orders"
+                 *       ]
+                 *     }
+                 */
                 "application/json": components["schemas"]["CreateKeyBody"];
             };
         };
@@ -2336,6 +2796,22 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "shop",
+                     *       "scopes": [
+                     *         "publish"
+                     *       ],
+                     *       "topics": [
+                     *         "orders"
+                     *       ],
+                     *       "subscriptions": null,
+                     *       "tenant": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "key": "mr_…"
+                     *     }
+                     */
                     "application/json": components["schemas"]["CreatedKeyView"];
                 };
             };
@@ -2355,6 +2831,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example shop */
                 id: string;
             };
             cookie?: never;
@@ -2366,6 +2843,21 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "shop",
+                     *       "scopes": [
+                     *         "publish"
+                     *       ],
+                     *       "topics": [
+                     *         "orders"
+                     *       ],
+                     *       "subscriptions": null,
+                     *       "tenant": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
                     "application/json": components["schemas"]["KeyView"];
                 };
             };
@@ -2385,6 +2877,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example shop */
                 id: string;
             };
             cookie?: never;
@@ -2426,6 +2919,29 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "name": "orders",
+                     *           "status": "active",
+                     *           "managed": true,
+                     *           "kafkaTopicId": "5b0e7c1a-92d4-4f63-8a17-c3e94d20b6f8",
+                     *           "partitions": 4,
+                     *           "retentionSeconds": 604800,
+                     *           "checkSchemas": true,
+                     *           "enforceSchemas": false,
+                     *           "requireSchemas": false,
+                     *           "replicationFactor": 1,
+                     *           "retentionBytes": -1,
+                     *           "maxEventBytes": 1000000,
+                     *           "createdAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["TopicPageView"];
                 };
             };
@@ -2445,6 +2961,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example orders */
                 topic: string;
             };
             cookie?: never;
@@ -2456,6 +2973,24 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "name": "orders",
+                     *       "status": "active",
+                     *       "managed": true,
+                     *       "kafkaTopicId": "5b0e7c1a-92d4-4f63-8a17-c3e94d20b6f8",
+                     *       "partitions": 4,
+                     *       "retentionSeconds": 604800,
+                     *       "checkSchemas": true,
+                     *       "enforceSchemas": false,
+                     *       "requireSchemas": false,
+                     *       "replicationFactor": 1,
+                     *       "retentionBytes": -1,
+                     *       "maxEventBytes": 1000000,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
                     "application/json": components["schemas"]["TopicView"];
                 };
             };
@@ -2475,12 +3010,20 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example orders */
                 topic: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "partitions": 4,
+                 *       "retentionSeconds": 604800,
+                 *       "checkSchemas": true
+                 *     }
+                 */
                 "application/json": components["schemas"]["TopicBody"];
             };
         };
@@ -2490,6 +3033,24 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "name": "orders",
+                     *       "status": "active",
+                     *       "managed": true,
+                     *       "kafkaTopicId": "5b0e7c1a-92d4-4f63-8a17-c3e94d20b6f8",
+                     *       "partitions": 4,
+                     *       "retentionSeconds": 604800,
+                     *       "checkSchemas": true,
+                     *       "enforceSchemas": false,
+                     *       "requireSchemas": false,
+                     *       "replicationFactor": 1,
+                     *       "retentionBytes": -1,
+                     *       "maxEventBytes": 1000000,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
                     "application/json": components["schemas"]["TopicView"];
                 };
             };
@@ -2499,6 +3060,24 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "name": "orders",
+                     *       "status": "active",
+                     *       "managed": true,
+                     *       "kafkaTopicId": "5b0e7c1a-92d4-4f63-8a17-c3e94d20b6f8",
+                     *       "partitions": 4,
+                     *       "retentionSeconds": 604800,
+                     *       "checkSchemas": true,
+                     *       "enforceSchemas": false,
+                     *       "requireSchemas": false,
+                     *       "replicationFactor": 1,
+                     *       "retentionBytes": -1,
+                     *       "maxEventBytes": 1000000,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
                     "application/json": components["schemas"]["TopicView"];
                 };
             };
@@ -2521,6 +3100,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example orders */
                 topic: string;
             };
             cookie?: never;
@@ -2553,6 +3133,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example orders */
                 topic: string;
             };
             cookie?: never;
@@ -2564,6 +3145,19 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "type": "order.created",
+                     *           "newestVersion": 1,
+                     *           "compatibility": "BACKWARD_LENIENT"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["SchemaPageView"];
                 };
             };
@@ -2583,7 +3177,9 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example orders */
                 topic: string;
+                /** @example order.created */
                 type: string;
             };
             cookie?: never;
@@ -2595,6 +3191,30 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
                     "application/json": components["schemas"]["SchemaView"];
                 };
             };
@@ -2614,13 +3234,31 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example orders */
                 topic: string;
+                /** @example order.created */
                 type: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "schema": {
+                 *         "type": "object",
+                 *         "required": [
+                 *           "total"
+                 *         ],
+                 *         "properties": {
+                 *           "total": {
+                 *             "type": "number"
+                 *           }
+                 *         }
+                 *       },
+                 *       "compatibility": "BACKWARD_LENIENT"
+                 *     }
+                 */
                 "application/json": components["schemas"]["SchemaBody"];
             };
         };
@@ -2630,6 +3268,30 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
                     "application/json": components["schemas"]["SchemaView"];
                 };
             };
@@ -2639,6 +3301,30 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
                     "application/json": components["schemas"]["SchemaView"];
                 };
             };
@@ -2658,8 +3344,11 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example orders */
                 topic: string;
+                /** @example order.created */
                 type: string;
+                /** @example 1 */
                 version: number;
             };
             cookie?: never;
@@ -2671,6 +3360,30 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
                     "application/json": components["schemas"]["SchemaView"];
                 };
             };
@@ -2690,14 +3403,33 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example orders */
                 topic: string;
+                /** @example order.created */
                 type: string;
+                /** @example 1 */
                 version: number;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "schema": {
+                 *         "type": "object",
+                 *         "required": [
+                 *           "total"
+                 *         ],
+                 *         "properties": {
+                 *           "total": {
+                 *             "type": "number"
+                 *           }
+                 *         }
+                 *       },
+                 *       "compatibility": "BACKWARD_LENIENT"
+                 *     }
+                 */
                 "application/json": components["schemas"]["SchemaBody"];
             };
         };
@@ -2707,6 +3439,30 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
                     "application/json": components["schemas"]["SchemaView"];
                 };
             };
@@ -2716,7 +3472,103 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
                     "application/json": components["schemas"]["SchemaView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchemaFaultsController_list: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "checking": "check",
+                     *       "faults": [
+                     *         {
+                     *           "type": "order.created",
+                     *           "tenant": null,
+                     *           "reason": "mismatch",
+                     *           "count": 3,
+                     *           "firstAt": "2026-03-02T09:30:00.000Z",
+                     *           "lastAt": "2026-03-02T09:30:30.000Z",
+                     *           "detail": "The data does not match the schema of type \"order.created\": /total must be number.",
+                     *           "partition": 0,
+                     *           "offset": 17
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        /**
+                         * @description `off`: nothing is counted now.
+                         * @enum {string}
+                         */
+                        checking: "off" | "check" | "enforce" | "require";
+                        faults: {
+                            type: string;
+                            tenant: string | null;
+                            /** @enum {string} */
+                            reason: "mismatch" | "missing" | "unusable";
+                            count: number;
+                            /** Format: date-time */
+                            firstAt: string;
+                            /** Format: date-time */
+                            lastAt: string;
+                            /** @description The first fault of the last event. */
+                            detail: string;
+                            /** @description Of the last event. */
+                            partition: number;
+                            /** @description Of the last event. */
+                            offset: number;
+                        }[];
+                    };
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -2750,6 +3602,56 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "id": "mail",
+                     *           "topic": "orders",
+                     *           "kind": "webhook",
+                     *           "filter": {
+                     *             "exact": {
+                     *               "type": "order.created"
+                     *             }
+                     *           },
+                     *           "start": "earliest",
+                     *           "webhook": {
+                     *             "url": "https://mail.example/hooks/orders",
+                     *             "ordering": "key",
+                     *             "timeoutSeconds": 10,
+                     *             "retry": {
+                     *               "scheduleSeconds": [
+                     *                 5,
+                     *                 60,
+                     *                 3600
+                     *               ],
+                     *               "jitter": 0.1
+                     *             },
+                     *             "maxInFlight": null,
+                     *             "maxPerSecond": null,
+                     *             "payload": "standard",
+                     *             "batch": null,
+                     *             "headers": {}
+                     *           },
+                     *           "tenant": null,
+                     *           "startOffsets": {
+                     *             "0": 0
+                     *           },
+                     *           "recordHeaders": [],
+                     *           "queue": null,
+                     *           "batch": null,
+                     *           "status": "active",
+                     *           "reason": null,
+                     *           "since": "2026-03-02T09:30:00.000Z",
+                     *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "failingSince": null,
+                     *           "lastFailure": null
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["SubscriptionPageView"];
                 };
             };
@@ -2773,6 +3675,32 @@ export interface operations {
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "id": "mail",
+                 *       "topic": "orders",
+                 *       "kind": "webhook",
+                 *       "filter": {
+                 *         "exact": {
+                 *           "type": "order.created"
+                 *         }
+                 *       },
+                 *       "start": "earliest",
+                 *       "webhook": {
+                 *         "url": "https://mail.example/hooks/orders",
+                 *         "ordering": "key",
+                 *         "timeoutSeconds": 10,
+                 *         "retry": {
+                 *           "scheduleSeconds": [
+                 *             5,
+                 *             60,
+                 *             3600
+                 *           ],
+                 *           "jitter": 0.1
+                 *         }
+                 *       }
+                 *     }
+                 */
                 "application/json": components["schemas"]["CreateSubscriptionBody"];
             };
         };
@@ -2782,6 +3710,51 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
@@ -2801,6 +3774,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -2812,6 +3786,51 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
@@ -2831,12 +3850,38 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "topic": "orders",
+                 *       "kind": "webhook",
+                 *       "filter": {
+                 *         "exact": {
+                 *           "type": "order.created"
+                 *         }
+                 *       },
+                 *       "start": "earliest",
+                 *       "webhook": {
+                 *         "url": "https://mail.example/hooks/orders",
+                 *         "ordering": "key",
+                 *         "timeoutSeconds": 10,
+                 *         "retry": {
+                 *           "scheduleSeconds": [
+                 *             5,
+                 *             60,
+                 *             3600
+                 *           ],
+                 *           "jitter": 0.1
+                 *         }
+                 *       }
+                 *     }
+                 */
                 "application/json": components["schemas"]["PutSubscriptionBody"];
             };
         };
@@ -2846,6 +3891,51 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
@@ -2855,6 +3945,51 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
@@ -2874,6 +4009,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -2902,13 +4038,28 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "webhook": {
+                 *         "timeoutSeconds": 10
+                 *       }
+                 *     }
+                 */
                 "application/merge-patch+json": components["schemas"]["PatchSubscriptionBody"];
+                /**
+                 * @example {
+                 *       "webhook": {
+                 *         "timeoutSeconds": 10
+                 *       }
+                 *     }
+                 */
                 "application/json": components["schemas"]["PatchSubscriptionBody"];
             };
         };
@@ -2918,6 +4069,51 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
@@ -2937,6 +4133,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -2948,6 +4145,51 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "paused",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
@@ -2967,6 +4209,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -2978,6 +4221,51 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
@@ -2997,6 +4285,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -3008,6 +4297,51 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["SubscriptionView"];
                 };
             };
@@ -3027,12 +4361,18 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "to": "earliest"
+                 *     }
+                 */
                 "application/json": components["schemas"]["SeekBody"];
             };
         };
@@ -3043,16 +4383,47 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "from": 42,
+                     *           "to": 0
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": components["schemas"]["SeekPlacesView"];
                 };
             };
             202: {
                 headers: {
-                    /** @description URL of the operation. */
+                    /** @description URL of the operation, relative to the request's URL. */
                     location?: string;
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "seek",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null,
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "from": 42,
+                     *           "to": 0
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": components["schemas"]["StartedSeekView"];
                 };
             };
@@ -3072,6 +4443,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -3083,6 +4455,27 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "floorOffset": 40,
+                     *           "endOffset": 42,
+                     *           "lag": 2,
+                     *           "behind": null
+                     *         }
+                     *       ],
+                     *       "exceptions": {
+                     *         "retrying": 0,
+                     *         "parked": 0,
+                     *         "deadLetters": 0
+                     *       },
+                     *       "maxExceptions": 10000,
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
                     "application/json": {
                         /** @description Open connections that read it. */
                         readers: number;
@@ -3220,6 +4613,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -3231,6 +4625,20 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "partition": 0,
+                     *           "fromOffset": 0,
+                     *           "toOffset": 12,
+                     *           "reason": "expired",
+                     *           "at": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
                     "application/json": {
                         data: {
                             partition: number;
@@ -3265,6 +4673,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -3276,6 +4685,22 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "url": "s3://lake/orders/….ndjson.gz",
+                     *           "partition": 0,
+                     *           "fromOffset": 0,
+                     *           "toOffset": 42,
+                     *           "events": 42,
+                     *           "sizeBytes": 1830,
+                     *           "writtenAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
                     "application/json": {
                         data: {
                             url: string;
@@ -3307,6 +4732,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -3315,11 +4741,24 @@ export interface operations {
         responses: {
             202: {
                 headers: {
-                    /** @description URL of the operation. */
+                    /** @description URL of the operation, relative to the request's URL. */
                     location?: string;
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "op-batch-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "flush",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["OperationView"];
                 };
             };
@@ -3339,6 +4778,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -3350,6 +4790,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "secrets": [
+                     *         {
+                     *           "secret": "whsec_…",
+                     *           "expiresAt": null
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": components["schemas"]["SecretsView"];
                 };
             };
@@ -3369,12 +4819,18 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
         };
         requestBody?: {
             content: {
+                /**
+                 * @example {
+                 *       "previousExpiresInSeconds": 30
+                 *     }
+                 */
                 "application/json": components["schemas"]["RotateSecretBody"];
             };
         };
@@ -3385,6 +4841,20 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "secrets": [
+                     *         {
+                     *           "secret": "whsec_…",
+                     *           "expiresAt": null
+                     *         },
+                     *         {
+                     *           "secret": "whsec_…",
+                     *           "expiresAt": "2026-03-02T09:30:30.000Z"
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": components["schemas"]["SecretsView"];
                 };
             };
@@ -3408,6 +4878,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -3419,6 +4890,29 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "7",
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "key": "1042",
+                     *           "eventId": "order-1042",
+                     *           "source": "/shop",
+                     *           "type": "order.created",
+                     *           "attempts": 3,
+                     *           "error": {
+                     *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *             "message": "The receiver did not answer within timeoutSeconds."
+                     *           },
+                     *           "deadAt": "2026-03-02T09:30:30.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["DeadLetterPageView"];
                 };
             };
@@ -3438,7 +4932,9 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
+                /** @example 7 */
                 deadLetterId: string;
             };
             cookie?: never;
@@ -3450,6 +4946,37 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "7",
+                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "partition": 0,
+                     *       "offset": 41,
+                     *       "key": "1042",
+                     *       "eventId": "order-1042",
+                     *       "source": "/shop",
+                     *       "type": "order.created",
+                     *       "attempts": 3,
+                     *       "error": {
+                     *         "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *         "message": "The receiver did not answer within timeoutSeconds."
+                     *       },
+                     *       "deadAt": "2026-03-02T09:30:30.000Z",
+                     *       "headers": [],
+                     *       "event": {
+                     *         "specversion": "1.0",
+                     *         "id": "order-1042",
+                     *         "source": "/shop",
+                     *         "type": "order.created",
+                     *         "time": "2026-03-02T09:30:00.000Z",
+                     *         "partitionkey": "1042",
+                     *         "data": {
+                     *           "orderId": "1042",
+                     *           "total": 59.9
+                     *         }
+                     *       }
+                     *     }
+                     */
                     "application/json": components["schemas"]["DeadLetterWithEventView"];
                 };
             };
@@ -3469,7 +4996,9 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
+                /** @example 7 */
                 deadLetterId: string;
             };
             cookie?: never;
@@ -3498,23 +5027,44 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
         };
         requestBody?: {
             content: {
+                /**
+                 * @example {
+                 *       "ids": [
+                 *         "7"
+                 *       ]
+                 *     }
+                 */
                 "application/json": components["schemas"]["RedriveBody"];
             };
         };
         responses: {
             202: {
                 headers: {
-                    /** @description URL of the operation. */
+                    /** @description URL of the operation, relative to the request's URL. */
                     location?: string;
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "redrive",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["OperationView"];
                 };
             };
@@ -3538,6 +5088,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
@@ -3549,6 +5100,39 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "key": "1042",
+                     *           "eventId": "order-1042",
+                     *           "source": "/shop",
+                     *           "type": "order.created",
+                     *           "attempts": 3,
+                     *           "error": {
+                     *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *             "message": "The receiver did not answer within timeoutSeconds."
+                     *           },
+                     *           "topic": "orders",
+                     *           "nextAttemptAt": "2026-03-02T09:30:30.000Z",
+                     *           "waitsFor": null
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "floorOffset": 42,
+                     *           "endOffset": 42,
+                     *           "lag": 0,
+                     *           "behind": null
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": components["schemas"]["WaitingPageView"];
                 };
             };
@@ -3568,23 +5152,44 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
         };
         requestBody?: {
             content: {
+                /**
+                 * @example {
+                 *       "messageIds": [
+                 *         "msg_4kQ9vX2mT7bN1cR8sLw3Zp"
+                 *       ]
+                 *     }
+                 */
                 "application/json": components["schemas"]["RetryNowBody"];
             };
         };
         responses: {
             202: {
                 headers: {
-                    /** @description URL of the operation. */
+                    /** @description URL of the operation, relative to the request's URL. */
                     location?: string;
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "retry",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["OperationView"];
                 };
             };
@@ -3604,23 +5209,47 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "events": [
+                 *         {
+                 *           "partition": 0,
+                 *           "offset": 41
+                 *         }
+                 *       ]
+                 *     }
+                 */
                 "application/json": components["schemas"]["ResendBody"];
             };
         };
         responses: {
             202: {
                 headers: {
-                    /** @description URL of the operation. */
+                    /** @description URL of the operation, relative to the request's URL. */
                     location?: string;
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "resend",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["OperationView"];
                 };
             };
@@ -3640,12 +5269,29 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example mail */
                 id: string;
             };
             cookie?: never;
         };
         requestBody?: {
             content: {
+                /**
+                 * @example {
+                 *       "event": {
+                 *         "specversion": "1.0",
+                 *         "id": "order-1042",
+                 *         "source": "/shop",
+                 *         "type": "order.created",
+                 *         "time": "2026-03-02T09:30:00.000Z",
+                 *         "partitionkey": "1042",
+                 *         "data": {
+                 *           "orderId": "1042",
+                 *           "total": 59.9
+                 *         }
+                 *       }
+                 *     }
+                 */
                 "application/json": components["schemas"]["TestBody"];
             };
         };
@@ -3655,6 +5301,15 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "delivered": true,
+                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "status": 204,
+                     *       "durationMs": 38,
+                     *       "error": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["TestDeliveryView"];
                 };
             };
@@ -3674,6 +5329,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
                 id: string;
             };
             cookie?: never;
@@ -3685,6 +5341,19 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "redrive",
+                     *       "status": "done",
+                     *       "total": 1,
+                     *       "delivered": 1,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
                     "application/json": components["schemas"]["OperationView"];
                 };
             };
@@ -3713,6 +5382,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example live-orders */
                 id: string;
             };
             cookie?: never;
@@ -3725,8 +5395,38 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example id: AQGc…
+                     *     data: {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}}}
+                     */
                     "text/event-stream": string;
+                    /** @example {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"cursor":"AQGc…"} */
                     "application/x-ndjson": string;
+                    /**
+                     * @example {
+                     *       "events": [
+                     *         {
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "event": {
+                     *             "specversion": "1.0",
+                     *             "id": "order-1042",
+                     *             "source": "/shop",
+                     *             "type": "order.created",
+                     *             "time": "2026-03-02T09:30:00.000Z",
+                     *             "partitionkey": "1042",
+                     *             "data": {
+                     *               "orderId": "1042",
+                     *               "total": 59.9
+                     *             }
+                     *           }
+                     *         }
+                     *       ],
+                     *       "cursor": "AQGc…"
+                     *     }
+                     */
                     "application/json": {
                         events: {
                             /** @description The same for every delivery of the event. */
@@ -3773,12 +5473,18 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example live-orders */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "cursor": "AQGc…"
+                 *     }
+                 */
                 "application/json": components["schemas"]["CommitBody"];
             };
         };
@@ -3788,6 +5494,11 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "committed": true
+                     *     }
+                     */
                     "application/json": {
                         /** @enum {boolean} */
                         committed: true;
@@ -3810,12 +5521,18 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example live-orders */
                 id: string;
             };
             cookie?: never;
         };
         requestBody?: {
             content: {
+                /**
+                 * @example {
+                 *       "expiresInSeconds": 30
+                 *     }
+                 */
                 "application/json": components["schemas"]["ReadTokenBody"];
             };
         };
@@ -3825,6 +5542,12 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "token": "mrt_…",
+                     *       "expiresAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
                     "application/json": components["schemas"]["ReadTokenView"];
                 };
             };
@@ -3847,8 +5570,10 @@ export interface operations {
                 cursor?: string;
                 /** @description Default: all partitions, ordered by time. */
                 partition?: number;
-                /** @description earliest (default), latest (the newest ones), an RFC 3339 time, offset:<partition>:<offset>,…, or with `partition` an offset. */
+                /** @description earliest (default), latest (a list: the newest ones; a stream: from now on), an RFC 3339 time, offset:<partition>:<offset>,…, or with `partition` an offset. */
                 from?: string;
+                /** @description Where to stop, exclusive, in the forms of `from`. Without it, a stream follows the topic. */
+                to?: string;
                 /** @description Only events with this partitionkey. */
                 key?: string;
                 /** @description A filter expression as JSON. */
@@ -3856,17 +5581,45 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example orders */
                 topic: string;
             };
             cookie?: never;
         };
         requestBody?: never;
         responses: {
+            /** @description `Accept` selects a page or a stream. A stream ignores `limit`. */
             200: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "event": {
+                     *             "specversion": "1.0",
+                     *             "id": "order-1042",
+                     *             "source": "/shop",
+                     *             "type": "order.created",
+                     *             "time": "2026-03-02T09:30:00.000Z",
+                     *             "partitionkey": "1042",
+                     *             "data": {
+                     *               "orderId": "1042",
+                     *               "total": 59.9
+                     *             }
+                     *           },
+                     *           "storedAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
                     "application/json": {
                         data: {
                             /** @description The same for every delivery of the event. */
@@ -3883,6 +5636,13 @@ export interface operations {
                                 /** @description Replaces `value` if the bytes are not UTF-8. */
                                 valueBase64?: string;
                             }[];
+                            /**
+                             * Format: date-time
+                             * @description The time of the Kafka record, to which `from` and `to` refer.
+                             */
+                            storedAt: string | null;
+                            /** @description The exact text of a JSON payload that has line breaks. */
+                            dataText?: string;
                         }[];
                         nextCursor: string | null;
                         gaps?: {
@@ -3895,6 +5655,13 @@ export interface operations {
                             at?: string;
                         }[];
                     };
+                    /**
+                     * @example id: AQGc…
+                     *     data: {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z"}
+                     */
+                    "text/event-stream": string;
+                    /** @example {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z","cursor":"AQGc…"} */
+                    "application/x-ndjson": string;
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -3921,18 +5688,60 @@ export interface operations {
                 source?: string;
                 /** @description Plain JSON only: the subject of the event. */
                 subject?: string;
+                /** @description Plain JSON only: when the event happened, in RFC 3339. Default: the time of receipt. */
+                time?: string;
+                /** @description Plain JSON only: the owner of the event. Default: the key's tenant, if it has one. */
+                tenant?: string;
             };
             header?: never;
             path: {
+                /** @example orders */
                 topic: string;
             };
             cookie?: never;
         };
         requestBody?: {
             content: {
+                /**
+                 * @example {
+                 *       "specversion": "1.0",
+                 *       "id": "order-1042",
+                 *       "source": "/shop",
+                 *       "type": "order.created",
+                 *       "time": "2026-03-02T09:30:00.000Z",
+                 *       "partitionkey": "1042",
+                 *       "data": {
+                 *         "orderId": "1042",
+                 *         "total": 59.9
+                 *       }
+                 *     }
+                 */
                 "application/cloudevents+json": Record<string, unknown>;
+                /**
+                 * @example [
+                 *       {
+                 *         "specversion": "1.0",
+                 *         "id": "order-1042",
+                 *         "source": "/shop",
+                 *         "type": "order.created",
+                 *         "time": "2026-03-02T09:30:00.000Z",
+                 *         "partitionkey": "1042",
+                 *         "data": {
+                 *           "orderId": "1042",
+                 *           "total": 59.9
+                 *         }
+                 *       }
+                 *     ]
+                 */
                 "application/cloudevents-batch+json": Record<string, unknown>[];
+                /**
+                 * @example {
+                 *       "orderId": "1042",
+                 *       "total": 59.9
+                 *     }
+                 */
                 "application/json": unknown;
+                /** @example Any bytes, with the attributes in ce- headers. */
                 "application/octet-stream": string;
             };
         };
@@ -3943,6 +5752,15 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "order-1042",
+                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "topic": "orders",
+                     *       "partition": 0,
+                     *       "offset": 41
+                     *     }
+                     */
                     "application/json": {
                         /** @description The event's CloudEvents id. */
                         id: string;
@@ -4180,8 +5998,11 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example orders */
                 topic: string;
+                /** @example 0 */
                 partition: number;
+                /** @example 41 */
                 offset: number;
             };
             cookie?: never;
@@ -4193,6 +6014,27 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "topic": "orders",
+                     *       "partition": 0,
+                     *       "offset": 41,
+                     *       "event": {
+                     *         "specversion": "1.0",
+                     *         "id": "order-1042",
+                     *         "source": "/shop",
+                     *         "type": "order.created",
+                     *         "time": "2026-03-02T09:30:00.000Z",
+                     *         "partitionkey": "1042",
+                     *         "data": {
+                     *           "orderId": "1042",
+                     *           "total": 59.9
+                     *         }
+                     *       },
+                     *       "storedAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
                     "application/json": {
                         /** @description The same for every delivery of the event. */
                         messageId: string;
@@ -4208,6 +6050,13 @@ export interface operations {
                             /** @description Replaces `value` if the bytes are not UTF-8. */
                             valueBase64?: string;
                         }[];
+                        /**
+                         * Format: date-time
+                         * @description The time of the Kafka record, to which `from` and `to` refer.
+                         */
+                        storedAt: string | null;
+                        /** @description The exact text of a JSON payload that has line breaks. */
+                        dataText?: string;
                     };
                 };
             };
@@ -4243,6 +6092,43 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "revenue",
+                     *           "topic": "orders",
+                     *           "from": "earliest",
+                     *           "to": "latest",
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "status": "running",
+                     *           "slices": {
+                     *             "total": 1,
+                     *             "pending": 1,
+                     *             "leased": 0,
+                     *             "done": 0,
+                     *             "failed": 0
+                     *           },
+                     *           "offsets": {
+                     *             "total": 42,
+                     *             "done": 0,
+                     *             "failed": 0
+                     *           },
+                     *           "gaps": {
+                     *             "count": 0,
+                     *             "offsets": 0
+                     *           },
+                     *           "remainingSeconds": null,
+                     *           "files": null,
+                     *           "folderUrl": null,
+                     *           "trouble": null,
+                     *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "endedAt": null
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["JobPageView"];
                 };
             };
@@ -4266,6 +6152,14 @@ export interface operations {
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "id": "revenue",
+                 *       "topic": "orders",
+                 *       "from": "earliest",
+                 *       "to": "latest"
+                 *     }
+                 */
                 "application/json": components["schemas"]["CreateJobBody"];
             };
         };
@@ -4276,6 +6170,38 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "revenue",
+                     *       "topic": "orders",
+                     *       "from": "earliest",
+                     *       "to": "latest",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "running",
+                     *       "slices": {
+                     *         "total": 1,
+                     *         "pending": 1,
+                     *         "leased": 0,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "offsets": {
+                     *         "total": 42,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "gaps": {
+                     *         "count": 0,
+                     *         "offsets": 0
+                     *       },
+                     *       "remainingSeconds": null,
+                     *       "files": null,
+                     *       "folderUrl": null,
+                     *       "trouble": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "endedAt": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["JobView"];
                 };
             };
@@ -4285,6 +6211,38 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "revenue",
+                     *       "topic": "orders",
+                     *       "from": "earliest",
+                     *       "to": "latest",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "running",
+                     *       "slices": {
+                     *         "total": 1,
+                     *         "pending": 1,
+                     *         "leased": 0,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "offsets": {
+                     *         "total": 42,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "gaps": {
+                     *         "count": 0,
+                     *         "offsets": 0
+                     *       },
+                     *       "remainingSeconds": null,
+                     *       "files": null,
+                     *       "folderUrl": null,
+                     *       "trouble": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "endedAt": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["JobView"];
                 };
             };
@@ -4304,6 +6262,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example revenue */
                 id: string;
             };
             cookie?: never;
@@ -4316,6 +6275,38 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "revenue",
+                     *       "topic": "orders",
+                     *       "from": "earliest",
+                     *       "to": "latest",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "running",
+                     *       "slices": {
+                     *         "total": 1,
+                     *         "pending": 1,
+                     *         "leased": 0,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "offsets": {
+                     *         "total": 42,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "gaps": {
+                     *         "count": 0,
+                     *         "offsets": 0
+                     *       },
+                     *       "remainingSeconds": null,
+                     *       "files": null,
+                     *       "folderUrl": null,
+                     *       "trouble": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "endedAt": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["JobView"];
                 };
             };
@@ -4335,6 +6326,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example revenue */
                 id: string;
             };
             cookie?: never;
@@ -4370,6 +6362,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example revenue */
                 id: string;
             };
             cookie?: never;
@@ -4382,6 +6375,26 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "number": 0,
+                     *           "status": "leased",
+                     *           "partition": 0,
+                     *           "fromOffset": 0,
+                     *           "toOffset": 42,
+                     *           "nextOffset": 0,
+                     *           "epoch": 1,
+                     *           "leaseExpiresAt": "2026-03-02T09:30:30.000Z",
+                     *           "result": null,
+                     *           "error": null,
+                     *           "gaps": []
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["SlicePageView"];
                 };
             };
@@ -4405,6 +6418,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example revenue */
                 id: string;
             };
             cookie?: never;
@@ -4417,6 +6431,22 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "partition": 0,
+                     *           "fromOffset": 0,
+                     *           "toOffset": 42,
+                     *           "name": "….parquet",
+                     *           "url": "s3://lake/….parquet",
+                     *           "events": 42,
+                     *           "sizeBytes": 4210
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["ExportFilePageView"];
                 };
             };
@@ -4436,6 +6466,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example revenue */
                 id: string;
             };
             cookie?: never;
@@ -4448,6 +6479,38 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "revenue",
+                     *       "topic": "orders",
+                     *       "from": "earliest",
+                     *       "to": "latest",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "running",
+                     *       "slices": {
+                     *         "total": 1,
+                     *         "pending": 1,
+                     *         "leased": 0,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "offsets": {
+                     *         "total": 42,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "gaps": {
+                     *         "count": 0,
+                     *         "offsets": 0
+                     *       },
+                     *       "remainingSeconds": null,
+                     *       "files": null,
+                     *       "folderUrl": null,
+                     *       "trouble": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "endedAt": null
+                     *     }
+                     */
                     "application/json": components["schemas"]["JobView"];
                 };
             };
@@ -4467,6 +6530,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example revenue */
                 id: string;
             };
             cookie?: never;
@@ -4479,6 +6543,38 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "revenue",
+                     *       "topic": "orders",
+                     *       "from": "earliest",
+                     *       "to": "latest",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "cancelled",
+                     *       "slices": {
+                     *         "total": 1,
+                     *         "pending": 1,
+                     *         "leased": 0,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "offsets": {
+                     *         "total": 42,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "gaps": {
+                     *         "count": 0,
+                     *         "offsets": 0
+                     *       },
+                     *       "remainingSeconds": null,
+                     *       "files": null,
+                     *       "folderUrl": null,
+                     *       "trouble": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "endedAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
                     "application/json": components["schemas"]["JobView"];
                 };
             };
@@ -4498,6 +6594,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example revenue */
                 id: string;
             };
             cookie?: never;
@@ -4510,6 +6607,25 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "status": "running",
+                     *       "lease": "MDE5…",
+                     *       "slice": {
+                     *         "number": 0,
+                     *         "status": "leased",
+                     *         "partition": 0,
+                     *         "fromOffset": 0,
+                     *         "toOffset": 42,
+                     *         "nextOffset": 0,
+                     *         "epoch": 1,
+                     *         "leaseExpiresAt": "2026-03-02T09:30:30.000Z",
+                     *         "result": null,
+                     *         "error": null,
+                     *         "gaps": []
+                     *       }
+                     *     }
+                     */
                     "application/json": components["schemas"]["ClaimView"];
                 };
             };
@@ -4535,6 +6651,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example revenue */
                 id: string;
             };
             cookie?: never;
@@ -4547,6 +6664,33 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "events": [
+                     *         {
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "event": {
+                     *             "specversion": "1.0",
+                     *             "id": "order-1042",
+                     *             "source": "/shop",
+                     *             "type": "order.created",
+                     *             "time": "2026-03-02T09:30:00.000Z",
+                     *             "partitionkey": "1042",
+                     *             "data": {
+                     *               "orderId": "1042",
+                     *               "total": 59.9
+                     *             }
+                     *           }
+                     *         }
+                     *       ],
+                     *       "gaps": [],
+                     *       "nextOffset": 42,
+                     *       "done": true
+                     *     }
+                     */
                     "application/json": {
                         /** @description In the order of their offsets. Any page may be empty. */
                         events: {
@@ -4587,12 +6731,22 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example revenue */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "lease": "MDE5…",
+                 *       "nextOffset": 20,
+                 *       "result": {
+                 *         "revenue": 1198
+                 *       }
+                 *     }
+                 */
                 "application/json": components["schemas"]["SliceProgressBody"];
             };
         };
@@ -4603,6 +6757,23 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "number": 0,
+                     *       "status": "leased",
+                     *       "partition": 0,
+                     *       "fromOffset": 0,
+                     *       "toOffset": 42,
+                     *       "nextOffset": 20,
+                     *       "epoch": 1,
+                     *       "leaseExpiresAt": "2026-03-02T09:30:30.000Z",
+                     *       "result": {
+                     *         "revenue": 1198
+                     *       },
+                     *       "error": null,
+                     *       "gaps": []
+                     *     }
+                     */
                     "application/json": components["schemas"]["SliceView"];
                 };
             };
@@ -4622,12 +6793,21 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example revenue */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "lease": "MDE5…",
+                 *       "result": {
+                 *         "revenue": 1198
+                 *       }
+                 *     }
+                 */
                 "application/json": components["schemas"]["CompleteSliceBody"];
             };
         };
@@ -4638,6 +6818,23 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "number": 0,
+                     *       "status": "done",
+                     *       "partition": 0,
+                     *       "fromOffset": 0,
+                     *       "toOffset": 42,
+                     *       "nextOffset": 42,
+                     *       "epoch": 1,
+                     *       "leaseExpiresAt": null,
+                     *       "result": {
+                     *         "revenue": 1198
+                     *       },
+                     *       "error": null,
+                     *       "gaps": []
+                     *     }
+                     */
                     "application/json": components["schemas"]["SliceView"];
                 };
             };
@@ -4657,12 +6854,19 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example revenue */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "lease": "MDE5…",
+                 *       "error": "An order has no currency."
+                 *     }
+                 */
                 "application/json": components["schemas"]["FailSliceBody"];
             };
         };
@@ -4673,6 +6877,21 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "number": 0,
+                     *       "status": "failed",
+                     *       "partition": 0,
+                     *       "fromOffset": 0,
+                     *       "toOffset": 42,
+                     *       "nextOffset": 0,
+                     *       "epoch": 1,
+                     *       "leaseExpiresAt": null,
+                     *       "result": null,
+                     *       "error": "An order has no currency.",
+                     *       "gaps": []
+                     *     }
+                     */
                     "application/json": components["schemas"]["SliceView"];
                 };
             };
@@ -4696,6 +6915,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example subscriptions */
                 module: string;
             };
             cookie?: never;
@@ -4706,7 +6926,30 @@ export interface operations {
                 headers: {
                     [name: string]: unknown;
                 };
-                content?: never;
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "contract": "catalog.topic.deleted.v1",
+                     *           "key": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "origin": {
+                     *             "topic": "millrace.catalog.topic.deleted.v1",
+                     *             "partition": 0,
+                     *             "offset": 3
+                     *           },
+                     *           "errorCode": "TRANSPORT.HANDLER_TIMED_OUT",
+                     *           "errorMessage": "The handler took too long.",
+                     *           "attempts": 5,
+                     *           "at": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ModuleDeadLetterPageView"];
+                };
             };
             /** @description An error; docs/errors.md explains the codes. */
             default: {
@@ -4724,12 +6967,20 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example subscriptions */
                 module: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "ids": [
+                 *         "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77"
+                 *       ]
+                 *     }
+                 */
                 "application/json": components["schemas"]["RedriveInput"];
             };
         };
@@ -4738,7 +6989,27 @@ export interface operations {
                 headers: {
                     [name: string]: unknown;
                 };
-                content?: never;
+                content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "id": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        results: {
+                            index: number;
+                            id: string;
+                            ok?: boolean;
+                            problem?: Record<string, unknown>;
+                        }[];
+                    };
+                };
             };
             /** @description An error; docs/errors.md explains the codes. */
             default: {
@@ -4756,12 +7027,20 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example payments */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "max": 10,
+                 *       "waitSeconds": 20,
+                 *       "leaseSeconds": 30
+                 *     }
+                 */
                 "application/json": components["schemas"]["ReceiveBody"];
             };
         };
@@ -4771,6 +7050,33 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "messages": [
+                     *         {
+                     *           "receipt": "AZyt…",
+                     *           "deliveryCount": 1,
+                     *           "leaseExpiresAt": "2026-03-02T09:30:30.000Z",
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "event": {
+                     *             "specversion": "1.0",
+                     *             "id": "order-1042",
+                     *             "source": "/shop",
+                     *             "type": "order.created",
+                     *             "time": "2026-03-02T09:30:00.000Z",
+                     *             "partitionkey": "1042",
+                     *             "data": {
+                     *               "orderId": "1042",
+                     *               "total": 59.9
+                     *             }
+                     *           }
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": {
                         messages: {
                             /** @description Names this delivery in `ack`, `nack` and the others. */
@@ -4811,12 +7117,20 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example payments */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "receipts": [
+                 *         "AZyt…"
+                 *       ]
+                 *     }
+                 */
                 "application/json": components["schemas"]["ReceiptsBody"];
             };
         };
@@ -4827,6 +7141,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": {
                         results: {
                             index: number;
@@ -4853,12 +7177,21 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example payments */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "receipts": [
+                 *         "AZyt…"
+                 *       ],
+                 *       "delaySeconds": 60
+                 *     }
+                 */
                 "application/json": components["schemas"]["NackBody"];
             };
         };
@@ -4869,6 +7202,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": {
                         results: {
                             index: number;
@@ -4895,12 +7238,20 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example payments */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "receipts": [
+                 *         "AZyt…"
+                 *       ]
+                 *     }
+                 */
                 "application/json": components["schemas"]["ReceiptsBody"];
             };
         };
@@ -4911,6 +7262,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": {
                         results: {
                             index: number;
@@ -4937,12 +7298,21 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example payments */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "receipts": [
+                 *         "AZyt…"
+                 *       ],
+                 *       "leaseSeconds": 120
+                 *     }
+                 */
                 "application/json": components["schemas"]["ExtendBody"];
             };
         };
@@ -4953,6 +7323,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": {
                         results: {
                             index: number;
@@ -4979,12 +7359,21 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example payments */
                 id: string;
             };
             cookie?: never;
         };
         requestBody: {
             content: {
+                /**
+                 * @example {
+                 *       "receipts": [
+                 *         "AZyt…"
+                 *       ],
+                 *       "reason": "The card has expired."
+                 *     }
+                 */
                 "application/json": components["schemas"]["RejectBody"];
             };
         };
@@ -4995,6 +7384,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": {
                         results: {
                             index: number;
@@ -5023,6 +7422,7 @@ export interface operations {
             };
             header?: never;
             path: {
+                /** @example payments */
                 id: string;
             };
             cookie?: never;
@@ -5034,6 +7434,30 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "messages": [
+                     *         {
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "event": {
+                     *             "specversion": "1.0",
+                     *             "id": "order-1042",
+                     *             "source": "/shop",
+                     *             "type": "order.created",
+                     *             "time": "2026-03-02T09:30:00.000Z",
+                     *             "partitionkey": "1042",
+                     *             "data": {
+                     *               "orderId": "1042",
+                     *               "total": 59.9
+                     *             }
+                     *           }
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": {
                         messages: {
                             /** @description The same for every delivery of the event. */
@@ -5063,6 +7487,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example payments */
                 id: string;
             };
             cookie?: never;
@@ -5074,6 +7499,18 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "ready": 9,
+                     *       "unread": 0,
+                     *       "leased": 3,
+                     *       "delayed": 0,
+                     *       "blocked": 0,
+                     *       "backlog": 12,
+                     *       "deadLetters": 0,
+                     *       "oldestAgeSeconds": 4
+                     *     }
+                     */
                     "application/json": {
                         /** @description Messages that wait for a worker. */
                         ready: number;
@@ -5110,6 +7547,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
+                /** @example payments */
                 id: string;
             };
             cookie?: never;
@@ -5118,11 +7556,31 @@ export interface operations {
         responses: {
             202: {
                 headers: {
-                    /** @description URL of the operation. */
+                    /** @description URL of the operation, relative to the request's URL. */
                     location?: string;
                     [name: string]: unknown;
                 };
                 content: {
+                    /**
+                     * @example {
+                     *       "id": "op-queue-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "purge",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null,
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "from": 30,
+                     *           "to": 42
+                     *         }
+                     *       ]
+                     *     }
+                     */
                     "application/json": components["schemas"]["StartedSeekView"];
                 };
             };

@@ -18,7 +18,10 @@ function setUp(answers: Answer[] = [], options: MillraceOptions = {}) {
     ...options,
   });
   const publish = (id: string, signal?: AbortSignal) =>
-    millrace.publish('t', { id }, { signal }).then((stored) => stored.id, (error) => `${error.code} ${error.mayBeStored}`);
+    millrace.publish('t', { id }, { signal }).then(
+      (stored) => stored.id,
+      (error) => `${error.code} ${error.mayBeStored}`,
+    );
   const publishAll = (ids: string) => finish([...ids].map((id) => publish(id)));
   const batches = () => sent.map((events) => events.map(({ id }) => id).join(''));
   return { millrace, sent, retries, publish, publishAll, batches };
@@ -32,7 +35,11 @@ afterEach(() => void jest.useRealTimers());
 
 describe('publish', () => {
   it('sends the same id and data after refusals, silence and the errors of a proxy', async () => {
-    const { millrace, sent, retries } = setUp([refuse, hang, () => new Response('<p>', { status: 502 })]);
+    const { millrace, sent, retries } = setUp([
+      refuse,
+      hang,
+      () => new Response('<p>', { status: 502 }),
+    ]);
     const data = { n: 1 };
     const call = millrace.publish('t', { data });
     data.n = 2;
@@ -42,8 +49,14 @@ describe('publish', () => {
   });
 
   it('repeats only the failed events, after Retry-After and before later ones', async () => {
-    const events = [{ id: 'a' }, { error: { code: 'LOG.UNAVAILABLE' } }, { error: { code: 'LOG.RECORD_TOO_LARGE' } }];
-    const { publish, batches } = setUp([() => problem(503, 'INGEST.PARTLY_STORED', { events }, { 'retry-after': '9' })]);
+    const events = [
+      { id: 'a' },
+      { error: { code: 'LOG.UNAVAILABLE' } },
+      { error: { code: 'LOG.RECORD_TOO_LARGE' } },
+    ];
+    const { publish, batches } = setUp([
+      () => problem(503, 'INGEST.PARTLY_STORED', { events }, { 'retry-after': '9' }),
+    ]);
     const calls = [publish('a'), publish('b'), publish('c')];
     await jest.advanceTimersByTimeAsync(1);
     calls.push(publish('d'));
@@ -100,9 +113,15 @@ describe('publish', () => {
     expect(await publishAll('de')).toEqual(['d', 'e']);
   });
 
-  it.each<object>([{ total: 1 }, { data: 1n }, { extensions: { id: 'x' } }, { time: new Date(NaN) }])(
-    'rejects an event that it cannot send whole: %#', async (event) => {
-    await expect(setUp().millrace.publish('t', event)).rejects.toMatchObject({ code: 'CLIENT.EVENT_INVALID' });
+  it.each<object>([
+    { total: 1 },
+    { data: 1n },
+    { extensions: { id: 'x' } },
+    { time: new Date(NaN) },
+  ])('rejects an event that it cannot send whole: %#', async (event) => {
+    await expect(setUp().millrace.publish('t', event)).rejects.toMatchObject({
+      code: 'CLIENT.EVENT_INVALID',
+    });
   });
 
   it('warns about retries by default, but not about each', async () => {

@@ -3,8 +3,10 @@ import { jest } from '@jest/globals';
 import { Millrace, type Message } from './index.js';
 import { ndjson, problem, refuse } from './testing/responses.js';
 
-const events = (ids: string) => [...ids].map((id) => `${JSON.stringify({ cursor: id, event: { id } })}\n`).join('');
-const control = (name: string, cursor: string, reason?: string) => `${JSON.stringify({ control: name, cursor, reason })}\n`;
+const events = (ids: string) =>
+  [...ids].map((id) => `${JSON.stringify({ cursor: id, event: { id } })}\n`).join('');
+const control = (name: string, cursor: string, reason?: string) =>
+  `${JSON.stringify({ control: name, cursor, reason })}\n`;
 const pass = (ms: number) => jest.advanceTimersByTimeAsync(ms);
 
 /** A client whose server sends one text per connection. `log` lists what the server sees. */
@@ -15,7 +17,9 @@ function setUp(texts: string[], commits: (() => Response | Promise<Response>)[] 
       log.push(`commit ${JSON.parse(init.body as string).cursor}`);
       return commits.shift()?.() ?? Response.json({});
     }
-    log.push(`open ${new Headers(init.headers).get('last-event-id') ?? new URL(url).search}`.trim());
+    log.push(
+      `open ${new Headers(init.headers).get('last-event-id') ?? new URL(url).search}`.trim(),
+    );
     init.signal!.addEventListener('abort', () => log.push('close'));
     return ndjson(texts.shift() ?? '', init);
   };
@@ -74,7 +78,10 @@ describe('subscribe', () => {
 
   it('drops its buffered events when it has lost partitions', async () => {
     const lost = () => problem(409, 'STREAMS.LEASE_LOST');
-    const { millrace, log } = setUp([events('abcd'), control('assigned', 'w') + events('xy')], [lost]);
+    const { millrace, log } = setUp(
+      [events('abcd'), control('assigned', 'w') + events('xy')],
+      [lost],
+    );
     expect(await idsOf(millrace.subscribe('s'), 'y', 1_000)).toBe('abxy');
     expect(log.slice(0, 4)).toEqual(['open', 'commit a', 'open b', 'close']);
   });
@@ -108,6 +115,11 @@ describe('watch', () => {
     const ids = idsOf(millrace.watch('s', { token, from: 'earliest' }), 'b');
     await pass(1_000);
     expect(await ids).toBe('ab');
-    expect(log).toEqual(['open ?access_token=t1&from=earliest', 'close', 'open ?access_token=t3&cursor=e', 'close']);
+    expect(log).toEqual([
+      'open ?access_token=t1&from=earliest',
+      'close',
+      'open ?access_token=t3&cursor=e',
+      'close',
+    ]);
   });
 });

@@ -107,7 +107,10 @@ export class TopicSender {
         pending.resolve(outcome);
       } else if (error.code === 'LOG.RECORD_TOO_LARGE') {
         pending.doubts -= 1;
-        this.fail(pending, new MillraceError('INGEST.EVENT_TOO_LARGE', error.detail, { status: 413 }));
+        this.fail(
+          pending,
+          new MillraceError('INGEST.EVENT_TOO_LARGE', error.detail, { status: 413 }),
+        );
       } else if (error.code !== 'LOG.UNAVAILABLE')
         this.fail(pending, new MillraceError(error.code, error.detail));
     });
@@ -120,7 +123,7 @@ export class TopicSender {
       this.settle(batch, error.problem['events'] as Outcome[]);
       if (!batch.some((pending) => this.waiting.has(pending))) return;
     }
-      await this.connection.backOff(error, ++this.failures, this.abandoned.signal);
+    await this.connection.backOff(error, ++this.failures, this.abandoned.signal);
   }
 
   /** Fails the events that caused a rejection, or makes the next batch smaller to find them. */

@@ -47,7 +47,10 @@ export function clientStory(millrace: () => MillraceClient): void {
       const { client, id } = await setUp(`a${'b'.repeat(2_000)}`);
       const loop = client.subscribe(id);
       await loop.next();
-      await client.request('POST', '/v1/subscriptions/{id}/seek', { params: { id }, body: { to: 'earliest' } });
+      await client.request('POST', '/v1/subscriptions/{id}/seek', {
+        params: { id },
+        body: { to: 'earliest' },
+      });
       const offsets: number[] = [];
       await eventually(
         async () => offsets.push((await loop.next()).value!.offset),
@@ -61,10 +64,24 @@ export function clientStory(millrace: () => MillraceClient): void {
       const { client, topic, id } = await setUp();
       const same = { id: '1', type: 'a', source: '/b', subject: 'c', tenant: 'd' };
       const time = new Date(0);
-      await client.publish(topic, { ...same, time, key: 'k', data: Uint8Array.of(255), extensions: { e: 'f' } });
-      const token = async () => (await client.request('POST', '/v1/streams/{id}/tokens', { params: { id }, body: {} })).token;
+      await client.publish(topic, {
+        ...same,
+        time,
+        key: 'k',
+        data: Uint8Array.of(255),
+        extensions: { e: 'f' },
+      });
+      const token = async () =>
+        (await client.request('POST', '/v1/streams/{id}/tokens', { params: { id }, body: {} }))
+          .token;
       const tabs = [1, 2].map(() => client.watch(id, { token, from: 'earliest' }));
-      const event = { ...same, time: time.toISOString(), partitionkey: 'k', data_base64: '/w==', e: 'f' };
+      const event = {
+        ...same,
+        time: time.toISOString(),
+        partitionkey: 'k',
+        data_base64: '/w==',
+        e: 'f',
+      };
       for (const tab of tabs) expect((await tab.next()).value).toMatchObject({ event });
       for (const tab of tabs) await tab.return();
     });

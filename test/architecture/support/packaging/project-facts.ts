@@ -54,9 +54,9 @@ export function readProjectFacts(root: string): ProjectFacts {
   const { scripts, engines, workspaces } = JSON.parse(read('package.json')) as {
     scripts: Record<string, string>;
     engines: { node: string };
- workspaces: string[];
+    workspaces: string[];
   };
- const manifests = workspaces.map((folder) => `${folder}/package.json`);
+  const manifests = workspaces.map((folder) => `${folder}/package.json`);
   const [major = 0, minor = 0] = (engines.node.match(/\d+/g) ?? []).map(Number);
   const config = readSources(root, 'src/config').filter(({ path }) => isCompiled(path));
   const program = readSources(root, 'src').filter(({ path }) => isCompiled(path));
@@ -66,7 +66,7 @@ export function readProjectFacts(root: string): ProjectFacts {
   );
   return {
     files: [...filesOf(root), ...manifests],
- manifests,
+    manifests,
     scripts: Object.keys(scripts),
     oldestNode: [major, minor],
     variables: new Set(
