@@ -40,7 +40,12 @@ const storedEvent = {
   required: [...envelope.required, 'storedAt'],
   properties: {
     ...envelope.properties,
-    storedAt: { ...text, format: 'date-time', nullable: true, description: 'The time of the Kafka record, to which `from` and `to` refer.' },
+    storedAt: {
+      ...text,
+      format: 'date-time',
+      nullable: true,
+      description: 'The time of the Kafka record, to which `from` and `to` refer.',
+    },
     dataText: { ...text, description: 'The exact text of a JSON payload that has line breaks.' },
   },
 };

@@ -43,6 +43,9 @@ export const STREAM_LIMITS = Symbol('StreamLimits');
 
 /** The size of a slice, for a reader with so many partitions. */
 export const sliceLimits = (limits: StreamLimits, partitions: number) => ({
-  maxBytes: Math.max(limits.minSliceBytes, Math.floor(limits.windowBytes / Math.max(1, partitions))),
+  maxBytes: Math.max(
+    limits.minSliceBytes,
+    Math.floor(limits.windowBytes / Math.max(1, partitions)),
+  ),
   maxRecords: limits.maxSliceRecords,
 });

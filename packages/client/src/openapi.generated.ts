@@ -1,0 +1,7598 @@
+/**
+ * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
+ * Source: 90b02841204d1bfb954e486b1545c70536234b0775a8c3f46ea815bad5d15887
+ */
+export interface paths {
+    "/livez": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Check whether the process responds
+         * @description Does not depend on Kafka or Postgres. If it fails, restart the process.
+         */
+        get: operations["HealthController_live"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/readyz": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Check whether the process is ready
+         * @description Returns the result of each check. After a 503, send requests to another process.
+         */
+        get: operations["HealthController_ready"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/metrics": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the metrics
+         * @description Returns the metrics of this process for Prometheus. Any valid key may read them.
+         */
+        get: operations["MetricsController_read"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Find the API
+         * @description Returns links to the API documents, and says how to send a key.
+         */
+        get: operations["DocumentsController_root"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/openapi.json": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the OpenAPI document
+         * @description Describes the REST routes of the modules that this process runs.
+         */
+        get: operations["DocumentsController_rest"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/asyncapi.json": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the AsyncAPI document
+         * @description Describes the states, events and commands that Millrace exchanges over Kafka.
+         */
+        get: operations["DocumentsController_kafka"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/keys": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List keys
+         * @description Returns the rights of each key, sorted by id, but not the keys themselves.
+         */
+        get: operations["KeysController_list"];
+        put?: never;
+        /**
+         * Create a key
+         * @description Only this response contains the key. Scopes select its actions; `topics`, `subscriptions` and `tenant` limit its reach.
+         */
+        post: operations["KeysController_create"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/keys/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a key's rights
+         * @description Returns scopes and limits. To change them, create another key.
+         */
+        get: operations["KeysController_read"];
+        put?: never;
+        post?: never;
+        /**
+         * Revoke a key
+         * @description The key and its read tokens stop working in all processes within a second.
+         */
+        delete: operations["KeysController_revoke"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List topics
+         * @description Returns the topics within the key's limits, sorted by name. The scope `consume` is enough.
+         */
+        get: operations["TopicsController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a topic
+         * @description Returns its settings, with partitions and retention as Kafka has them now.
+         */
+        get: operations["TopicsController_read"];
+        /**
+         * Create, adopt or change a topic
+         * @description Omitted fields keep their values. Millrace adopts a topic that already exists in Kafka, and does not change it there.
+         */
+        put: operations["TopicsController_put"];
+        post?: never;
+        /**
+         * Delete a topic
+         * @description Deletes a managed topic with its events, which needs `?data=delete`. An adopted topic stays in Kafka. Returns 409 while it has subscriptions.
+         */
+        delete: operations["TopicsController_remove"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/schemas": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the types that have a schema
+         * @description Returns the newest version number and the compatibility mode of each event type.
+         */
+        get: operations["SchemasController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/schemas/{type}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the newest schema
+         * @description Returns the version that applies to new events of this type.
+         */
+        get: operations["SchemasController_newest"];
+        /**
+         * Register a schema
+         * @description A changed schema becomes the next version. Millrace checks events only if the topic has `checkSchemas` or a stricter setting; `checking` shows which.
+         */
+        put: operations["SchemasController_put"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/schemas/{type}/{version}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a version of a schema
+         * @description Versions are numbered from 1, and their schemas never change.
+         */
+        get: operations["SchemasController_read"];
+        /**
+         * Register a schema under a version
+         * @description The version must be the next one, or already contain this schema.
+         */
+        put: operations["SchemasController_putVersion"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/schema-faults": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a topic's schema faults
+         * @description Counts stored events that failed their schema check, by type, tenant and reason. Returns up to 1,000 groups, the most recent first. A tenant's key gets only its own.
+         */
+        get: operations["SchemaFaultsController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List subscriptions
+         * @description Returns the subscriptions that the key may see, sorted by id.
+         */
+        get: operations["SubscriptionsController_list"];
+        put?: never;
+        /**
+         * Create a subscription
+         * @description Subscribes to a topic as a stream, queue, webhook or batch. By default, it gets only events from now on. Returns 409 if the id is taken.
+         */
+        post: operations["SubscriptionsController_create"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a subscription
+         * @description Returns its definition and status, with an `ETag` for `If-Match`.
+         */
+        get: operations["SubscriptionsController_get"];
+        /**
+         * Create or replace a subscription
+         * @description A repeat is safe: PUT never moves a position, rotates a secret or ends a pause.
+         */
+        put: operations["SubscriptionsController_put"];
+        post?: never;
+        /**
+         * Delete a subscription
+         * @description Also deletes its positions, gaps and dead letters. The topic keeps its events.
+         */
+        delete: operations["SubscriptionsController_delete"];
+        options?: never;
+        head?: never;
+        /**
+         * Change a subscription
+         * @description Applies a JSON merge patch. Omitted fields keep their values.
+         */
+        patch: operations["SubscriptionsController_patch"];
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/pause": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Pause a subscription
+         * @description Millrace starts no new deliveries. Events wait in the topic, within its retention.
+         */
+        post: operations["SubscriptionActionsController_pause"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Resume a paused subscription
+         * @description Delivery continues where it stopped.
+         */
+        post: operations["SubscriptionActionsController_resume"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/enable": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Enable a disabled subscription
+         * @description Resumes a subscription that Millrace disabled, for example after a 410 of its endpoint.
+         */
+        post: operations["SubscriptionActionsController_enable"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/seek": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Replay or skip events
+         * @description Moves the subscription to a time, to offsets, or to an end of the topic. `dryRun` only returns the places.
+         */
+        post: operations["SubscriptionActionsController_seek"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/stats": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a subscription's progress
+         * @description Shows how far it is behind its topic. The fields depend on its kind.
+         */
+        get: operations["SubscriptionActionsController_stats"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/gaps": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List missed events
+         * @description Returns the ranges that were gone or unreadable when the subscription reached them.
+         */
+        get: operations["SubscriptionActionsController_gaps"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/files": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List written files
+         * @description Returns the files of a batch subscription, each with its range of offsets.
+         */
+        get: operations["FilesController_files"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/flush": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Write open batches now
+         * @description Writes the events that a batch subscription has not yet put into files. They are there when the operation is `done`.
+         */
+        post: operations["FilesController_flush"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/secret": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a webhook's secrets
+         * @description Returns the secrets that sign its requests according to Standard Webhooks.
+         */
+        get: operations["SecretsController_get"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/secret/rotate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Rotate a webhook's secret
+         * @description Adds a secret. Millrace also signs with the previous ones until they expire.
+         */
+        post: operations["SecretsController_rotate"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/dead-letters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List dead letters
+         * @description Returns the events that Millrace gave up, oldest first, without payloads.
+         */
+        get: operations["SubscriptionDeadLettersController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/dead-letters/{deadLetterId}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a dead letter
+         * @description Returns the event and its last error, even if the topic no longer has the event.
+         */
+        get: operations["SubscriptionDeadLettersController_get"];
+        put?: never;
+        post?: never;
+        /**
+         * Delete a dead letter
+         * @description Deletes it permanently. The topic does not change.
+         */
+        delete: operations["SubscriptionDeadLettersController_delete"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/dead-letters/redrive": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Redrive dead letters
+         * @description Delivers dead letters again with all their attempts: those in `ids`, those that match `filter`, or all.
+         */
+        post: operations["SubscriptionDeadLettersController_redrive"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/waiting": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List waiting events
+         * @description Returns undelivered events with their last error and next attempt, without payloads.
+         */
+        get: operations["DeliveriesController_waiting"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/retry-now": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Retry waiting events now
+         * @description Ends the wait of the events in `messageIds`, or of all. Dead letters need a redrive.
+         */
+        post: operations["DeliveriesController_retryNow"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/resend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Send events again
+         * @description Sends up to 1,000 events of the topic again, whether they were delivered or not. They keep their message ids.
+         */
+        post: operations["DeliveriesController_resend"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Test a webhook
+         * @description Sends one event at once and returns the result. Millrace does not store or retry it.
+         */
+        post: operations["DeliveriesController_test"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/operations/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read an operation's progress
+         * @description Shows a redrive, resend, retry, seek, purge or flush. The `Location` of their 202 responses leads here.
+         */
+        get: operations["OperationsController_get"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/streams/{id}/events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a stream
+         * @description `Accept` selects SSE, NDJSON or a long poll. Readers with a key share the partitions; each reader with a token gets every event. Reading commits nothing.
+         */
+        get: operations["StreamsController_read"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/streams/{id}/commit": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Commit a cursor
+         * @description Saves a reader's position, so the next reader resumes after it. Returns 409 if the reader has lost its partitions.
+         */
+        post: operations["StreamsController_commit"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/streams/{id}/tokens": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Create a read token
+         * @description The token lets a browser read this stream with `?access_token=` until it expires.
+         */
+        post: operations["ReadTokensController_issue"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a topic's events
+         * @description Reads from `from` up to `to`, without a subscription. `Accept` selects a page of JSON, or SSE or NDJSON, which follow the topic if `to` is missing.
+         */
+        get: operations["LookController_look"];
+        put?: never;
+        /**
+         * Publish one event or a batch
+         * @description Responds when Kafka has acknowledged every event. Send CloudEvents 1.0 in structured, binary or batch mode, or plain JSON, which becomes the data of an event. For plain JSON, the parameter `ext.<name>` sets an extension. If one event of a batch is invalid, none is stored. After a 503, events may have been stored: send them again with the same ids.
+         */
+        post: operations["publishEvents"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/events/{partition}/{offset}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read one event
+         * @description Returns the event at a place, such as the one that a publish response names.
+         */
+        get: operations["LookController_one"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/batch-jobs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List batch jobs
+         * @description Returns the jobs that the key may see, sorted by id.
+         */
+        get: operations["JobsController_list"];
+        put?: never;
+        /**
+         * Create a batch job
+         * @description Fixes a range of a topic and cuts it into slices for workers. With `files`, Millrace exports the range itself.
+         */
+        post: operations["JobsController_create"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/batch-jobs/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a batch job
+         * @description Returns its definition and progress, with an estimate of the remaining time.
+         */
+        get: operations["JobsController_get"];
+        put?: never;
+        post?: never;
+        /**
+         * Delete a batch job
+         * @description Deletes the job and its results. Exported files stay.
+         */
+        delete: operations["JobsController_delete"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/batch-jobs/{id}/slices": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List a job's slices
+         * @description Returns the offsets, result, error and gaps of each slice.
+         */
+        get: operations["JobsController_slices"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/batch-jobs/{id}/files": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List an export's files
+         * @description Returns the written files with their ranges, oldest first.
+         */
+        get: operations["JobsController_files"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/batch-jobs/{id}/retry": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Retry failed slices
+         * @description Each failed slice resumes at its saved progress.
+         */
+        post: operations["JobsController_retry"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/batch-jobs/{id}/cancel": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Cancel a batch job
+         * @description Ends the job and its leases permanently, unless it is done.
+         */
+        post: operations["JobsController_cancel"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/batch-jobs/{id}/claim": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Claim a slice
+         * @description Leases a slice to the caller. If none is free, `lease` and `slice` are null.
+         */
+        post: operations["JobWorkersController_claim"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/batch-jobs/{id}/events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a leased slice
+         * @description Returns a page of its events, by default from the saved progress.
+         */
+        get: operations["JobWorkersController_events"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/batch-jobs/{id}/progress": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Save a slice's progress
+         * @description Saves `nextOffset` together with `result`, and extends the lease.
+         */
+        post: operations["JobWorkersController_progress"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/batch-jobs/{id}/complete": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Complete a slice
+         * @description Ends the slice. Without `result`, the saved one stays. A repeat changes nothing.
+         */
+        post: operations["JobWorkersController_complete"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/batch-jobs/{id}/fail": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Fail a slice
+         * @description Ends the slice with an error. No worker gets it until the job is retried.
+         */
+        post: operations["JobWorkersController_fail"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/transport/{module}/dead-letters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List a module's dead letters
+         * @description Returns the messages between modules that this module could not handle, oldest first. Ask a process that runs the module.
+         */
+        get: operations["DeadLettersController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/transport/{module}/dead-letters/redrive": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Redrive a module's dead letters
+         * @description Handles the messages in `ids` again, or all of them, up to 1,000 per call.
+         */
+        post: operations["DeadLettersController_redrive"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/receive": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Receive messages
+         * @description Leases up to `max` messages, and waits up to `waitSeconds` for the first. A message returns to the queue if its lease ends without a result.
+         */
+        post: operations["QueuesController_receive"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/ack": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Acknowledge messages
+         * @description Finishes messages permanently. Check `results`: each receipt has its own.
+         */
+        post: operations["QueuesController_ack"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/nack": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Return failed messages
+         * @description The messages return after `delaySeconds` or the queue's back-off. The delivery counts towards `maxDeliveries`.
+         */
+        post: operations["QueuesController_nack"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/release": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Return untouched messages
+         * @description The messages return at once, and the delivery does not count.
+         */
+        post: operations["QueuesController_release"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/extend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Extend leases
+         * @description The leases last `leaseSeconds` from now on. The receipts stay valid.
+         */
+        post: operations["QueuesController_extend"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/reject": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Reject messages
+         * @description The messages become dead letters without further deliveries.
+         */
+        post: operations["QueuesController_reject"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/peek": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Look at waiting messages
+         * @description Returns messages that wait for a worker, without leasing them.
+         */
+        get: operations["QueuesController_peek"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/stats": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Count a queue's messages
+         * @description Returns the number of messages in each state. Scale workers by `backlog`.
+         */
+        get: operations["QueuesController_stats"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{id}/purge": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Empty a queue
+         * @description Finishes all messages from before the request, also leased ones. Dead letters stay.
+         */
+        post: operations["PurgeController_purge"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+}
+export type webhooks = Record<string, never>;
+export interface components {
+    schemas: {
+        CreateKeyBody: {
+            /**
+             * @description Default: generated by the server.
+             * @example shop
+             */
+            id?: string;
+            /** @description `admin` includes all others. */
+            scopes: ("publish" | "consume" | "manage" | "admin")[];
+            /** @description Limits the key to these topics. */
+            topics?: string[] | null;
+            /** @description Limits the key to these subscriptions, and to the topics in `topics`. */
+            subscriptions?: string[] | null;
+            /** @description Limits the key to this tenant's events and subscriptions. */
+            tenant?: string | null;
+        };
+        CreatedKeyView: {
+            /** Format: uuid */
+            uid: string;
+            /** @example shop */
+            id: string;
+            scopes: ("publish" | "consume" | "manage" | "admin")[];
+            /** @description null: all. With `subscriptions`, null allows only publishing. */
+            topics: string[] | null;
+            /** @description null: all. */
+            subscriptions: string[] | null;
+            tenant: string | null;
+            /** Format: date-time */
+            createdAt: string;
+            /**
+             * @description Store it: it is not shown again.
+             * @example mr_…
+             */
+            key: string;
+        };
+        KeyView: {
+            /** Format: uuid */
+            uid: string;
+            /** @example shop */
+            id: string;
+            scopes: ("publish" | "consume" | "manage" | "admin")[];
+            /** @description null: all. With `subscriptions`, null allows only publishing. */
+            topics: string[] | null;
+            /** @description null: all. */
+            subscriptions: string[] | null;
+            tenant: string | null;
+            /** Format: date-time */
+            createdAt: string;
+        };
+        KeyPageView: {
+            data: components["schemas"]["KeyView"][];
+            nextCursor: string | null;
+        };
+        TopicView: {
+            /** Format: uuid */
+            uid: string;
+            /**
+             * @description The same name in Kafka.
+             * @example orders
+             */
+            name: string;
+            /**
+             * @description `missing`: deleted in Kafka.
+             * @enum {string}
+             */
+            status: "active" | "missing";
+            /** @description False if it was adopted: Millrace does not change it in Kafka. */
+            managed: boolean;
+            /** @description Kafka's id, which changes if the topic is created again. */
+            kafkaTopicId: string;
+            partitions: number;
+            replicationFactor: number;
+            /** @description -1: forever. */
+            retentionSeconds: number;
+            /** @description Per partition; -1: unlimited. */
+            retentionBytes: number;
+            checkSchemas: boolean;
+            enforceSchemas: boolean;
+            requireSchemas: boolean;
+            maxEventBytes: number;
+            /** Format: date-time */
+            createdAt: string;
+        };
+        TopicPageView: {
+            data: components["schemas"]["TopicView"][];
+            nextCursor: string | null;
+        };
+        TopicBody: {
+            /**
+             * @description Can only grow.
+             * @default 4
+             */
+            partitions?: number;
+            /** @description Cannot change after the topic is created. Default: the broker's. */
+            replicationFactor?: number;
+            /** @description How long Kafka keeps events; -1: forever. Default: the broker's. */
+            retentionSeconds?: number;
+            /** @description How much Kafka keeps per partition; -1: unlimited. */
+            retentionBytes?: number;
+            /** @description Count the schema faults of stored events. Off in a new topic. */
+            checkSchemas?: boolean;
+            /** @description Reject events that do not match their schema. Includes `checkSchemas`. */
+            enforceSchemas?: boolean;
+            /** @description Reject events whose type has no schema. Includes `enforceSchemas`. */
+            requireSchemas?: boolean;
+            /**
+             * @description Maximum size of an event's key, headers and data together.
+             * @default 1000000
+             */
+            maxEventBytes?: number;
+            /**
+             * @description Allows more partitions, which breaks the order by key between old and new events.
+             * @default false
+             */
+            allowReorder?: boolean;
+        };
+        SchemaSummaryView: {
+            type: string;
+            /** Format: uuid */
+            uid: string;
+            newestVersion: number;
+            /** @enum {string} */
+            compatibility: "NONE" | "BACKWARD" | "BACKWARD_LENIENT" | "FORWARD" | "FULL";
+        };
+        SchemaPageView: {
+            data: components["schemas"]["SchemaSummaryView"][];
+            nextCursor: string | null;
+        };
+        SchemaView: {
+            /**
+             * @description `*`: all types without their own schema.
+             * @example order.created
+             */
+            type: string;
+            /** Format: uuid */
+            uid: string;
+            /** @example orders */
+            topic: string;
+            version: number;
+            newestVersion: number;
+            /** @enum {string} */
+            compatibility: "NONE" | "BACKWARD" | "BACKWARD_LENIENT" | "FORWARD" | "FULL";
+            schema: {
+                [key: string]: unknown;
+            } | boolean;
+            /**
+             * Format: date-time
+             * @description When the version was registered.
+             */
+            createdAt: string;
+            /**
+             * @description The topic's strictest schema setting.
+             * @enum {string}
+             */
+            checking: "off" | "check" | "enforce" | "require";
+            /** @description Explains `checking` to people; may change. */
+            notice: string;
+        };
+        SchemaBody: {
+            /** @description JSON Schema, draft 2020-12 or draft-07. Each $ref must point into the same schema. */
+            schema: {
+                [key: string]: unknown;
+            } | boolean;
+            /**
+             * @description How new versions must be compatible with the previous version.
+             * @default NONE
+             * @enum {string}
+             */
+            compatibility?: "NONE" | "BACKWARD" | "BACKWARD_LENIENT" | "FORWARD" | "FULL";
+        };
+        QueueBody: {
+            /**
+             * @description How long a worker has a message, unless it asks for another time.
+             * @default 30
+             */
+            leaseSeconds?: number | null;
+            /**
+             * @description After this many deliveries without an ack, a message is a dead letter.
+             * @default 5
+             */
+            maxDeliveries?: number | null;
+            /**
+             * @description How long a message is held back after its event's timestamp. The event's extension `delayseconds` overrides it.
+             * @default 0
+             */
+            delaySeconds?: number | null;
+            /**
+             * @description The pause after the first, second, … delivery without an ack. The last one is repeated.
+             * @default []
+             */
+            backoffSeconds?: number[] | null;
+            /**
+             * @default none
+             * @enum {string|null}
+             */
+            ordering?: "none" | "key" | null;
+            /**
+             * @description Messages that are leased or delayed. Beyond it, workers get only returned ones.
+             * @default 20000
+             */
+            maxOutstanding?: number | null;
+            /**
+             * @description Messages that workers receive per second. Null: no limit.
+             * @default null
+             */
+            maxPerSecond?: number | null;
+        };
+        RetryBody: {
+            /**
+             * @description Pause before each further attempt. After the last attempt, the event is a dead letter.
+             * @default [
+             *       5,
+             *       300,
+             *       1800,
+             *       7200,
+             *       18000,
+             *       36000,
+             *       50400,
+             *       72000,
+             *       86400
+             *     ]
+             */
+            scheduleSeconds?: number[];
+            /**
+             * @description Share of a pause that is added at random.
+             * @default 0.1
+             */
+            jitter?: number;
+        };
+        WebhookBatchBody: {
+            /**
+             * @description Events in one request.
+             * @default 100
+             */
+            maxEvents?: number;
+            /**
+             * @description Bytes of the body. A larger event is sent alone.
+             * @default 1048576
+             */
+            maxBytes?: number;
+            /**
+             * @description How long the first event waits for others.
+             * @default 1
+             */
+            maxSeconds?: number;
+        };
+        WebhookBody: {
+            /**
+             * @default none
+             * @enum {string}
+             */
+            ordering?: "none" | "key";
+            /**
+             * @description The maximum number of concurrent requests. Null: Millrace finds the limit.
+             * @default null
+             */
+            maxInFlight?: number | null;
+            /**
+             * @description The maximum number of requests per second, retries included. Null: no limit.
+             * @default null
+             */
+            maxPerSecond?: number | null;
+            /** @default 15 */
+            timeoutSeconds?: number;
+            retry?: components["schemas"]["RetryBody"];
+            /**
+             * @default standard
+             * @enum {string}
+             */
+            payload?: "standard" | "cloudevents-binary" | "cloudevents-structured";
+            /** @description Sends many events in one request, whatever `payload` says. Null: one by one. */
+            batch?: components["schemas"]["WebhookBatchBody"] | null;
+            /**
+             * @description Extra request headers, stored encrypted.
+             * @default {}
+             */
+            headers?: {
+                [key: string]: string;
+            };
+            /**
+             * @description Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.
+             * @example whsec_…
+             */
+            secret?: string;
+            /**
+             * Format: uri
+             * @example https://example.com/hook
+             */
+            url: string;
+        };
+        S3Body: {
+            /** @description Default: Amazon's endpoint of the region. */
+            endpoint?: string | null;
+            /** @default us-east-1 */
+            region?: string | null;
+            /** @description Whether the bucket is part of the path instead of the host name. Default: true with an `endpoint`, or if the bucket has `.` or `_` in its name. */
+            pathStyle?: boolean | null;
+            /** @description Required, except in an update that keeps the URL and the endpoint. */
+            accessKeyId?: string | null;
+            /** @description Required with `accessKeyId`. */
+            secretAccessKey?: string | null;
+            /** @description For temporary credentials. */
+            sessionToken?: string | null;
+        };
+        FilesBody: {
+            /**
+             * @description `s3://bucket/prefix`, or `file:folder` below MILLRACE_FILES_DIR. Required, except in a patch.
+             * @example s3://lake/events
+             */
+            url?: string;
+            /**
+             * @default ndjson
+             * @enum {string|null}
+             */
+            format?: "ndjson" | "parquet" | null;
+            /**
+             * @description NDJSON: `gzip`. Parquet: `snappy` (default), or `zstd` from Node 22.15 on.
+             * @enum {string|null}
+             */
+            compression?: "gzip" | "snappy" | "zstd" | null;
+            /**
+             * @description The period that each folder holds, in UTC.
+             * @default hour
+             * @enum {string|null}
+             */
+            partitionBy?: "hour" | "day" | "none" | null;
+            /**
+             * @description Whether a complete folder gets an empty file `_SUCCESS`.
+             * @default false
+             */
+            successMarker?: boolean | null;
+            /** @description For an `s3:` URL. */
+            s3?: components["schemas"]["S3Body"] | null;
+        };
+        BatchBody: {
+            /**
+             * @description A batch closes when it has this many events.
+             * @default 100000
+             */
+            maxEvents?: number | null;
+            /**
+             * @description A batch closes before its file, as it is written, exceeds this size.
+             * @default 67108864
+             */
+            maxBytes?: number | null;
+            /**
+             * @description A batch closes this long after it got its first event.
+             * @default 300
+             */
+            maxSeconds?: number | null;
+            /** @description Where files go, and in which form. Required, except in a patch. */
+            files?: components["schemas"]["FilesBody"] | null;
+        };
+        CreateSubscriptionBody: {
+            /**
+             * @description A CloudEvents filter expression. Default: all events.
+             * @example {
+             *       "prefix": {
+             *         "type": "order."
+             *       }
+             *     }
+             */
+            filter?: {
+                [key: string]: unknown;
+            } | null;
+            /**
+             * @description Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream, a queue or a file.
+             * @example [
+             *       "x-request-id"
+             *     ]
+             */
+            recordHeaders?: string[] | null;
+            /** @description Immutable. */
+            tenant?: string | null;
+            /**
+             * @description Where the subscription starts. Converted to offsets at creation. Immutable.
+             * @default latest
+             */
+            start?: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            topic: string;
+            /** @enum {string} */
+            kind: "stream" | "queue" | "webhook" | "batch";
+            /** @description For kind `queue`. */
+            queue?: components["schemas"]["QueueBody"] | null;
+            /** @description For kind `webhook`. */
+            webhook?: components["schemas"]["WebhookBody"] | null;
+            /** @description For kind `batch`. */
+            batch?: components["schemas"]["BatchBody"] | null;
+            id: string;
+        };
+        QueueView: {
+            leaseSeconds: number;
+            maxDeliveries: number;
+            delaySeconds: number;
+            backoffSeconds: number[];
+            /** @enum {string} */
+            ordering: "none" | "key";
+            maxOutstanding: number;
+            /** @description Null: no limit. */
+            maxPerSecond: number | null;
+        };
+        RetryView: {
+            scheduleSeconds: number[];
+            jitter: number;
+        };
+        WebhookBatchView: {
+            maxEvents: number;
+            maxBytes: number;
+            maxSeconds: number;
+        };
+        WebhookView: {
+            url: string;
+            /** @enum {string} */
+            ordering: "none" | "key";
+            /** @description Null: Millrace finds the limit. */
+            maxInFlight: number | null;
+            /** @description Null: no limit. */
+            maxPerSecond: number | null;
+            timeoutSeconds: number;
+            retry: components["schemas"]["RetryView"];
+            /** @enum {string} */
+            payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
+            /** @description Null: one by one. */
+            batch: components["schemas"]["WebhookBatchView"] | null;
+            headers: {
+                [key: string]: string;
+            };
+        };
+        S3View: {
+            /** @description Null: Amazon's endpoint. */
+            endpoint: string | null;
+            region: string;
+            pathStyle: boolean;
+        };
+        FilesView: {
+            url: string;
+            /** @enum {string} */
+            format: "ndjson" | "parquet";
+            /** @enum {string} */
+            compression: "gzip" | "snappy" | "zstd";
+            /** @enum {string} */
+            partitionBy: "hour" | "day" | "none";
+            successMarker: boolean;
+            /** @description Null for a directory. */
+            s3: components["schemas"]["S3View"] | null;
+        };
+        BatchView: {
+            maxEvents: number;
+            maxBytes: number;
+            maxSeconds: number;
+            files: components["schemas"]["FilesView"];
+        };
+        AttemptFaultView: {
+            /** @example WEBHOOKS.TIMEOUT_HEADERS */
+            code: string;
+            message: string;
+            /** @description HTTP status, if the receiver answered. */
+            status?: number;
+            /** @description The start of the response. */
+            answer?: string;
+        };
+        LastFailureView: {
+            /** Format: date-time */
+            at: string;
+            error: components["schemas"]["AttemptFaultView"];
+        };
+        SubscriptionView: {
+            uid: string;
+            id: string;
+            topic: string;
+            /** @enum {string} */
+            kind: "stream" | "queue" | "webhook" | "batch";
+            filter: Record<string, unknown> | null;
+            tenant: string | null;
+            /** @description As requested. */
+            start: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            /** @description The start as offsets by partition. */
+            startOffsets: Record<string, unknown>;
+            /** @description Kafka headers that events are delivered with. */
+            recordHeaders: string[];
+            /** @description Only for kind `queue`. */
+            queue: components["schemas"]["QueueView"] | null;
+            /** @description Only for kind `webhook`. */
+            webhook: components["schemas"]["WebhookView"] | null;
+            /** @description Only for kind `batch`. */
+            batch: components["schemas"]["BatchView"] | null;
+            /** @enum {string} */
+            status: "active" | "paused" | "disabled" | "broken";
+            reason: string | null;
+            /** Format: date-time */
+            since: string;
+            /** Format: date-time */
+            createdAt: string;
+            /**
+             * Format: date-time
+             * @description When the endpoint or destination started to fail; null: it works.
+             */
+            failingSince: string | null;
+            /** @description The last reported failure of the endpoint or destination. */
+            lastFailure: components["schemas"]["LastFailureView"] | null;
+        };
+        SubscriptionPageView: {
+            data: components["schemas"]["SubscriptionView"][];
+            nextCursor: string | null;
+        };
+        PutSubscriptionBody: {
+            /**
+             * @description A CloudEvents filter expression. Default: all events.
+             * @example {
+             *       "prefix": {
+             *         "type": "order."
+             *       }
+             *     }
+             */
+            filter?: {
+                [key: string]: unknown;
+            } | null;
+            /**
+             * @description Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream, a queue or a file.
+             * @example [
+             *       "x-request-id"
+             *     ]
+             */
+            recordHeaders?: string[] | null;
+            /** @description Immutable. */
+            tenant?: string | null;
+            /**
+             * @description Where the subscription starts. Converted to offsets at creation. Immutable.
+             * @default latest
+             */
+            start?: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            topic: string;
+            /** @enum {string} */
+            kind: "stream" | "queue" | "webhook" | "batch";
+            /** @description For kind `queue`. */
+            queue?: components["schemas"]["QueueBody"] | null;
+            /** @description For kind `webhook`. */
+            webhook?: components["schemas"]["WebhookBody"] | null;
+            /** @description For kind `batch`. */
+            batch?: components["schemas"]["BatchBody"] | null;
+            /** @description If present, it must match the id in the path. */
+            id?: string;
+        };
+        WebhookPatchBody: {
+            /**
+             * @default none
+             * @enum {string}
+             */
+            ordering?: "none" | "key";
+            /**
+             * @description The maximum number of concurrent requests. Null: Millrace finds the limit.
+             * @default null
+             */
+            maxInFlight?: number | null;
+            /**
+             * @description The maximum number of requests per second, retries included. Null: no limit.
+             * @default null
+             */
+            maxPerSecond?: number | null;
+            /** @default 15 */
+            timeoutSeconds?: number;
+            retry?: components["schemas"]["RetryBody"];
+            /**
+             * @default standard
+             * @enum {string}
+             */
+            payload?: "standard" | "cloudevents-binary" | "cloudevents-structured";
+            /** @description Sends many events in one request, whatever `payload` says. Null: one by one. */
+            batch?: components["schemas"]["WebhookBatchBody"] | null;
+            /**
+             * @description Extra request headers, stored encrypted.
+             * @default {}
+             */
+            headers?: {
+                [key: string]: string;
+            };
+            /**
+             * @description Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.
+             * @example whsec_…
+             */
+            secret?: string;
+            /** Format: uri */
+            url?: string;
+        };
+        PatchSubscriptionBody: {
+            /**
+             * @description A CloudEvents filter expression. Default: all events.
+             * @example {
+             *       "prefix": {
+             *         "type": "order."
+             *       }
+             *     }
+             */
+            filter?: {
+                [key: string]: unknown;
+            } | null;
+            /**
+             * @description Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream, a queue or a file.
+             * @example [
+             *       "x-request-id"
+             *     ]
+             */
+            recordHeaders?: string[] | null;
+            /** @description Immutable. */
+            tenant?: string | null;
+            /**
+             * @description Where the subscription starts. Converted to offsets at creation. Immutable.
+             * @default latest
+             */
+            start?: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            /** @description Immutable. */
+            id?: string;
+            /** @description Immutable. */
+            topic?: string;
+            /**
+             * @description Immutable.
+             * @enum {string}
+             */
+            kind?: "stream" | "queue" | "webhook" | "batch";
+            /** @description Merged into the present settings. */
+            queue?: components["schemas"]["QueueBody"] | null;
+            /** @description Merged into the present settings. */
+            webhook?: components["schemas"]["WebhookPatchBody"];
+            /** @description Merged into the present settings. */
+            batch?: components["schemas"]["BatchBody"] | null;
+        };
+        SeekBody: {
+            /** @description Where to continue. Partitions without an offset stay where they are. */
+            to: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            /** @description Return the places without moving the subscription. */
+            dryRun?: boolean | null;
+        };
+        SoughtPartitionView: {
+            partition: number;
+            /** @description The next offset before the seek. */
+            from: number;
+            /** @description The next offset after it. */
+            to: number;
+        };
+        SeekPlacesView: {
+            partitions: components["schemas"]["SoughtPartitionView"][];
+        };
+        StartedSeekView: {
+            /** @enum {string} */
+            type: "redrive" | "resend" | "retry" | "seek" | "purge" | "flush";
+            /** @example op-webhook-… */
+            id: string;
+            subscriptionUid: string;
+            /** @enum {string} */
+            status: "running" | "done";
+            /** @description Number of its events; of a seek, purge or flush: its partitions. */
+            total: number;
+            /** @description Delivered events, or finished partitions. */
+            delivered: number;
+            /** @description Events that became dead letters again, were purged, or whose retry failed. */
+            failed: number;
+            /** Format: date-time */
+            createdAt: string;
+            /** Format: date-time */
+            finishedAt: string | null;
+            partitions: components["schemas"]["SoughtPartitionView"][];
+        };
+        OperationView: {
+            /** @enum {string} */
+            type: "redrive" | "resend" | "retry" | "seek" | "purge" | "flush";
+            /** @example op-webhook-… */
+            id: string;
+            subscriptionUid: string;
+            /** @enum {string} */
+            status: "running" | "done";
+            /** @description Number of its events; of a seek, purge or flush: its partitions. */
+            total: number;
+            /** @description Delivered events, or finished partitions. */
+            delivered: number;
+            /** @description Events that became dead letters again, were purged, or whose retry failed. */
+            failed: number;
+            /** Format: date-time */
+            createdAt: string;
+            /** Format: date-time */
+            finishedAt: string | null;
+        };
+        SecretView: {
+            /** @example whsec_… */
+            secret: string;
+            /** Format: date-time */
+            expiresAt: string | null;
+        };
+        SecretsView: {
+            /** @description Newest first. */
+            secrets: components["schemas"]["SecretView"][];
+        };
+        RotateSecretBody: {
+            /**
+             * @description Default: a generated secret.
+             * @example whsec_…
+             */
+            secret?: string;
+            /**
+             * @description The longest time for which former secrets still sign.
+             * @default 86400
+             */
+            previousExpiresInSeconds?: number;
+        };
+        DeadLetterSummaryView: {
+            type: string;
+            /** @example msg_… */
+            messageId: string;
+            partition: number;
+            offset: number;
+            key: string | null;
+            eventId: string;
+            source: string;
+            id: string;
+            attempts: number;
+            /** Format: date-time */
+            deadAt: string;
+            /** @description Error of the last attempt. */
+            error: components["schemas"]["AttemptFaultView"];
+        };
+        DeadLetterPageView: {
+            data: components["schemas"]["DeadLetterSummaryView"][];
+            nextCursor: string | null;
+        };
+        RecordHeaderShape: {
+            name: string;
+            value?: string;
+            /** @description Replaces `value` if the bytes are not UTF-8. */
+            valueBase64?: string;
+        };
+        DeadLetterWithEventView: {
+            type: string;
+            /** @example msg_… */
+            messageId: string;
+            partition: number;
+            offset: number;
+            key: string | null;
+            eventId: string;
+            source: string;
+            id: string;
+            attempts: number;
+            /** Format: date-time */
+            deadAt: string;
+            /** @description Error of the last attempt. */
+            error: components["schemas"]["AttemptFaultView"];
+            /** @description Headers of the Kafka record that are not attributes of the event. */
+            headers: components["schemas"]["RecordHeaderShape"][];
+            /** @description The event in CloudEvents JSON format. */
+            event: {
+                [key: string]: unknown;
+            };
+        };
+        RedriveBody: {
+            /** @description Only these ids. */
+            ids?: string[];
+            /** @description Redrive only dead letters whose events pass this filter expression. */
+            filter?: {
+                [key: string]: unknown;
+            };
+        };
+        WaitingEventView: {
+            type: string;
+            /** @example msg_… */
+            messageId: string;
+            partition: number;
+            offset: number;
+            key: string | null;
+            eventId: string;
+            source: string;
+            topic: string;
+            /** @description Failed attempts. */
+            attempts: number;
+            /**
+             * Format: date-time
+             * @description Null: the event is being sent or waits for another one, or the subscription is not active.
+             */
+            nextAttemptAt: string | null;
+            /** @description Message id of the earlier event of its key that it waits for. */
+            waitsFor: string | null;
+            /** @description Error of the last attempt. */
+            error: components["schemas"]["AttemptFaultView"] | null;
+        };
+        WaitingPageView: {
+            data: components["schemas"]["WaitingEventView"][];
+            nextCursor: string | null;
+            /** @description Partitions in which more events wait in the topic, as in `stats`. */
+            partitions: {
+                partition: number;
+                /** @description Every event before it is delivered or stored as an exception. */
+                floorOffset: number;
+                /** @description The topic's end (high watermark), including events of open transactions. */
+                endOffset: number;
+                /** @description Offsets from the floor to the end. */
+                lag: number;
+                /** @description Set while the subscription is behind the other ones and reads on its own. */
+                behind: {
+                    fromOffset: number;
+                    /**
+                     * @description Why it is behind.
+                     * @enum {string}
+                     */
+                    reason: "start" | "full" | "halted" | "breaker" | "filter" | "seek" | "batch";
+                } | null;
+            }[];
+        };
+        RetryNowBody: {
+            /** @description Retry only events with these message ids. */
+            messageIds?: string[];
+        };
+        ChosenEventBody: {
+            partition: number;
+            offset: number;
+        };
+        ResendBody: {
+            events: components["schemas"]["ChosenEventBody"][];
+        };
+        TestBody: {
+            /** @description A CloudEvent in JSON format; `specversion`, `id`, `source`, `type` and `time` are optional. Default: an event of type `millrace.test`. */
+            event?: {
+                [key: string]: unknown;
+            };
+        };
+        TestDeliveryView: {
+            /** @description Whether the endpoint answered 2xx. */
+            delivered: boolean;
+            /** @example msg_… */
+            messageId: string;
+            status: number | null;
+            durationMs: number;
+            error: components["schemas"]["AttemptFaultView"] | null;
+        };
+        CommitBody: {
+            /** @description The cursor of an event. */
+            cursor: string;
+        };
+        ReadTokenBody: {
+            /** @default 300 */
+            expiresInSeconds?: number;
+        };
+        ReadTokenView: {
+            /**
+             * @description For `?access_token=` of the stream.
+             * @example mrt_…
+             */
+            token: string;
+            /** Format: date-time */
+            expiresAt: string;
+        };
+        CreateJobBody: {
+            topic: string;
+            /** @description Only its events. */
+            tenant?: string | null;
+            /** @description A CloudEvents filter expression. Default: all events. */
+            filter?: {
+                [key: string]: unknown;
+            } | null;
+            /**
+             * @description Inclusive.
+             * @default earliest
+             */
+            from?: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            /**
+             * @description Exclusive.
+             * @default latest
+             */
+            to?: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            /**
+             * @description Offsets per slice, before the filter.
+             * @default 100000
+             */
+            sliceEvents?: number;
+            /**
+             * @description From a claim or saved progress.
+             * @default 60
+             */
+            leaseSeconds?: number;
+            /**
+             * @description A slice fails when so many leases in a row run out without progress.
+             * @default 5
+             */
+            maxAttempts?: number;
+            /**
+             * @description For an export. Only a file with a single event can be larger.
+             * @default 67108864
+             */
+            maxFileBytes?: number;
+            /** @description Makes the request safe to repeat. Default: generated. */
+            id?: string;
+            /** @description Makes the job an export, which Millrace does without workers. */
+            files?: components["schemas"]["FilesBody"] | null;
+        };
+        JobView: {
+            topic: string;
+            /** @description Only its events. */
+            tenant?: string | null;
+            /** @description A CloudEvents filter expression. Default: all events. */
+            filter?: {
+                [key: string]: unknown;
+            } | null;
+            /**
+             * @description Inclusive.
+             * @default earliest
+             */
+            from?: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            /**
+             * @description Exclusive.
+             * @default latest
+             */
+            to?: ("earliest" | "latest") | {
+                /** Format: date-time */
+                time: string;
+            } | {
+                offsets: {
+                    [key: string]: number;
+                };
+            };
+            /**
+             * @description Offsets per slice, before the filter.
+             * @default 100000
+             */
+            sliceEvents?: number;
+            /**
+             * @description From a claim or saved progress.
+             * @default 60
+             */
+            leaseSeconds?: number;
+            /**
+             * @description A slice fails when so many leases in a row run out without progress.
+             * @default 5
+             */
+            maxAttempts?: number;
+            /**
+             * @description For an export. Only a file with a single event can be larger.
+             * @default 67108864
+             */
+            maxFileBytes?: number;
+            id: string;
+            uid: string;
+            /**
+             * @description `failed`: all slices have ended, some failed.
+             * @enum {string}
+             */
+            status: "running" | "done" | "failed" | "cancelled";
+            /** @description The number of slices by status. */
+            slices: {
+                total: number;
+                pending: number;
+                leased: number;
+                done: number;
+                failed: number;
+            };
+            /** @description Before the filter. `failed`: left in failed slices. */
+            offsets: {
+                total: number;
+                done: number;
+                failed: number;
+            };
+            /** @description Ranges that were gone when the job read them. Slices list them. */
+            gaps: {
+                count: number;
+                offsets: number;
+            };
+            /** @description An estimate from the average pace. */
+            remainingSeconds: number | null;
+            /** @description Null: workers do the job. */
+            files: components["schemas"]["FilesView"] | null;
+            /** @description The folder of an export. */
+            folderUrl: string | null;
+            /** @description The reason why an export waits. */
+            trouble: {
+                code: string;
+                message: string;
+                /** Format: date-time */
+                since: string;
+            } | null;
+            /** Format: date-time */
+            createdAt: string;
+            /**
+             * Format: date-time
+             * @description The job is deleted 30 days later.
+             */
+            endedAt: string | null;
+        };
+        JobPageView: {
+            data: components["schemas"]["JobView"][];
+            nextCursor: string | null;
+        };
+        SliceView: {
+            partition: number;
+            fromOffset: number;
+            /** @description Exclusive. */
+            toOffset: number;
+            /** @description Starts at 1. */
+            number: number;
+            /** @enum {string} */
+            status: "pending" | "leased" | "done" | "failed";
+            /** @description The saved progress: all events before it are done. */
+            nextOffset: number;
+            /** @description Rises with each lease of the slice. */
+            epoch: number;
+            /** Format: date-time */
+            leaseExpiresAt: string | null;
+            /** @description The JSON that a worker saved last, or null. */
+            result: unknown;
+            /** @description The reason why the slice failed. */
+            error: string | null;
+            /** @description Offsets that were gone when the job read them. `toOffset` is exclusive. */
+            gaps: {
+                fromOffset: number;
+                toOffset: number;
+                /** @enum {string} */
+                reason: "expired" | "truncated" | "deleted" | "unreadable";
+            }[];
+        };
+        SlicePageView: {
+            data: components["schemas"]["SliceView"][];
+            nextCursor: string | null;
+        };
+        ExportFileView: {
+            partition: number;
+            fromOffset: number;
+            /** @description Exclusive. */
+            toOffset: number;
+            /** @description Relative to the job's `folderUrl`. */
+            name: string;
+            url: string;
+            events: number;
+            sizeBytes: number;
+        };
+        ExportFilePageView: {
+            data: components["schemas"]["ExportFileView"][];
+            nextCursor: string | null;
+        };
+        ClaimView: {
+            /**
+             * @description Of the job. Claim again while it is `running`.
+             * @enum {string}
+             */
+            status: "running" | "done" | "failed" | "cancelled";
+            /** @description Null: no slice is free. */
+            lease: string | null;
+            slice: components["schemas"]["SliceView"] | null;
+        };
+        SliceProgressBody: {
+            /** @description As `claim` returned it. */
+            lease: string;
+            /** @description Any JSON of up to 16384 bytes. Default: the saved result. */
+            result?: unknown;
+            /** @description All events before it are done. Required with `result`. Default: the saved progress. */
+            nextOffset?: number;
+        };
+        CompleteSliceBody: {
+            /** @description As `claim` returned it. */
+            lease: string;
+            /** @description Any JSON of up to 16384 bytes. Default: the saved result. */
+            result?: unknown;
+        };
+        FailSliceBody: {
+            /** @description As `claim` returned it. */
+            lease: string;
+            /** @description The reason, for the list of slices. */
+            error?: string;
+        };
+        DeadLetterView: {
+            id: string;
+            /** @description The event contract. */
+            contract: string;
+            key: string | null;
+            /** @description The topic, partition and offset of the event. */
+            origin: Record<string, unknown>;
+            errorCode: string;
+            errorMessage: string;
+            attempts: number;
+            /** Format: date-time */
+            at: string;
+        };
+        ModuleDeadLetterPageView: {
+            data: components["schemas"]["DeadLetterView"][];
+            nextCursor: string | null;
+        };
+        RedriveInput: {
+            /** @description If omitted: all waiting ones. */
+            ids?: string[];
+        };
+        ReceiveBody: {
+            /** @default 1 */
+            max?: number;
+            /**
+             * @description How long to wait for the first message.
+             * @default 1
+             */
+            waitSeconds?: number;
+            /** @description How long the worker has the messages. Default: the queue's setting. */
+            leaseSeconds?: number;
+        };
+        ReceiptsBody: {
+            receipts: string[];
+        };
+        NackBody: {
+            receipts: string[];
+            /** @description How long the messages wait. Default: the queue's `backoffSeconds`. */
+            delaySeconds?: number;
+        };
+        ExtendBody: {
+            receipts: string[];
+            /** @description How long the leases last from now on. Default: the queue's setting. */
+            leaseSeconds?: number;
+        };
+        RejectBody: {
+            receipts: string[];
+            /** @description Shown with the dead letters. */
+            reason?: string;
+        };
+        /** @description RFC 9457 problem details. Some codes have additional members. */
+        Problem: {
+            /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+            type: string;
+            /** @example Unknown field */
+            title: string;
+            /** @example 400 */
+            status: number;
+            /** @description A message for people; may change. */
+            detail: string;
+            /**
+             * @description Stable.
+             * @example REQUEST.UNKNOWN_FIELD
+             */
+            code: string;
+            /** @description The id of the request in the log. */
+            requestId?: string;
+        };
+    };
+    responses: never;
+    parameters: never;
+    requestBodies: never;
+    headers: never;
+    pathItems: never;
+}
+export type $defs = Record<string, never>;
+export interface operations {
+    HealthController_live: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "status": "alive"
+                     *     }
+                     */
+                    "application/json": {
+                        /** @enum {string} */
+                        status: "alive";
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    HealthController_ready: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "status": "ready",
+                     *       "checks": [
+                     *         {
+                     *           "name": "kafka",
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        /** @enum {string} */
+                        status: "ready";
+                        checks: {
+                            name: string;
+                            ok: boolean;
+                            /** @description A description for operators. */
+                            detail?: string;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    MetricsController_read: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /** @example millrace_ingest_events_total{outcome="stored"} 42 */
+                    "text/plain": string;
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DocumentsController_root: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "name": "Millrace",
+                     *       "message": "The API is under v1/. Send a key as \"Authorization: Bearer mr_…\". The first key is MILLRACE_ADMIN_KEY, or admin.key in the data directory. docs/guide.md shows the first steps.",
+                     *       "links": {
+                     *         "openapi": "openapi.json",
+                     *         "asyncapi": "asyncapi.json",
+                     *         "readiness": "readyz"
+                     *       }
+                     *     }
+                     */
+                    "application/json": {
+                        name: string;
+                        message: string;
+                        links: {
+                            [key: string]: string;
+                        };
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DocumentsController_rest: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "openapi": "3.0.0",
+                     *       "info": {
+                     *         "title": "Millrace",
+                     *         "version": "1"
+                     *       },
+                     *       "paths": {}
+                     *     }
+                     */
+                    "application/json": {
+                        [key: string]: unknown;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DocumentsController_kafka: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "asyncapi": "3.0.0",
+                     *       "info": {
+                     *         "title": "Millrace",
+                     *         "version": "1"
+                     *       },
+                     *       "channels": {}
+                     *     }
+                     */
+                    "application/json": {
+                        [key: string]: unknown;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    KeysController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "id": "shop",
+                     *           "scopes": [
+                     *             "publish"
+                     *           ],
+                     *           "topics": [
+                     *             "orders"
+                     *           ],
+                     *           "subscriptions": null,
+                     *           "tenant": null,
+                     *           "createdAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["KeyPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    KeysController_create: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "id": "shop",
+                 *       "scopes": [
+                 *         "publish"
+                 *       ],
+                 *       "topics": [
+                 *         "orders"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["CreateKeyBody"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "shop",
+                     *       "scopes": [
+                     *         "publish"
+                     *       ],
+                     *       "topics": [
+                     *         "orders"
+                     *       ],
+                     *       "subscriptions": null,
+                     *       "tenant": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "key": "mr_…"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["CreatedKeyView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    KeysController_read: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example shop */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "shop",
+                     *       "scopes": [
+                     *         "publish"
+                     *       ],
+                     *       "topics": [
+                     *         "orders"
+                     *       ],
+                     *       "subscriptions": null,
+                     *       "tenant": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["KeyView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    KeysController_revoke: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example shop */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TopicsController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "name": "orders",
+                     *           "status": "active",
+                     *           "managed": true,
+                     *           "kafkaTopicId": "5b0e7c1a-92d4-4f63-8a17-c3e94d20b6f8",
+                     *           "partitions": 4,
+                     *           "retentionSeconds": 604800,
+                     *           "checkSchemas": true,
+                     *           "enforceSchemas": false,
+                     *           "requireSchemas": false,
+                     *           "replicationFactor": 1,
+                     *           "retentionBytes": -1,
+                     *           "maxEventBytes": 1000000,
+                     *           "createdAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TopicPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TopicsController_read: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "name": "orders",
+                     *       "status": "active",
+                     *       "managed": true,
+                     *       "kafkaTopicId": "5b0e7c1a-92d4-4f63-8a17-c3e94d20b6f8",
+                     *       "partitions": 4,
+                     *       "retentionSeconds": 604800,
+                     *       "checkSchemas": true,
+                     *       "enforceSchemas": false,
+                     *       "requireSchemas": false,
+                     *       "replicationFactor": 1,
+                     *       "retentionBytes": -1,
+                     *       "maxEventBytes": 1000000,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TopicView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TopicsController_put: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "partitions": 4,
+                 *       "retentionSeconds": 604800,
+                 *       "checkSchemas": true
+                 *     }
+                 */
+                "application/json": components["schemas"]["TopicBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "name": "orders",
+                     *       "status": "active",
+                     *       "managed": true,
+                     *       "kafkaTopicId": "5b0e7c1a-92d4-4f63-8a17-c3e94d20b6f8",
+                     *       "partitions": 4,
+                     *       "retentionSeconds": 604800,
+                     *       "checkSchemas": true,
+                     *       "enforceSchemas": false,
+                     *       "requireSchemas": false,
+                     *       "replicationFactor": 1,
+                     *       "retentionBytes": -1,
+                     *       "maxEventBytes": 1000000,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TopicView"];
+                };
+            };
+            /** @description The topic was created or adopted. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "name": "orders",
+                     *       "status": "active",
+                     *       "managed": true,
+                     *       "kafkaTopicId": "5b0e7c1a-92d4-4f63-8a17-c3e94d20b6f8",
+                     *       "partitions": 4,
+                     *       "retentionSeconds": 604800,
+                     *       "checkSchemas": true,
+                     *       "enforceSchemas": false,
+                     *       "requireSchemas": false,
+                     *       "replicationFactor": 1,
+                     *       "retentionBytes": -1,
+                     *       "maxEventBytes": 1000000,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TopicView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TopicsController_remove: {
+        parameters: {
+            query?: {
+                /** @description Confirms that a managed topic's events are deleted. */
+                data?: "delete";
+            };
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchemasController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "type": "order.created",
+                     *           "newestVersion": 1,
+                     *           "compatibility": "BACKWARD_LENIENT"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SchemaPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchemasController_newest: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+                /** @example order.created */
+                type: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SchemaView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchemasController_put: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+                /** @example order.created */
+                type: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "schema": {
+                 *         "type": "object",
+                 *         "required": [
+                 *           "total"
+                 *         ],
+                 *         "properties": {
+                 *           "total": {
+                 *             "type": "number"
+                 *           }
+                 *         }
+                 *       },
+                 *       "compatibility": "BACKWARD_LENIENT"
+                 *     }
+                 */
+                "application/json": components["schemas"]["SchemaBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SchemaView"];
+                };
+            };
+            /** @description A new version was created. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SchemaView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchemasController_read: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+                /** @example order.created */
+                type: string;
+                /** @example 1 */
+                version: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SchemaView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchemasController_putVersion: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+                /** @example order.created */
+                type: string;
+                /** @example 1 */
+                version: number;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "schema": {
+                 *         "type": "object",
+                 *         "required": [
+                 *           "total"
+                 *         ],
+                 *         "properties": {
+                 *           "total": {
+                 *             "type": "number"
+                 *           }
+                 *         }
+                 *       },
+                 *       "compatibility": "BACKWARD_LENIENT"
+                 *     }
+                 */
+                "application/json": components["schemas"]["SchemaBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SchemaView"];
+                };
+            };
+            /** @description A new version was created. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "newestVersion": 1,
+                     *       "compatibility": "BACKWARD_LENIENT",
+                     *       "topic": "orders",
+                     *       "version": 1,
+                     *       "schema": {
+                     *         "type": "object",
+                     *         "required": [
+                     *           "total"
+                     *         ],
+                     *         "properties": {
+                     *           "total": {
+                     *             "type": "number"
+                     *           }
+                     *         }
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "checking": "check",
+                     *       "notice": "Millrace rejects no events, and counts faults …"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SchemaView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchemaFaultsController_list: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "checking": "check",
+                     *       "faults": [
+                     *         {
+                     *           "type": "order.created",
+                     *           "tenant": null,
+                     *           "reason": "mismatch",
+                     *           "count": 3,
+                     *           "firstAt": "2026-03-02T09:30:00.000Z",
+                     *           "lastAt": "2026-03-02T09:30:30.000Z",
+                     *           "detail": "The data does not match the schema of type \"order.created\": /total must be number.",
+                     *           "partition": 0,
+                     *           "offset": 17
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        /**
+                         * @description `off`: nothing is counted now.
+                         * @enum {string}
+                         */
+                        checking: "off" | "check" | "enforce" | "require";
+                        faults: {
+                            type: string;
+                            tenant: string | null;
+                            /** @enum {string} */
+                            reason: "mismatch" | "missing" | "unusable";
+                            count: number;
+                            /** Format: date-time */
+                            firstAt: string;
+                            /** Format: date-time */
+                            lastAt: string;
+                            /** @description The first fault of the last event. */
+                            detail: string;
+                            /** @description Of the last event. */
+                            partition: number;
+                            /** @description Of the last event. */
+                            offset: number;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionsController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Only subscriptions of this topic. */
+                topic?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "id": "mail",
+                     *           "topic": "orders",
+                     *           "kind": "webhook",
+                     *           "filter": {
+                     *             "exact": {
+                     *               "type": "order.created"
+                     *             }
+                     *           },
+                     *           "start": "earliest",
+                     *           "webhook": {
+                     *             "url": "https://mail.example/hooks/orders",
+                     *             "ordering": "key",
+                     *             "timeoutSeconds": 10,
+                     *             "retry": {
+                     *               "scheduleSeconds": [
+                     *                 5,
+                     *                 60,
+                     *                 3600
+                     *               ],
+                     *               "jitter": 0.1
+                     *             },
+                     *             "maxInFlight": null,
+                     *             "maxPerSecond": null,
+                     *             "payload": "standard",
+                     *             "batch": null,
+                     *             "headers": {}
+                     *           },
+                     *           "tenant": null,
+                     *           "startOffsets": {
+                     *             "0": 0
+                     *           },
+                     *           "recordHeaders": [],
+                     *           "queue": null,
+                     *           "batch": null,
+                     *           "status": "active",
+                     *           "reason": null,
+                     *           "since": "2026-03-02T09:30:00.000Z",
+                     *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "failingSince": null,
+                     *           "lastFailure": null
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SubscriptionPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionsController_create: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "id": "mail",
+                 *       "topic": "orders",
+                 *       "kind": "webhook",
+                 *       "filter": {
+                 *         "exact": {
+                 *           "type": "order.created"
+                 *         }
+                 *       },
+                 *       "start": "earliest",
+                 *       "webhook": {
+                 *         "url": "https://mail.example/hooks/orders",
+                 *         "ordering": "key",
+                 *         "timeoutSeconds": 10,
+                 *         "retry": {
+                 *           "scheduleSeconds": [
+                 *             5,
+                 *             60,
+                 *             3600
+                 *           ],
+                 *           "jitter": 0.1
+                 *         }
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["CreateSubscriptionBody"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SubscriptionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionsController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SubscriptionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionsController_put: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "topic": "orders",
+                 *       "kind": "webhook",
+                 *       "filter": {
+                 *         "exact": {
+                 *           "type": "order.created"
+                 *         }
+                 *       },
+                 *       "start": "earliest",
+                 *       "webhook": {
+                 *         "url": "https://mail.example/hooks/orders",
+                 *         "ordering": "key",
+                 *         "timeoutSeconds": 10,
+                 *         "retry": {
+                 *           "scheduleSeconds": [
+                 *             5,
+                 *             60,
+                 *             3600
+                 *           ],
+                 *           "jitter": 0.1
+                 *         }
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["PutSubscriptionBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SubscriptionView"];
+                };
+            };
+            /** @description Created. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SubscriptionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionsController_delete: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionsController_patch: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "webhook": {
+                 *         "timeoutSeconds": 10
+                 *       }
+                 *     }
+                 */
+                "application/merge-patch+json": components["schemas"]["PatchSubscriptionBody"];
+                /**
+                 * @example {
+                 *       "webhook": {
+                 *         "timeoutSeconds": 10
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["PatchSubscriptionBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SubscriptionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionActionsController_pause: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "paused",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SubscriptionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionActionsController_resume: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SubscriptionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionActionsController_enable: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SubscriptionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionActionsController_seek: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "to": "earliest"
+                 *     }
+                 */
+                "application/json": components["schemas"]["SeekBody"];
+            };
+        };
+        responses: {
+            /** @description With `dryRun`. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "from": 42,
+                     *           "to": 0
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SeekPlacesView"];
+                };
+            };
+            202: {
+                headers: {
+                    /** @description URL of the operation, relative to the request's URL. */
+                    location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "seek",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null,
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "from": 42,
+                     *           "to": 0
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["StartedSeekView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionActionsController_stats: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "floorOffset": 40,
+                     *           "endOffset": 42,
+                     *           "lag": 2,
+                     *           "behind": null
+                     *         }
+                     *       ],
+                     *       "exceptions": {
+                     *         "retrying": 0,
+                     *         "parked": 0,
+                     *         "deadLetters": 0
+                     *       },
+                     *       "maxExceptions": 10000,
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
+                    "application/json": {
+                        /** @description Open connections that read it. */
+                        readers: number;
+                        partitions: {
+                            partition: number;
+                            /** @description The next offset to read. */
+                            committedOffset: number;
+                            startOffset: number;
+                            /** @description The topic's end (high watermark), including events of open transactions. */
+                            endOffset: number;
+                            /** @description Offsets from the cursor to the end. */
+                            lag: number;
+                            /** @description Whether a reader has its lease now. */
+                            leased: boolean;
+                        }[];
+                    } | {
+                        /** @description Messages that wait for a worker. */
+                        ready: number;
+                        /** @description Offsets of the topic that the filter has not judged yet. */
+                        unread: number;
+                        /** @description Messages that workers have. */
+                        leased: number;
+                        /** @description Messages that wait for a time. */
+                        delayed: number;
+                        /** @description Messages that wait for an earlier one of their key. */
+                        blocked: number;
+                        /** @description `ready` + `unread` + `leased`: the figure to scale workers by. */
+                        backlog: number;
+                        /** @description Messages that were rejected, or have used up their deliveries. */
+                        deadLetters: number;
+                        /** @description Age of the oldest unfinished message; 0 if there is none. */
+                        oldestAgeSeconds: number;
+                    } | {
+                        partitions: {
+                            partition: number;
+                            /** @description Every event before it is delivered or stored as an exception. */
+                            floorOffset: number;
+                            /** @description The topic's end (high watermark), including events of open transactions. */
+                            endOffset: number;
+                            /** @description Offsets from the floor to the end. */
+                            lag: number;
+                            /** @description Set while the subscription is behind the other ones and reads on its own. */
+                            behind: {
+                                fromOffset: number;
+                                /**
+                                 * @description Why it is behind.
+                                 * @enum {string}
+                                 */
+                                reason: "start" | "full" | "halted" | "breaker" | "filter" | "seek" | "batch";
+                            } | null;
+                        }[];
+                        exceptions: {
+                            /** @description Events that wait for their next attempt, take longer than a second, or are sent again. */
+                            retrying: number;
+                            /** @description Events that wait behind another one of the same key. */
+                            parked: number;
+                            deadLetters: number;
+                        };
+                        /** @description Limit of exceptions per process. Further events stay in the log. */
+                        maxExceptions: number;
+                        /**
+                         * Format: date-time
+                         * @description Time of the first failure since the last success; null: none.
+                         */
+                        failingSince: string | null;
+                        /** @description The last failed attempt; null: none ever failed. */
+                        lastFailure: {
+                            /** Format: date-time */
+                            at: string;
+                            error: {
+                                code: string;
+                                message: string;
+                                status?: number;
+                                answer?: string;
+                            };
+                        } | null;
+                    } | {
+                        partitions: {
+                            partition: number;
+                            /** @description Every matching event before it is in a file. */
+                            floorOffset: number;
+                            /** @description The topic's end (high watermark), including events of open transactions. */
+                            endOffset: number;
+                            /** @description Offsets from the floor to the end. */
+                            lag: number;
+                        }[];
+                        written: {
+                            files: number;
+                            events: number;
+                            sizeBytes: number;
+                        };
+                        /** @description Whether the destination refuses to replace a file; null: not probed yet. */
+                        conditionalWrites: boolean | null;
+                        /**
+                         * Format: date-time
+                         * @description Earlier hours get no more files; null without `successMarker`.
+                         */
+                        completeBefore: string | null;
+                        /**
+                         * Format: date-time
+                         * @description Time of the first failure since the last success; null: none.
+                         */
+                        failingSince: string | null;
+                        /** @description The last failed attempt; null: none ever failed. */
+                        lastFailure: {
+                            /** Format: date-time */
+                            at: string;
+                            error: {
+                                code: string;
+                                message: string;
+                                status?: number;
+                                answer?: string;
+                            };
+                        } | null;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionActionsController_gaps: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "partition": 0,
+                     *           "fromOffset": 0,
+                     *           "toOffset": 12,
+                     *           "reason": "expired",
+                     *           "at": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": {
+                        data: {
+                            partition: number;
+                            fromOffset: number;
+                            toOffset: number;
+                            /** @enum {string} */
+                            reason: "expired" | "truncated" | "deleted" | "unreadable";
+                            /** Format: date-time */
+                            at: string;
+                        }[];
+                        nextCursor: string | null;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    FilesController_files: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "url": "s3://lake/orders/….ndjson.gz",
+                     *           "partition": 0,
+                     *           "fromOffset": 0,
+                     *           "toOffset": 42,
+                     *           "events": 42,
+                     *           "sizeBytes": 1830,
+                     *           "writtenAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": {
+                        data: {
+                            url: string;
+                            partition: number;
+                            fromOffset: number;
+                            /** @description The first offset after the file. */
+                            toOffset: number;
+                            events: number;
+                            sizeBytes: number;
+                            writtenAt: string;
+                        }[];
+                        nextCursor: string | null;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    FilesController_flush: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            202: {
+                headers: {
+                    /** @description URL of the operation, relative to the request's URL. */
+                    location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "op-batch-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "flush",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["OperationView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SecretsController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "secrets": [
+                     *         {
+                     *           "secret": "whsec_…",
+                     *           "expiresAt": null
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SecretsView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SecretsController_rotate: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "previousExpiresInSeconds": 30
+                 *     }
+                 */
+                "application/json": components["schemas"]["RotateSecretBody"];
+            };
+        };
+        responses: {
+            /** @description The new secret is the first one. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "secrets": [
+                     *         {
+                     *           "secret": "whsec_…",
+                     *           "expiresAt": null
+                     *         },
+                     *         {
+                     *           "secret": "whsec_…",
+                     *           "expiresAt": "2026-03-02T09:30:30.000Z"
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SecretsView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionDeadLettersController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "7",
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "key": "1042",
+                     *           "eventId": "order-1042",
+                     *           "source": "/shop",
+                     *           "type": "order.created",
+                     *           "attempts": 3,
+                     *           "error": {
+                     *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *             "message": "The receiver did not answer within timeoutSeconds."
+                     *           },
+                     *           "deadAt": "2026-03-02T09:30:30.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["DeadLetterPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionDeadLettersController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+                /** @example 7 */
+                deadLetterId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "7",
+                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "partition": 0,
+                     *       "offset": 41,
+                     *       "key": "1042",
+                     *       "eventId": "order-1042",
+                     *       "source": "/shop",
+                     *       "type": "order.created",
+                     *       "attempts": 3,
+                     *       "error": {
+                     *         "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *         "message": "The receiver did not answer within timeoutSeconds."
+                     *       },
+                     *       "deadAt": "2026-03-02T09:30:30.000Z",
+                     *       "headers": [],
+                     *       "event": {
+                     *         "specversion": "1.0",
+                     *         "id": "order-1042",
+                     *         "source": "/shop",
+                     *         "type": "order.created",
+                     *         "time": "2026-03-02T09:30:00.000Z",
+                     *         "partitionkey": "1042",
+                     *         "data": {
+                     *           "orderId": "1042",
+                     *           "total": 59.9
+                     *         }
+                     *       }
+                     *     }
+                     */
+                    "application/json": components["schemas"]["DeadLetterWithEventView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionDeadLettersController_delete: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+                /** @example 7 */
+                deadLetterId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubscriptionDeadLettersController_redrive: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "ids": [
+                 *         "7"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["RedriveBody"];
+            };
+        };
+        responses: {
+            202: {
+                headers: {
+                    /** @description URL of the operation, relative to the request's URL. */
+                    location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "redrive",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["OperationView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DeliveriesController_waiting: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "key": "1042",
+                     *           "eventId": "order-1042",
+                     *           "source": "/shop",
+                     *           "type": "order.created",
+                     *           "attempts": 3,
+                     *           "error": {
+                     *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *             "message": "The receiver did not answer within timeoutSeconds."
+                     *           },
+                     *           "topic": "orders",
+                     *           "nextAttemptAt": "2026-03-02T09:30:30.000Z",
+                     *           "waitsFor": null
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "floorOffset": 42,
+                     *           "endOffset": 42,
+                     *           "lag": 0,
+                     *           "behind": null
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["WaitingPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DeliveriesController_retryNow: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "messageIds": [
+                 *         "msg_4kQ9vX2mT7bN1cR8sLw3Zp"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["RetryNowBody"];
+            };
+        };
+        responses: {
+            202: {
+                headers: {
+                    /** @description URL of the operation, relative to the request's URL. */
+                    location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "retry",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["OperationView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DeliveriesController_resend: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "events": [
+                 *         {
+                 *           "partition": 0,
+                 *           "offset": 41
+                 *         }
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["ResendBody"];
+            };
+        };
+        responses: {
+            202: {
+                headers: {
+                    /** @description URL of the operation, relative to the request's URL. */
+                    location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "resend",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["OperationView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DeliveriesController_test: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "event": {
+                 *         "specversion": "1.0",
+                 *         "id": "order-1042",
+                 *         "source": "/shop",
+                 *         "type": "order.created",
+                 *         "time": "2026-03-02T09:30:00.000Z",
+                 *         "partitionkey": "1042",
+                 *         "data": {
+                 *           "orderId": "1042",
+                 *           "total": 59.9
+                 *         }
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["TestBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "delivered": true,
+                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "status": 204,
+                     *       "durationMs": 38,
+                     *       "error": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TestDeliveryView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    OperationsController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "op-webhook-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "redrive",
+                     *       "status": "done",
+                     *       "total": 1,
+                     *       "delivered": 1,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["OperationView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    StreamsController_read: {
+        parameters: {
+            query?: {
+                /** @description earliest, latest, an RFC 3339 time, or offset:<partition>:<offset>,…. Default: the committed cursor. */
+                from?: string;
+                /** @description The cursor of an event. It takes precedence over `from`. */
+                cursor?: string;
+                /** @description Long poll only. */
+                limit?: number;
+                /** @description Long poll only. How long to wait for the first event. */
+                waitSeconds?: number;
+            };
+            header?: never;
+            path: {
+                /** @example live-orders */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Events as they arrive. Events that were gone or unreadable are reported as a gap. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example id: AQGc…
+                     *     data: {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}}}
+                     */
+                    "text/event-stream": string;
+                    /** @example {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"cursor":"AQGc…"} */
+                    "application/x-ndjson": string;
+                    /**
+                     * @example {
+                     *       "events": [
+                     *         {
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "event": {
+                     *             "specversion": "1.0",
+                     *             "id": "order-1042",
+                     *             "source": "/shop",
+                     *             "type": "order.created",
+                     *             "time": "2026-03-02T09:30:00.000Z",
+                     *             "partitionkey": "1042",
+                     *             "data": {
+                     *               "orderId": "1042",
+                     *               "total": 59.9
+                     *             }
+                     *           }
+                     *         }
+                     *       ],
+                     *       "cursor": "AQGc…"
+                     *     }
+                     */
+                    "application/json": {
+                        events: {
+                            /** @description The same for every delivery of the event. */
+                            messageId: string;
+                            topic: string;
+                            partition: number;
+                            offset: number;
+                            /** @description CloudEvents 1.0, JSON format. */
+                            event: Record<string, unknown>;
+                            /** @description Headers of the record, if there are any. A topic's events show all headers that are not attributes, a stream's events those in the subscription's `recordHeaders`. */
+                            headers?: {
+                                name: string;
+                                value?: string;
+                                /** @description Replaces `value` if the bytes are not UTF-8. */
+                                valueBase64?: string;
+                            }[];
+                        }[];
+                        cursor: string;
+                        gaps?: {
+                            partition?: number;
+                            fromOffset?: number;
+                            toOffset?: number;
+                            /** @enum {string} */
+                            reason?: "expired" | "truncated" | "deleted" | "unreadable";
+                            /** Format: date-time */
+                            at?: string;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    StreamsController_commit: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example live-orders */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "cursor": "AQGc…"
+                 *     }
+                 */
+                "application/json": components["schemas"]["CommitBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "committed": true
+                     *     }
+                     */
+                    "application/json": {
+                        /** @enum {boolean} */
+                        committed: true;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ReadTokensController_issue: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example live-orders */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "expiresInSeconds": 30
+                 *     }
+                 */
+                "application/json": components["schemas"]["ReadTokenBody"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "token": "mrt_…",
+                     *       "expiresAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ReadTokenView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    LookController_look: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Default: all partitions, ordered by time. */
+                partition?: number;
+                /** @description earliest (default), latest (a list: the newest ones; a stream: from now on), an RFC 3339 time, offset:<partition>:<offset>,…, or with `partition` an offset. */
+                from?: string;
+                /** @description Where to stop, exclusive, in the forms of `from`. Without it, a stream follows the topic. */
+                to?: string;
+                /** @description Only events with this partitionkey. */
+                key?: string;
+                /** @description A filter expression as JSON. */
+                filter?: string;
+            };
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description `Accept` selects a page or a stream. A stream ignores `limit`. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "event": {
+                     *             "specversion": "1.0",
+                     *             "id": "order-1042",
+                     *             "source": "/shop",
+                     *             "type": "order.created",
+                     *             "time": "2026-03-02T09:30:00.000Z",
+                     *             "partitionkey": "1042",
+                     *             "data": {
+                     *               "orderId": "1042",
+                     *               "total": 59.9
+                     *             }
+                     *           },
+                     *           "storedAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": {
+                        data: {
+                            /** @description The same for every delivery of the event. */
+                            messageId: string;
+                            topic: string;
+                            partition: number;
+                            offset: number;
+                            /** @description CloudEvents 1.0, JSON format. */
+                            event: Record<string, unknown>;
+                            /** @description Headers of the record, if there are any. A topic's events show all headers that are not attributes, a stream's events those in the subscription's `recordHeaders`. */
+                            headers?: {
+                                name: string;
+                                value?: string;
+                                /** @description Replaces `value` if the bytes are not UTF-8. */
+                                valueBase64?: string;
+                            }[];
+                            /**
+                             * Format: date-time
+                             * @description The time of the Kafka record, to which `from` and `to` refer.
+                             */
+                            storedAt: string | null;
+                            /** @description The exact text of a JSON payload that has line breaks. */
+                            dataText?: string;
+                        }[];
+                        nextCursor: string | null;
+                        gaps?: {
+                            partition?: number;
+                            fromOffset?: number;
+                            toOffset?: number;
+                            /** @enum {string} */
+                            reason?: "expired" | "truncated" | "deleted" | "unreadable";
+                            /** Format: date-time */
+                            at?: string;
+                        }[];
+                    };
+                    /**
+                     * @example id: AQGc…
+                     *     data: {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z"}
+                     */
+                    "text/event-stream": string;
+                    /** @example {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z","cursor":"AQGc…"} */
+                    "application/x-ndjson": string;
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    publishEvents: {
+        parameters: {
+            query?: {
+                /** @description Plain JSON only: the event type. Default: the topic. */
+                type?: string;
+                /** @description Plain JSON only: events with the same key stay in order. */
+                key?: string;
+                /** @description Plain JSON only: must be unique per source. Default: a new UUID. */
+                id?: string;
+                /** @description Plain JSON only: the source. Default: /topics/{topic}. */
+                source?: string;
+                /** @description Plain JSON only: the subject of the event. */
+                subject?: string;
+                /** @description Plain JSON only: when the event happened, in RFC 3339. Default: the time of receipt. */
+                time?: string;
+                /** @description Plain JSON only: the owner of the event. Default: the key's tenant, if it has one. */
+                tenant?: string;
+            };
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "specversion": "1.0",
+                 *       "id": "order-1042",
+                 *       "source": "/shop",
+                 *       "type": "order.created",
+                 *       "time": "2026-03-02T09:30:00.000Z",
+                 *       "partitionkey": "1042",
+                 *       "data": {
+                 *         "orderId": "1042",
+                 *         "total": 59.9
+                 *       }
+                 *     }
+                 */
+                "application/cloudevents+json": Record<string, unknown>;
+                /**
+                 * @example [
+                 *       {
+                 *         "specversion": "1.0",
+                 *         "id": "order-1042",
+                 *         "source": "/shop",
+                 *         "type": "order.created",
+                 *         "time": "2026-03-02T09:30:00.000Z",
+                 *         "partitionkey": "1042",
+                 *         "data": {
+                 *           "orderId": "1042",
+                 *           "total": 59.9
+                 *         }
+                 *       }
+                 *     ]
+                 */
+                "application/cloudevents-batch+json": Record<string, unknown>[];
+                /**
+                 * @example {
+                 *       "orderId": "1042",
+                 *       "total": 59.9
+                 *     }
+                 */
+                "application/json": unknown;
+                /** @example Any bytes, with the attributes in ce- headers. */
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description Stored. For a batch, a list in the order of the request. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "order-1042",
+                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "topic": "orders",
+                     *       "partition": 0,
+                     *       "offset": 41
+                     *     }
+                     */
+                    "application/json": {
+                        /** @description The event's CloudEvents id. */
+                        id: string;
+                        /** @description Every delivery has this id. An event that is published again keeps it. */
+                        messageId: string;
+                        topic: string;
+                        partition: number;
+                        offset: number;
+                    } | {
+                        events: {
+                            /** @description The event's CloudEvents id. */
+                            id: string;
+                            /** @description Every delivery has this id. An event that is published again keeps it. */
+                            messageId: string;
+                            topic: string;
+                            partition: number;
+                            offset: number;
+                        }[];
+                    };
+                };
+            };
+            /** @description The event or the request is invalid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The key is missing or invalid. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The key may not publish to this topic, or the event has another tenant. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The topic does not exist. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description An event, the batch or the body is too large. */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The content type is not supported. */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description Too many events are waiting for Kafka. See Retry-After. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description Kafka did not acknowledge the events, but may have stored them. See Retry-After. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    LookController_one: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+                /** @example 0 */
+                partition: number;
+                /** @example 41 */
+                offset: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "topic": "orders",
+                     *       "partition": 0,
+                     *       "offset": 41,
+                     *       "event": {
+                     *         "specversion": "1.0",
+                     *         "id": "order-1042",
+                     *         "source": "/shop",
+                     *         "type": "order.created",
+                     *         "time": "2026-03-02T09:30:00.000Z",
+                     *         "partitionkey": "1042",
+                     *         "data": {
+                     *           "orderId": "1042",
+                     *           "total": 59.9
+                     *         }
+                     *       },
+                     *       "storedAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": {
+                        /** @description The same for every delivery of the event. */
+                        messageId: string;
+                        topic: string;
+                        partition: number;
+                        offset: number;
+                        /** @description CloudEvents 1.0, JSON format. */
+                        event: Record<string, unknown>;
+                        /** @description Headers of the record, if there are any. A topic's events show all headers that are not attributes, a stream's events those in the subscription's `recordHeaders`. */
+                        headers?: {
+                            name: string;
+                            value?: string;
+                            /** @description Replaces `value` if the bytes are not UTF-8. */
+                            valueBase64?: string;
+                        }[];
+                        /**
+                         * Format: date-time
+                         * @description The time of the Kafka record, to which `from` and `to` refer.
+                         */
+                        storedAt: string | null;
+                        /** @description The exact text of a JSON payload that has line breaks. */
+                        dataText?: string;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobsController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Only jobs with this status. */
+                status?: "running" | "done" | "failed" | "cancelled" | null;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The jobs that the key may see, by id. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "revenue",
+                     *           "topic": "orders",
+                     *           "from": "earliest",
+                     *           "to": "latest",
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "status": "running",
+                     *           "slices": {
+                     *             "total": 1,
+                     *             "pending": 1,
+                     *             "leased": 0,
+                     *             "done": 0,
+                     *             "failed": 0
+                     *           },
+                     *           "offsets": {
+                     *             "total": 42,
+                     *             "done": 0,
+                     *             "failed": 0
+                     *           },
+                     *           "gaps": {
+                     *             "count": 0,
+                     *             "offsets": 0
+                     *           },
+                     *           "remainingSeconds": null,
+                     *           "files": null,
+                     *           "folderUrl": null,
+                     *           "trouble": null,
+                     *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "endedAt": null
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["JobPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobsController_create: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "id": "revenue",
+                 *       "topic": "orders",
+                 *       "from": "earliest",
+                 *       "to": "latest"
+                 *     }
+                 */
+                "application/json": components["schemas"]["CreateJobBody"];
+            };
+        };
+        responses: {
+            /** @description The same request has created the job before. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "revenue",
+                     *       "topic": "orders",
+                     *       "from": "earliest",
+                     *       "to": "latest",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "running",
+                     *       "slices": {
+                     *         "total": 1,
+                     *         "pending": 1,
+                     *         "leased": 0,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "offsets": {
+                     *         "total": 42,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "gaps": {
+                     *         "count": 0,
+                     *         "offsets": 0
+                     *       },
+                     *       "remainingSeconds": null,
+                     *       "files": null,
+                     *       "folderUrl": null,
+                     *       "trouble": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "endedAt": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["JobView"];
+                };
+            };
+            /** @description The offsets and slices are fixed. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "revenue",
+                     *       "topic": "orders",
+                     *       "from": "earliest",
+                     *       "to": "latest",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "running",
+                     *       "slices": {
+                     *         "total": 1,
+                     *         "pending": 1,
+                     *         "leased": 0,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "offsets": {
+                     *         "total": 42,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "gaps": {
+                     *         "count": 0,
+                     *         "offsets": 0
+                     *       },
+                     *       "remainingSeconds": null,
+                     *       "files": null,
+                     *       "folderUrl": null,
+                     *       "trouble": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "endedAt": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["JobView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobsController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The job with its progress. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "revenue",
+                     *       "topic": "orders",
+                     *       "from": "earliest",
+                     *       "to": "latest",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "running",
+                     *       "slices": {
+                     *         "total": 1,
+                     *         "pending": 1,
+                     *         "leased": 0,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "offsets": {
+                     *         "total": 42,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "gaps": {
+                     *         "count": 0,
+                     *         "offsets": 0
+                     *       },
+                     *       "remainingSeconds": null,
+                     *       "files": null,
+                     *       "folderUrl": null,
+                     *       "trouble": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "endedAt": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["JobView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobsController_delete: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The job and its results are deleted. Files stay. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobsController_slices: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Only slices with this status. */
+                status?: "pending" | "leased" | "done" | "failed" | null;
+            };
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Slices with results, errors and gaps. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "number": 0,
+                     *           "status": "leased",
+                     *           "partition": 0,
+                     *           "fromOffset": 0,
+                     *           "toOffset": 42,
+                     *           "nextOffset": 0,
+                     *           "epoch": 1,
+                     *           "leaseExpiresAt": "2026-03-02T09:30:30.000Z",
+                     *           "result": null,
+                     *           "error": null,
+                     *           "gaps": []
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SlicePageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobsController_files: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The files of an export, oldest first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "partition": 0,
+                     *           "fromOffset": 0,
+                     *           "toOffset": 42,
+                     *           "name": "….parquet",
+                     *           "url": "s3://lake/….parquet",
+                     *           "events": 42,
+                     *           "sizeBytes": 4210
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ExportFilePageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobsController_retry: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Failed slices resume at their saved progress. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "revenue",
+                     *       "topic": "orders",
+                     *       "from": "earliest",
+                     *       "to": "latest",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "running",
+                     *       "slices": {
+                     *         "total": 1,
+                     *         "pending": 1,
+                     *         "leased": 0,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "offsets": {
+                     *         "total": 42,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "gaps": {
+                     *         "count": 0,
+                     *         "offsets": 0
+                     *       },
+                     *       "remainingSeconds": null,
+                     *       "files": null,
+                     *       "folderUrl": null,
+                     *       "trouble": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "endedAt": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["JobView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobsController_cancel: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The job is cancelled, unless it was done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "revenue",
+                     *       "topic": "orders",
+                     *       "from": "earliest",
+                     *       "to": "latest",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "cancelled",
+                     *       "slices": {
+                     *         "total": 1,
+                     *         "pending": 1,
+                     *         "leased": 0,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "offsets": {
+                     *         "total": 42,
+                     *         "done": 0,
+                     *         "failed": 0
+                     *       },
+                     *       "gaps": {
+                     *         "count": 0,
+                     *         "offsets": 0
+                     *       },
+                     *       "remainingSeconds": null,
+                     *       "files": null,
+                     *       "folderUrl": null,
+                     *       "trouble": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "endedAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["JobView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobWorkersController_claim: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A slice with a new lease, if one is free. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "status": "running",
+                     *       "lease": "MDE5…",
+                     *       "slice": {
+                     *         "number": 0,
+                     *         "status": "leased",
+                     *         "partition": 0,
+                     *         "fromOffset": 0,
+                     *         "toOffset": 42,
+                     *         "nextOffset": 0,
+                     *         "epoch": 1,
+                     *         "leaseExpiresAt": "2026-03-02T09:30:30.000Z",
+                     *         "result": null,
+                     *         "error": null,
+                     *         "gaps": []
+                     *       }
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ClaimView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobWorkersController_events: {
+        parameters: {
+            query: {
+                /** @description As `claim` returned it. */
+                lease: string;
+                /** @description `nextOffset` of the previous page. Default: the saved progress. */
+                from?: number;
+                limit?: number;
+            };
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of the leased slice. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "events": [
+                     *         {
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "event": {
+                     *             "specversion": "1.0",
+                     *             "id": "order-1042",
+                     *             "source": "/shop",
+                     *             "type": "order.created",
+                     *             "time": "2026-03-02T09:30:00.000Z",
+                     *             "partitionkey": "1042",
+                     *             "data": {
+                     *               "orderId": "1042",
+                     *               "total": 59.9
+                     *             }
+                     *           }
+                     *         }
+                     *       ],
+                     *       "gaps": [],
+                     *       "nextOffset": 42,
+                     *       "done": true
+                     *     }
+                     */
+                    "application/json": {
+                        /** @description In the order of their offsets. Any page may be empty. */
+                        events: {
+                            messageId: string;
+                            topic: string;
+                            partition: number;
+                            offset: number;
+                            /** @description CloudEvents 1.0, JSON format. */
+                            event: Record<string, unknown>;
+                        }[];
+                        /** @description Offsets that were gone when the job read them. `toOffset` is exclusive. */
+                        gaps: {
+                            fromOffset: number;
+                            toOffset: number;
+                            /** @enum {string} */
+                            reason: "expired" | "truncated" | "deleted" | "unreadable";
+                        }[];
+                        /** @description The start of the next page. */
+                        nextOffset: number;
+                        /** @description Whether this is the last page of the slice. */
+                        done: boolean;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobWorkersController_progress: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "lease": "MDE5…",
+                 *       "nextOffset": 20,
+                 *       "result": {
+                 *         "revenue": 1198
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["SliceProgressBody"];
+            };
+        };
+        responses: {
+            /** @description The progress is saved, and the lease extended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "number": 0,
+                     *       "status": "leased",
+                     *       "partition": 0,
+                     *       "fromOffset": 0,
+                     *       "toOffset": 42,
+                     *       "nextOffset": 20,
+                     *       "epoch": 1,
+                     *       "leaseExpiresAt": "2026-03-02T09:30:30.000Z",
+                     *       "result": {
+                     *         "revenue": 1198
+                     *       },
+                     *       "error": null,
+                     *       "gaps": []
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SliceView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobWorkersController_complete: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "lease": "MDE5…",
+                 *       "result": {
+                 *         "revenue": 1198
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["CompleteSliceBody"];
+            };
+        };
+        responses: {
+            /** @description The slice is done. A repeat changes nothing. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "number": 0,
+                     *       "status": "done",
+                     *       "partition": 0,
+                     *       "fromOffset": 0,
+                     *       "toOffset": 42,
+                     *       "nextOffset": 42,
+                     *       "epoch": 1,
+                     *       "leaseExpiresAt": null,
+                     *       "result": {
+                     *         "revenue": 1198
+                     *       },
+                     *       "error": null,
+                     *       "gaps": []
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SliceView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JobWorkersController_fail: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example revenue */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "lease": "MDE5…",
+                 *       "error": "An order has no currency."
+                 *     }
+                 */
+                "application/json": components["schemas"]["FailSliceBody"];
+            };
+        };
+        responses: {
+            /** @description The slice has failed, until a retry. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "number": 0,
+                     *       "status": "failed",
+                     *       "partition": 0,
+                     *       "fromOffset": 0,
+                     *       "toOffset": 42,
+                     *       "nextOffset": 0,
+                     *       "epoch": 1,
+                     *       "leaseExpiresAt": null,
+                     *       "result": null,
+                     *       "error": "An order has no currency.",
+                     *       "gaps": []
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SliceView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DeadLettersController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @example subscriptions */
+                module: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "contract": "catalog.topic.deleted.v1",
+                     *           "key": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "origin": {
+                     *             "topic": "millrace.catalog.topic.deleted.v1",
+                     *             "partition": 0,
+                     *             "offset": 3
+                     *           },
+                     *           "errorCode": "TRANSPORT.HANDLER_TIMED_OUT",
+                     *           "errorMessage": "The handler took too long.",
+                     *           "attempts": 5,
+                     *           "at": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ModuleDeadLetterPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DeadLettersController_redrive: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example subscriptions */
+                module: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "ids": [
+                 *         "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["RedriveInput"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "id": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        results: {
+                            index: number;
+                            id: string;
+                            ok?: boolean;
+                            problem?: Record<string, unknown>;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    QueuesController_receive: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "max": 10,
+                 *       "waitSeconds": 20,
+                 *       "leaseSeconds": 30
+                 *     }
+                 */
+                "application/json": components["schemas"]["ReceiveBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "messages": [
+                     *         {
+                     *           "receipt": "AZyt…",
+                     *           "deliveryCount": 1,
+                     *           "leaseExpiresAt": "2026-03-02T09:30:30.000Z",
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "event": {
+                     *             "specversion": "1.0",
+                     *             "id": "order-1042",
+                     *             "source": "/shop",
+                     *             "type": "order.created",
+                     *             "time": "2026-03-02T09:30:00.000Z",
+                     *             "partitionkey": "1042",
+                     *             "data": {
+                     *               "orderId": "1042",
+                     *               "total": 59.9
+                     *             }
+                     *           }
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        messages: {
+                            /** @description Names this delivery in `ack`, `nack` and the others. */
+                            receipt: string;
+                            /** @description With this one. After a crash, it may be lower. */
+                            deliveryCount: number;
+                            /** Format: date-time */
+                            leaseExpiresAt: string;
+                            /** @description The same for every delivery of the event. */
+                            messageId: string;
+                            topic: string;
+                            partition: number;
+                            offset: number;
+                            /** @description CloudEvents 1.0, JSON format. */
+                            event: Record<string, unknown>;
+                        }[];
+                        /**
+                         * @description Why there are none.
+                         * @enum {string}
+                         */
+                        status?: "paused" | "disabled";
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    QueuesController_ack: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "receipts": [
+                 *         "AZyt…"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["ReceiptsBody"];
+            };
+        };
+        responses: {
+            /** @description The result for each receipt, in the same order: `ok` or a `problem`. If all failed, the response has the status of the first problem. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        results: {
+                            index: number;
+                            /** @enum {boolean} */
+                            ok?: true;
+                            problem?: Record<string, unknown>;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    QueuesController_nack: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "receipts": [
+                 *         "AZyt…"
+                 *       ],
+                 *       "delaySeconds": 60
+                 *     }
+                 */
+                "application/json": components["schemas"]["NackBody"];
+            };
+        };
+        responses: {
+            /** @description The result for each receipt, in the same order: `ok` or a `problem`. If all failed, the response has the status of the first problem. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        results: {
+                            index: number;
+                            /** @enum {boolean} */
+                            ok?: true;
+                            problem?: Record<string, unknown>;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    QueuesController_release: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "receipts": [
+                 *         "AZyt…"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["ReceiptsBody"];
+            };
+        };
+        responses: {
+            /** @description The result for each receipt, in the same order: `ok` or a `problem`. If all failed, the response has the status of the first problem. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        results: {
+                            index: number;
+                            /** @enum {boolean} */
+                            ok?: true;
+                            problem?: Record<string, unknown>;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    QueuesController_extend: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "receipts": [
+                 *         "AZyt…"
+                 *       ],
+                 *       "leaseSeconds": 120
+                 *     }
+                 */
+                "application/json": components["schemas"]["ExtendBody"];
+            };
+        };
+        responses: {
+            /** @description The result for each receipt, in the same order: `ok` or a `problem`. If all failed, the response has the status of the first problem. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        results: {
+                            index: number;
+                            /** @enum {boolean} */
+                            ok?: true;
+                            problem?: Record<string, unknown>;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    QueuesController_reject: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "receipts": [
+                 *         "AZyt…"
+                 *       ],
+                 *       "reason": "The card has expired."
+                 *     }
+                 */
+                "application/json": components["schemas"]["RejectBody"];
+            };
+        };
+        responses: {
+            /** @description The result for each receipt, in the same order: `ok` or a `problem`. If all failed, the response has the status of the first problem. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "results": [
+                     *         {
+                     *           "index": 0,
+                     *           "ok": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        results: {
+                            index: number;
+                            /** @enum {boolean} */
+                            ok?: true;
+                            problem?: Record<string, unknown>;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    QueuesController_peek: {
+        parameters: {
+            query?: {
+                limit?: number;
+            };
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "messages": [
+                     *         {
+                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "event": {
+                     *             "specversion": "1.0",
+                     *             "id": "order-1042",
+                     *             "source": "/shop",
+                     *             "type": "order.created",
+                     *             "time": "2026-03-02T09:30:00.000Z",
+                     *             "partitionkey": "1042",
+                     *             "data": {
+                     *               "orderId": "1042",
+                     *               "total": 59.9
+                     *             }
+                     *           }
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        messages: {
+                            /** @description The same for every delivery of the event. */
+                            messageId: string;
+                            topic: string;
+                            partition: number;
+                            offset: number;
+                            /** @description CloudEvents 1.0, JSON format. */
+                            event: Record<string, unknown>;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    QueuesController_stats: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "ready": 9,
+                     *       "unread": 0,
+                     *       "leased": 3,
+                     *       "delayed": 0,
+                     *       "blocked": 0,
+                     *       "backlog": 12,
+                     *       "deadLetters": 0,
+                     *       "oldestAgeSeconds": 4
+                     *     }
+                     */
+                    "application/json": {
+                        /** @description Messages that wait for a worker. */
+                        ready: number;
+                        /** @description Offsets of the topic that the filter has not judged yet. */
+                        unread: number;
+                        /** @description Messages that workers have. */
+                        leased: number;
+                        /** @description Messages that wait for a time. */
+                        delayed: number;
+                        /** @description Messages that wait for an earlier one of their key. */
+                        blocked: number;
+                        /** @description `ready` + `unread` + `leased`: the figure to scale workers by. */
+                        backlog: number;
+                        /** @description Messages that were rejected, or have used up their deliveries. */
+                        deadLetters: number;
+                        /** @description Age of the oldest unfinished message; 0 if there is none. */
+                        oldestAgeSeconds: number;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PurgeController_purge: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example payments */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            202: {
+                headers: {
+                    /** @description URL of the operation, relative to the request's URL. */
+                    location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "op-queue-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "subscriptionUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "purge",
+                     *       "status": "running",
+                     *       "total": 1,
+                     *       "delivered": 0,
+                     *       "failed": 0,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null,
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "from": 30,
+                     *           "to": 42
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["StartedSeekView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+}
