@@ -59,7 +59,7 @@ async function show(session: Session, id: string) {
 
 async function secret(session: Session, id: string) {
   const found = await session.request('GET', `${PATH}/secret`, { params: { id } });
-  await session.show(found, found.secret);
+  await session.show(found, found.secrets[0]!.secret);
 }
 
 const turn = (verb: 'pause' | 'resume' | 'enable') => async (session: Session, id: string) => {
