@@ -2,6 +2,9 @@ import type { MillraceClient } from '../../support/client.js';
 import { badInputStory } from './bad-input.js';
 import { batchJobsStory } from './batch-jobs.js';
 import { commandLineStory } from './command-line.js';
+import { clientOutboxStory } from './client-outbox.js';
+import { clientWebhooksStory } from './client-webhooks.js';
+import { clientWorkersStory } from './client-workers.js';
 import { clientStory } from './client.js';
 import { commandsStory } from './commands.js';
 import { everyKindStory } from './every-kind.js';
@@ -58,6 +61,9 @@ export const stories: readonly Story[] = [
   badInputStory,
   batchJobsStory,
   commandLineStory,
+  clientOutboxStory,
+  clientWebhooksStory,
+  clientWorkersStory,
   clientStory,
   filesStory,
   publishingStory,
