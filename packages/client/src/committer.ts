@@ -32,6 +32,7 @@ export class Committer {
 
   /** Notes that everything up to the cursor is handled. */
   advance(cursor: string): void {
+    if (this.finished) return;
     this.handled = cursor;
     this.running ??= this.run().catch((error) => void (this.failure = error));
   }
@@ -45,7 +46,9 @@ export class Committer {
     this.leaving.abort();
     if (this.running) await within(LAST_COMMIT_MS, this.limit, this.running);
     if (this.failure)
-      warn(`The last commit of "${this.id}" failed, so events may come again: ${messageOf(this.failure)}`);
+      warn(
+        `The last commit of "${this.id}" failed, so events may come again: ${messageOf(this.failure)}`,
+      );
   }
 
   private async run(): Promise<void> {

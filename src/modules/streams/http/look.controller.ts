@@ -39,7 +39,8 @@ export class LookQueryParameters extends PageQuery {
   readonly from?: string;
 
   @OptionalText(MAX_TEXT, {
-    description: 'Where to stop, exclusive, in the forms of `from`. Without it, a stream follows the topic.',
+    description:
+      'Where to stop, exclusive, in the forms of `from`. Without it, a stream follows the topic.',
   })
   readonly to?: string;
 

@@ -24,7 +24,12 @@ export class StreamResponder {
    * Sends a reader's items until it or the connection ends, and then stops the reader.
    * @param name of the subscription or topic, for the log
    */
-  async respond(reply: FastifyReply, kind: 'sse' | 'ndjson', reader: Reader | TopicReader, name: string): Promise<void> {
+  async respond(
+    reply: FastifyReply,
+    kind: 'sse' | 'ndjson',
+    reader: Reader | TopicReader,
+    name: string,
+  ): Promise<void> {
     reply.hijack();
     this.vanishedClients.watch(reply.request.socket);
     try {

@@ -20,7 +20,8 @@ export async function pullItems(
     const waitMs = deadline - performance.now();
     const stopped = reader.ended !== undefined || options.signal?.aborted === true;
     const over = stopped || waitMs <= 0 || (options.storedOnly === true && more === 'none');
-    if (items.length > 0 || over) return { items, left, cursor: reader.cursor, ended: reader.ended };
+    if (items.length > 0 || over)
+      return { items, left, cursor: reader.cursor, ended: reader.ended };
     if (more === 'now') await yieldToOthers();
     else await wakeUp.wait(waitMs, options.signal);
   }

@@ -3,12 +3,26 @@ import { Logger } from '@nestjs/common';
 import { messageOf } from '../../../common/errors/message-of.js';
 import { WakeUp } from '../../../common/wake-up.js';
 import type { EventLog, LogRecord } from '../../../kafka/log/event-log.js';
-import { reconcile, type Gap, type LogState, type Reconciled } from '../../../kafka/log/position.js';
+import {
+  reconcile,
+  type Gap,
+  type LogState,
+  type Reconciled,
+} from '../../../kafka/log/position.js';
 import { encodeRange, type Stretch } from '../domain/topic-range.js';
 import type { LookedTopic } from './look-start.js';
 import { PartitionSource, type SourceOwner } from './partition-source.js';
 import { pullItems, type Collected } from './pull-items.js';
-import type { ControlItem, EndReason, EventItem, ItemReader, Pulled, PullOptions, ReaderItem, Room } from './reader-items.js';
+import type {
+  ControlItem,
+  EndReason,
+  EventItem,
+  ItemReader,
+  Pulled,
+  PullOptions,
+  ReaderItem,
+  Room,
+} from './reader-items.js';
 import { SourceSet } from './source-set.js';
 import { sliceLimits, type StreamLimits } from './stream-limits.js';
 
@@ -102,7 +116,10 @@ export class TopicReader implements ItemReader, SourceOwner {
     this.logger.warn(`${name}: partition ${partition} cannot be read yet: ${messageOf(error)}`);
   }
 
-  async onLost(source: PartitionSource, log: LogState | undefined): Promise<Reconciled | undefined> {
+  async onLost(
+    source: PartitionSource,
+    log: LogState | undefined,
+  ): Promise<Reconciled | undefined> {
     if (log !== undefined) return reconcile(source.position, log);
     this.end('deleted');
     return undefined;
@@ -118,7 +135,11 @@ export class TopicReader implements ItemReader, SourceOwner {
   private remaining(): readonly Stretch[] {
     const stretches: Stretch[] = [];
     for (const { source, to } of this.parts.values())
-      stretches.push({ partition: source.partition, from: Math.min(source.position.offset, to), to });
+      stretches.push({
+        partition: source.partition,
+        from: Math.min(source.position.offset, to),
+        to,
+      });
     return stretches;
   }
 
