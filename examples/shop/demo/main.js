@@ -1,15 +1,13 @@
 /** `npm run demo -- shop [--stay]`: see ../README.md. */
-import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { bundlePackages } from '../../../scripts/bundle-packages.mjs';
 import { getReadyToRun } from '../../../scripts/ready-to-run.mjs';
 import { Customers } from './customers.js';
 import { badDay } from './story.js';
 
 console.log('Starting Millrace, a Postgres for the shop, and six services.');
 await getReadyToRun();
-const packages = join(import.meta.dirname, '../../../scripts/packages.mjs');
-execFileSync(process.execPath, [packages, '--build']);
+await bundlePackages();
 // This module imports the client, which did not exist before the build.
 const { Shop } = await import('./shop.js');
 
