@@ -4,6 +4,7 @@ import { batchJobsStory } from './batch-jobs.js';
 import { clientOutboxStory } from './client-outbox.js';
 import { clientWebhooksStory } from './client-webhooks.js';
 import { clientWorkersStory } from './client-workers.js';
+import { commandLineStory } from './command-line.js';
 import { clientStory } from './client.js';
 import { commandsStory } from './commands.js';
 import { everyKindStory } from './every-kind.js';
@@ -62,6 +63,7 @@ export const stories: readonly Story[] = [
   clientOutboxStory,
   clientWebhooksStory,
   clientWorkersStory,
+  commandLineStory,
   clientStory,
   filesStory,
   publishingStory,

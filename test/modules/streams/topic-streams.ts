@@ -6,7 +6,8 @@ import { expire } from '../../support/expire.js';
 import { envelopes, SseConnection, type SseMessage } from '../../support/sse.js';
 import type { StreamsApp } from './streams-app.js';
 
-const kafka = () => new Kafka({ brokers: [process.env['MILLRACE_TEST_KAFKA']!], logLevel: logLevel.NOTHING });
+const kafka = () =>
+  new Kafka({ brokers: [process.env['MILLRACE_TEST_KAFKA']!], logLevel: logLevel.NOTHING });
 
 async function storeAt(topic: string, times: readonly string[]): Promise<void> {
   const producer = kafka().producer({ createPartitioner: Partitioners.DefaultPartitioner });
@@ -19,7 +20,8 @@ async function storeAt(topic: string, times: readonly string[]): Promise<void> {
 async function rest(connection: SseConnection) {
   const all: SseMessage[] = [];
   for (let next = await connection.next(); next; next = await connection.next()) all.push(next);
-  const named = (name?: string) => all.filter(({ event }) => event === name).map(({ data }) => JSON.parse(data!));
+  const named = (name?: string) =>
+    all.filter(({ event }) => event === name).map(({ data }) => JSON.parse(data!));
   const offsets = named().map(({ offset }) => offset);
   return { offsets, gaps: named('gap'), end: named('end')[0]?.reason, cursor: all.at(-1)?.id };
 }
@@ -49,29 +51,37 @@ export function topicStreamTests(app: () => StreamsApp): void {
       expect(resumed).toMatchObject({ offsets: [1, 2], end: 'complete' });
       const again = await read(topic, '', { lastEventId: resumed.cursor });
       expect(again).toMatchObject({ offsets: [], end: 'complete' });
-      await expect(open(await topicOf(3), '', { lastEventId: event!.id })).rejects.toThrow('CURSOR_INVALID');
+      await expect(open(await topicOf(3), '', { lastEventId: event!.id })).rejects.toThrow(
+        'CURSOR_INVALID',
+      );
     });
 
     it('has each event in one range of time, even if the times are out of order', async () => {
       const topic = await topicOf(0);
       await storeAt(topic, [9, 5, 7, 4].map(hoursAgo));
-      const ranges = [10, 8, 6, 4].map((hours) => `from=${hoursAgo(hours)}&to=${hoursAgo(hours - 2)}`);
+      const ranges = [10, 8, 6, 4].map(
+        (hours) => `from=${hoursAgo(hours)}&to=${hoursAgo(hours - 2)}`,
+      );
       const parts = await Promise.all(ranges.map((range) => read(topic, range)));
       expect(parts.map(({ offsets }) => offsets)).toEqual([[0], [], [1, 2], [3]]);
-      expect(await app().client.must('GET', `/v1/topics/${topic}/events?${ranges[2]}`)).toMatchObject({
+      expect(
+        await app().client.must('GET', `/v1/topics/${topic}/events?${ranges[2]}`),
+      ).toMatchObject({
         data: [{ storedAt: hoursAgo(5) }, { storedAt: hoursAgo(7) }],
         nextCursor: null,
       });
     });
 
-    it.each([
-      [`to=${hoursAgo(-24)}`, 'in the future'],
-      [`from=${hoursAgo(1)}&to=${hoursAgo(2)}`, 'not be before'],
-      ['to=offset:0:1', 'has no offset 1'],
-      ['to=soon', '`to` must be'],
-      ['partition=1', 'no partition 1'],
-      ['cursor=t1', 'CURSOR_INVALID'],
-    ].map(([query, message]) => ({ query, message })))('rejects a bad range: $message', async ({ query, message }) => {
+    it.each(
+      [
+        [`to=${hoursAgo(-24)}`, 'in the future'],
+        [`from=${hoursAgo(1)}&to=${hoursAgo(2)}`, 'not be before'],
+        ['to=offset:0:1', 'has no offset 1'],
+        ['to=soon', '`to` must be'],
+        ['partition=1', 'no partition 1'],
+        ['cursor=t1', 'CURSOR_INVALID'],
+      ].map(([query, message]) => ({ query, message })),
+    )('rejects a bad range: $message', async ({ query, message }) => {
       await expect(open(await topicOf(0), query)).rejects.toThrow(message);
     });
 
@@ -84,7 +94,10 @@ export function topicStreamTests(app: () => StreamsApp): void {
         end: 'complete',
       });
       const since = (from: string) => read(topic, `from=${from}&to=latest`);
-      expect(await since(hoursAgo(1_000))).toMatchObject({ offsets: [3, 4], gaps: [{ toOffset: 3 }] });
+      expect(await since(hoursAgo(1_000))).toMatchObject({
+        offsets: [3, 4],
+        gaps: [{ toOffset: 3 }],
+      });
       expect(await since(hoursAgo(1))).toMatchObject({ offsets: [3, 4], gaps: [] });
       expect(await since('earliest')).toMatchObject({ offsets: [3, 4], gaps: [] });
     });
@@ -93,7 +106,10 @@ export function topicStreamTests(app: () => StreamsApp): void {
       const topic = await topicOf(1);
       const { key, revoke } = app().createKey({ tenant: 'blue' });
       const reader = await open(topic, '', { key });
-      await app().publish(topic, ['red', 'blue'].map((id) => ({ id, tenant: id })));
+      await app().publish(
+        topic,
+        ['red', 'blue'].map((id) => ({ id, tenant: id })),
+      );
       expect(envelopes(await reader.events(1))[0]!.event.id).toBe('blue');
       revoke();
       expect(await rest(reader)).toMatchObject({ offsets: [], end: 'revoked' });
@@ -121,10 +137,13 @@ export function topicStreamTests(app: () => StreamsApp): void {
 
     it('counts as a reader while it is open', async () => {
       const counts = (wanted: number) =>
-        eventually(async () => app().get(Readers).count, (count) => count === wanted);
+        eventually(
+          async () => app().app.get(Readers, { strict: false }).count,
+          (count) => count === wanted,
+        );
       await counts(0);
       const reader = await open(await topicOf(0));
-      expect(app().get(Readers).count).toBe(1);
+      expect(app().app.get(Readers, { strict: false }).count).toBe(1);
       reader.close();
       await counts(0);
     });

@@ -3,7 +3,12 @@ import { Inject, Injectable } from '@nestjs/common';
 import { CLOCK, type Clock } from '../../../common/clock.js';
 import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
 import { parseFrom, type From } from '../domain/from.js';
-import { CursorInvalid, FromInvalid, ParameterInvalid, RangeNotOver } from '../domain/streams.errors.js';
+import {
+  CursorInvalid,
+  FromInvalid,
+  ParameterInvalid,
+  RangeNotOver,
+} from '../domain/streams.errors.js';
 import { decodeRange, type Stretch } from '../domain/topic-range.js';
 import type { LookedTopic, LookWhere } from './look-start.js';
 import { offsetsAt, requireOffsets, type Offsets } from './offsets-at.js';
@@ -33,7 +38,8 @@ export class RangeStart {
     const to = where.to === undefined ? undefined : parseFrom(where.to, only, 'to');
     if (from.kind === 'time' && to?.kind === 'time' && to.timestamp < from.timestamp)
       throw new FromInvalid('`to` must not be before `from`.');
-    for (const place of [from, to]) if (place?.kind === 'offsets') requireOffsets(place.offsets, ends);
+    for (const place of [from, to])
+      if (place?.kind === 'offsets') requireOffsets(place.offsets, ends);
     const first = await this.first(name, from);
     const last = to && (await this.last(name, to, ends));
     return (only === undefined ? [...ends.keys()] : [only]).map((partition) => {

@@ -106,9 +106,9 @@ export class Readers implements OnModuleDestroy {
   async stop(reader: Reader | TopicReader): Promise<void> {
     reader.end('closed');
     if (reader instanceof TopicReader) {
- this.ofTopics.delete(reader);
- return;
- }
+      this.ofTopics.delete(reader);
+      return;
+    }
     this.open.delete(reader);
     this.watchers.leave(reader);
     await this.keeper.leave(reader);
@@ -174,8 +174,8 @@ export class Readers implements OnModuleDestroy {
   }
 
   private isRevoked(keyUid: string): boolean {
- return keyUid !== ADMIN.keyUid && this.keys.get(keyUid) === undefined;
- }
+    return keyUid !== ADMIN.keyUid && this.keys.get(keyUid) === undefined;
+  }
 
   private onSubscription(uid: string, state: SubscriptionState | undefined): void {
     for (const reader of this.open) {
@@ -187,6 +187,7 @@ export class Readers implements OnModuleDestroy {
 
   private onKey(uid: string, key: KeyState | undefined): void {
     if (key !== undefined) return;
-    for (const reader of [...this.open, ...this.ofTopics]) if (reader.keyUid === uid) reader.end('revoked');
+    for (const reader of [...this.open, ...this.ofTopics])
+      if (reader.keyUid === uid) reader.end('revoked');
   }
 }
