@@ -8,10 +8,13 @@ const { faultsOf } = (await import(join(SHOP, 'demo/faults.js'))) as {
 };
 
 describe('the guide', () => {
-  it.each(readdirSync(SHOP).filter((name) => /\.(js|html)$/.test(name)))("shows the shop's %s as it is", (name) => {
-    const lastVersion = read('../../docs/guide.md').split(`test: file ${name} `).at(-1)!;
-    expect(/```\w+\n(.*?)```/s.exec(lastVersion)?.[1]).toBe(read(name));
-  });
+  it.each(readdirSync(SHOP).filter((name) => /\.(js|html)$/.test(name)))(
+    "shows the shop's %s as it is",
+    (name) => {
+      const lastVersion = read('../../docs/guide.md').split(`test: file ${name} `).at(-1)!;
+      expect(/```\w+\n(.*?)```/s.exec(lastVersion)?.[1]).toBe(read(name));
+    },
+  );
 });
 
 describe("the shop demo's check", () => {

@@ -9,11 +9,15 @@ describeOnce('the shop demo', () => {
   let demo: ReturnType<typeof startShopDemo> | undefined;
   afterEach(() => demo?.stop());
 
-  it('writes orders with node-rdkafka if that is installed', async () => {
-    demo = startShopDemo([], { NODE_PATH: dirname(madeReady('MILLRACE_CLIENTS_LIBRDKAFKA')) });
-    const output = await demo.outputUpTo(ALL_WELL);
-    expect(output).toContain('straight into Kafka with node-rdkafka');
-    expect(output).toContain(ALL_WELL);
-    expect(await demo.exitCode).toBe(0);
-  }, DEMO_TIMEOUT_MS);
+  it(
+    'writes orders with node-rdkafka if that is installed',
+    async () => {
+      demo = startShopDemo([], { NODE_PATH: dirname(madeReady('MILLRACE_CLIENTS_LIBRDKAFKA')) });
+      const output = await demo.outputUpTo(ALL_WELL);
+      expect(output).toContain('straight into Kafka with node-rdkafka');
+      expect(output).toContain(ALL_WELL);
+      expect(await demo.exitCode).toBe(0);
+    },
+    DEMO_TIMEOUT_MS,
+  );
 });

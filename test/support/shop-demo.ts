@@ -15,13 +15,19 @@ export function livingProcesses() {
     .split('\n')
     .map((line) => line.trim().split(/\s+/))
     .filter(([, , state]) => !state!.startsWith('Z'))
-    .map(([pid, parent, ...rest]) => ({ pid: Number(pid), parent: Number(parent), command: rest.join(' ') }));
+    .map(([pid, parent, ...rest]) => ({
+      pid: Number(pid),
+      parent: Number(parent),
+      command: rest.join(' '),
+    }));
 }
 
 /** Starts the program behind `npm run demo -- shop`. `stop` presses Ctrl-C and returns the exit code. */
 export function startShopDemo(args: readonly string[] = [], env: NodeJS.ProcessEnv = {}) {
   const script = join(import.meta.dirname, '../../scripts/demo.mjs');
-  const child = spawn(process.execPath, [script, 'shop', ...args], { env: { ...process.env, ...env } });
+  const child = spawn(process.execPath, [script, 'shop', ...args], {
+    env: { ...process.env, ...env },
+  });
   let output = '';
   let hasEnded = false;
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
@@ -33,7 +39,11 @@ export function startShopDemo(args: readonly string[] = [], env: NodeJS.ProcessE
     exitCode,
     /** Returns the output once it contains `text`, or the demo has ended. */
     outputUpTo: (text: string) =>
-      eventually(() => output, () => hasEnded || output.includes(text), DEMO_TIMEOUT_MS / 1000),
+      eventually(
+        () => output,
+        () => hasEnded || output.includes(text),
+        DEMO_TIMEOUT_MS / 1000,
+      ),
     descendants() {
       const all = livingProcesses();
       const below = (pid: number): typeof all =>

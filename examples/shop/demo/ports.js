@@ -3,7 +3,9 @@ import { createServer } from 'node:net';
 
 const isFree = (port) =>
   new Promise((resolve, reject) => {
-    const server = createServer().listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+    const server = createServer().listen(port, '127.0.0.1', () =>
+      server.close(() => resolve(true)),
+    );
     server.on('error', (error) => (error.code === 'EADDRINUSE' ? resolve(false) : reject(error)));
   });
 

@@ -44,7 +44,9 @@ export class Program {
 
   /** The second words of the lines that begin with `verb`: "paid 7" gives "7". */
   printed(verb) {
-    return this.lines.filter((line) => line.startsWith(`${verb} `)).map((line) => line.split(' ')[1]);
+    return this.lines
+      .filter((line) => line.startsWith(`${verb} `))
+      .map((line) => line.split(' ')[1]);
   }
 
   /** The end of its output, to explain a failure. */

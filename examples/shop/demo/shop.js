@@ -47,7 +47,8 @@ export class Shop {
   url = (name) => `http://127.0.0.1:${this.#ports[name]}`;
 
   /** Calls Millrace with the admin key. */
-  request = (method, path, body) => this.#admin.request(method, path, { body, signal: this.run.signal });
+  request = (method, path, body) =>
+    this.#admin.request(method, path, { body, signal: this.run.signal });
 
   /** Returns the rows of one statement in a service's database. */
   async query(database, sql) {

@@ -38,7 +38,10 @@ async function replay(shop) {
   await settle(shop, async () => {
     const { status } = await shop.request('GET', `/v1/operations/${id}`);
     if (status !== 'done') return [`The seek is ${status}.`];
-    const { backlog, delayed, deadLetters } = await shop.request('GET', '/v1/queues/payments/stats');
+    const { backlog, delayed, deadLetters } = await shop.request(
+      'GET',
+      '/v1/queues/payments/stats',
+    );
     return backlog + delayed + deadLetters === 0 ? [] : ['Payments has unfinished messages.'];
   });
 }
