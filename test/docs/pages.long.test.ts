@@ -1,8 +1,9 @@
-import { spawnSync } from 'node:child_process';
+import { execSync, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 import { fileReaders, hasPython } from '../kafka/cached-tools.mjs';
-import { readPages, type Block } from './support/blocks.js';
+import { readPages, ROOT, type Block } from './support/blocks.js';
 import { runPage } from './support/run-page.js';
 
 const PAGE_MS = 600_000;
@@ -18,6 +19,13 @@ async function variablesFor(blocks: readonly Block[]): Promise<Record<string, st
   const python = usesPython ? [join(await fileReaders(), 'bin')] : [];
   return { PATH: [...python, process.env['PATH']].join(delimiter) };
 }
+
+// `npm start` bundles in the background. Most pages end earlier, so each would start slowly.
+beforeAll(() => {
+  const manifest = readFileSync(join(ROOT, 'package.json'), 'utf8');
+  const { scripts } = JSON.parse(manifest) as { scripts: { start: string } };
+  execSync(scripts.start.replace('start.mjs', 'bundle.mjs'), { cwd: ROOT });
+});
 
 describe.each(readPages())('$path', ({ blocks }) => {
   const runnable = blocks.filter(canRun);
