@@ -25,15 +25,20 @@ beforeAll(() => {
   const manifest = readFileSync(join(ROOT, 'package.json'), 'utf8');
   const { scripts } = JSON.parse(manifest) as { scripts: { start: string } };
   execSync(scripts.start.replace('start.mjs', 'bundle.mjs'), { cwd: ROOT });
-});
+}, PAGE_MS);
 
 describe.each(readPages())('$path', ({ blocks }) => {
   const runnable = blocks.filter(canRun);
 
-  it('works as written', async () => {
-    await expect(runPage(runnable, await variablesFor(runnable))).resolves.toBeUndefined();
-  }, PAGE_MS);
+  it(
+    'works as written',
+    async () => {
+      await expect(runPage(runnable, await variablesFor(runnable))).resolves.toBeUndefined();
+    },
+    PAGE_MS,
+  );
 
   for (const { place, notes } of blocks.filter((block) => !runnable.includes(block)))
+    // oxlint-disable-next-line jest/no-disabled-tests, jest/expect-expect -- it reports a missing program
     it.skip(`${place} needs ${notes['needs']}`, () => undefined);
 });

@@ -4,7 +4,10 @@ import { runPage } from './support/run-page.js';
 const block = (code: string, notes = '', language = 'sh'): string =>
   `<!-- test: ${notes} -->\n\n~~~${language}\n${code}\n~~~\n`;
 const run = (page: string) => runPage(blocksIn('page.md', page));
-const server = block('PORT=3000 node "$DOCS/fixtures/receiver.mjs"', 'background server; prints listening');
+const server = block(
+  'PORT=3000 node "$DOCS/fixtures/receiver.mjs"',
+  'background server; prints listening',
+);
 const answer = block(`echo '{"data":[{"id":1}]}'`);
 
 describe('the runner of pages', () => {
@@ -26,7 +29,11 @@ describe('the runner of pages', () => {
     ['a missing field', answer + block('{"data":[{"uid":1}]}', 'output', 'json'), 'page.md:1\n'],
     ['another type', answer + block('{"data":[{"id":"1"}]}', 'output', 'json'), 'page.md:1\n'],
     ['an ignored HTTP error', server + block('echo "$(curl -s 127.0.0.1:3000)"'), 'out of order'],
-    ['a service that died', block('false', 'background a') + block('is_running a', 'retry; fails'), 'a failed'],
+    [
+      'a service that died',
+      block('false', 'background a') + block('is_running a', 'retry; fails'),
+      'a failed',
+    ],
   ])('detects %s', async (_, page, message) => {
     await expect(run(page)).rejects.toThrow(message);
   });

@@ -60,7 +60,9 @@ export class Session {
   /** The last output of all commands, to explain a failure. */
   report(): string {
     const logs = fs.readdirSync(this.folder).filter((name) => name.endsWith('.log'));
-    return ['output', ...logs].map((name) => `[${name}]\n${this.read(name).slice(-1500)}`).join('\n');
+    return ['output', ...logs]
+      .map((name) => `[${name}]\n${this.read(name).slice(-1500)}`)
+      .join('\n');
   }
 
   /** Ends all processes, and removes the folder. */
