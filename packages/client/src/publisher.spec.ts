@@ -44,7 +44,9 @@ describe('publish', () => {
     const call = millrace.publish('t', { data });
     data.n = 2;
     const [stored] = await finish([call]);
-    expect(sent).toMatchObject(Array(4).fill([{ id: stored!.id, data: { n: 1 } }]));
+    expect(sent).toMatchObject(
+      Array.from({ length: 4 }, () => [{ id: stored!.id, data: { n: 1 } }]),
+    );
     expect(retries.map(({ attempt }) => attempt)).toEqual([1, 2, 3]);
   });
 
