@@ -67,27 +67,30 @@ async function changeOrders(): Promise<() => Promise<unknown>> {
   await box.setup();
   const stop = new AbortController();
   const writers = [1, 2, 3].map(async () => {
-    for (let turn = 0; !stop.signal.aborted; turn += 1)
-      await shop.transaction(async (manager) => {
+    for (let turn = 0; !stop.signal.aborted; turn += 1) {
+// A slow machine must not build up a backlog that outlasts the test.
+if ((await written()) - (await handled()) > 60) await sleep(100);
+else       await shop.transaction(async (manager) => {
         const [{ key, version }] = await manager.query(
           'INSERT INTO orders VALUES ($1, 1) ON CONFLICT (key) DO UPDATE SET version = orders.version + 1 RETURNING *',
           [turn % KEYS],
         );
         await box.add(manager, 'orders', { key, data: version });
         await sleep(Math.random() * 100);
-      });
+      });}
   });
   return () => Promise.all([stop.abort(), ...writers]);
 }
 
 const numberOf = async (sql: string) => Number((await shop.query(`SELECT (${sql}) n`))[0].n);
+const handled = () => numberOf('SELECT count(*) FROM handled');
 const written = () => numberOf('SELECT sum(version) FROM orders');
 
 /** Waits until as many events are handled as are committed now, and some more. */
 async function catchUp(more = 20): Promise<void> {
   const wanted = (await written()) + more;
   await eventually(
-    () => numberOf('SELECT count(*) FROM handled'),
+    handled,
     (count) => count >= wanted,
     120,
   );
@@ -111,8 +114,7 @@ it('outbox and worker keep every event in order through kills, a freeze and outa
   await millrace.start();
   await catchUp();
   await postgres.goAway('refuses');
-  const before = await written();
-  await eventually(written, (count) => count > before + 50);
+  await eventually(async () => (await written()) - (await handled()), (backlog) => backlog > 60);
   await postgres.comeBack('refuses');
   await stopChanges();
   await catchUp(0);

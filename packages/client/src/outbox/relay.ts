@@ -89,7 +89,8 @@ export async function relay(
   const { signal, pollSeconds = 0.2, leaseSeconds = 10, onError = logError } = options;
   requireThat(pollSeconds > 0 && leaseSeconds > 0, 'Set pollSeconds and leaseSeconds above 0.');
   const name = crypto.randomUUID();
-  for (let failures = 0; !signal?.aborted;) {
+  for (let failures = 0; ;) {
+if (signal?.aborted) break;
     try {
       const rows = rowsOf(await database.query(TAKE, [name, leaseSeconds]));
       const round = await publishAll(millrace, rows, leaseSeconds * 1000, signal);

@@ -27,7 +27,7 @@ export class Reporter {
 
   constructor(
     private readonly connection: Connection,
-    private readonly queue: Pick<Call, 'params' | 'signal' | 'timeoutMs'>,
+    private readonly queue: Pick<Call, 'params' | 'signal'>,
   ) {}
 
   /**
@@ -72,7 +72,9 @@ export class Reporter {
   private async attempt({ verb, ...fields }: Report, batch: Pending[]): Promise<void> {
     const sentAt = performance.now();
     const body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
-    const call = { ...this.queue, method: 'POST', path: `/v1/queues/{id}/${verb}`, body };
+    // A silent connection must leave time for another extension within the lease.
+    const timeoutMs = 'leaseSeconds' in fields ? Math.max(2, fields.leaseSeconds / 3) * 1000 : 10_000;
+    const call = { ...this.queue, method: 'POST', path: `/v1/queues/{id}/${verb}`, body, timeoutMs };
     let again: unknown;
     const { results } = await this.connection.attempt<Results>(call).catch((error) => {
       if (!error.problem?.results) throw error;

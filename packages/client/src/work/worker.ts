@@ -32,10 +32,8 @@ export class Worker<Data> {
     private readonly options: WorkOptions,
   ) {
     this.leaseSeconds = options.leaseSeconds ?? 30;
-    // A silent connection must leave time for another attempt within the lease.
-    const timeoutMs = Math.min(30, Math.max(2, this.leaseSeconds / 3)) * 1000;
     const { signal } = this.stopped;
-    this.reporter = new Reporter(connection, { params: { id }, signal, timeoutMs });
+    this.reporter = new Reporter(connection, { params: { id }, signal });
   }
 
   /** Works until the signal or a lasting error, and then finishes its messages. */
