@@ -68,16 +68,18 @@ async function changeOrders(): Promise<() => Promise<unknown>> {
   const stop = new AbortController();
   const writers = [1, 2, 3].map(async () => {
     for (let turn = 0; !stop.signal.aborted; turn += 1) {
-// A slow machine must not build up a backlog that outlasts the test.
-if ((await written()) - (await handled()) > 60) await sleep(100);
-else       await shop.transaction(async (manager) => {
-        const [{ key, version }] = await manager.query(
-          'INSERT INTO orders VALUES ($1, 1) ON CONFLICT (key) DO UPDATE SET version = orders.version + 1 RETURNING *',
-          [turn % KEYS],
-        );
-        await box.add(manager, 'orders', { key, data: version });
-        await sleep(Math.random() * 100);
-      });}
+      // A slow machine must not build up a backlog that outlasts the test.
+      if ((await written()) - (await handled()) > 60) await sleep(100);
+      else
+        await shop.transaction(async (manager) => {
+          const [{ key, version }] = await manager.query(
+            'INSERT INTO orders VALUES ($1, 1) ON CONFLICT (key) DO UPDATE SET version = orders.version + 1 RETURNING *',
+            [turn % KEYS],
+          );
+          await box.add(manager, 'orders', { key, data: version });
+          await sleep(Math.random() * 100);
+        });
+    }
   });
   return () => Promise.all([stop.abort(), ...writers]);
 }
@@ -89,11 +91,7 @@ const written = () => numberOf('SELECT sum(version) FROM orders');
 /** Waits until as many events are handled as are committed now, and some more. */
 async function catchUp(more = 20): Promise<void> {
   const wanted = (await written()) + more;
-  await eventually(
-    handled,
-    (count) => count >= wanted,
-    120,
-  );
+  await eventually(handled, (count) => count >= wanted, 120);
 }
 
 it('outbox and worker keep every event in order through kills, a freeze and outages', async () => {
@@ -114,14 +112,17 @@ it('outbox and worker keep every event in order through kills, a freeze and outa
   await millrace.start();
   await catchUp();
   await postgres.goAway('refuses');
-  await eventually(async () => (await written()) - (await handled()), (backlog) => backlog > 60);
+  await eventually(
+    async () => (await written()) - (await handled()),
+    (backlog) => backlog > 60,
+  );
   await postgres.comeBack('refuses');
   await stopChanges();
   await catchUp(0);
 
   for (const service of services) service.kill('SIGTERM');
   const codes = await eventually(
-    () => services.map(({ exitCode }) => exitCode),
+    () => services.map(({ exitCode, signalCode }) => exitCode ?? signalCode),
     (all) => !all.includes(null),
   );
   expect(codes).toEqual([0, 0]);

@@ -90,7 +90,7 @@ export async function relay(
   requireThat(pollSeconds > 0 && leaseSeconds > 0, 'Set pollSeconds and leaseSeconds above 0.');
   const name = crypto.randomUUID();
   for (let failures = 0; ;) {
-if (signal?.aborted) break;
+    if (signal?.aborted) break;
     try {
       const rows = rowsOf(await database.query(TAKE, [name, leaseSeconds]));
       const round = await publishAll(millrace, rows, leaseSeconds * 1000, signal);

@@ -73,8 +73,15 @@ export class Reporter {
     const sentAt = performance.now();
     const body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
     // A silent connection must leave time for another extension within the lease.
-    const timeoutMs = 'leaseSeconds' in fields ? Math.max(2, fields.leaseSeconds / 3) * 1000 : 10_000;
-    const call = { ...this.queue, method: 'POST', path: `/v1/queues/{id}/${verb}`, body, timeoutMs };
+    const timeoutMs =
+      'leaseSeconds' in fields ? Math.max(2, fields.leaseSeconds / 3) * 1000 : 10_000;
+    const call = {
+      ...this.queue,
+      method: 'POST',
+      path: `/v1/queues/{id}/${verb}`,
+      body,
+      timeoutMs,
+    };
     let again: unknown;
     const { results } = await this.connection.attempt<Results>(call).catch((error) => {
       if (!error.problem?.results) throw error;
