@@ -9,13 +9,18 @@ import { Pool } from 'pg';
 const expected = () => {};
 
 async function connect(driver, url) {
-  if (driver === 'pg') return new Pool({ connectionString: url }).on('error', expected);
+  const extra = { query_timeout: 10_000, connectionTimeoutMillis: 10_000 };
+  if (driver === 'pg') return new Pool({ connectionString: url, ...extra }).on('error', expected);
   const { DataSource } = await import('typeorm');
-  return new DataSource({ type: 'postgres', url }).initialize();
+  return new DataSource({ type: 'postgres', url, extra }).initialize();
 }
 
 const stop = new AbortController();
-process.once('SIGTERM', () => stop.abort());
+process.once('SIGTERM', () => {
+  stop.abort();
+  const explain = () => process.stderr.write(`Still open: ${process.getActiveResourcesInfo()}\n`);
+  setTimeout(explain, 45_000).unref();
+});
 const database = await connect(process.argv[2], process.env.DATABASE_URL);
 const millrace = new Millrace({ onRetry: expected });
 const options = { signal: stop.signal, leaseSeconds: 2, onError: expected };
