@@ -43,10 +43,17 @@ export function envelopeOf(event: CloudEvent, place: EventPlace, members = ''): 
 const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
 
+/** The records of a batch share their time, and formatting a time is slow. */
+let lastStored = { ms: Number.NaN, member: '' };
+
+function storedAtMember(ms: number): string {
+  if (ms !== lastStored.ms) lastStored = { ms, member: `"storedAt":${JSON.stringify(recordTime(ms) ?? null)},` };
+  return lastStored.member;
+}
+
 /** `storedAt`, and `dataText` if the payload is JSON whose line breaks the envelope replaces. */
 function storedMembers({ data }: CloudEvent, storedAtMs: number): string {
-  const time = recordTime(storedAtMs);
-  const storedAt = `"storedAt":${time === undefined ? null : `"${time}"`},`;
+  const storedAt = storedAtMember(storedAtMs);
   if (data?.judgeKind() !== 'json') return storedAt;
   const { bytes } = data;
   if (!bytes.includes(LINE_FEED) && !bytes.includes(CARRIAGE_RETURN)) return storedAt;

@@ -43,13 +43,18 @@ async function publish(
   json: string | undefined,
   attributes: NewEvent,
 ) {
-  if (json !== undefined) return send(session, topic, [{ number: 1, text: json }], attributes);
+  if (json !== undefined) {
+ const lines = [{ number: 1, text: json }];
+ requireJson(lines);
+ return send(session, topic, lines, attributes);
+}
   if (session.host.stdin.isTTY)
     throw new Failure('usage', 'Give a JSON payload, or pipe lines of JSON in.');
   if (attributes.id !== undefined)
     throw new Failure('usage', '--id names one event. Give its payload as an argument.');
   for await (const lines of inputOf(session)) {
     const filled = lines.filter(({ text }) => text.trim() !== '');
+    requireJson(filled);
     await send(session, topic, filled, attributes).catch((error: unknown) => {
       session.note(`No line after line ${lines.at(-1)!.number} was sent.`);
       throw error;
@@ -88,7 +93,6 @@ const describe = ({ messageId, topic, partition, offset }: Published): string =>
   `Stored ${messageId} in ${topic}, partition ${partition}, offset ${offset}.`;
 
 async function send(session: Session, topic: string, lines: readonly Line[], attributes: NewEvent) {
-  requireJson(lines);
   const { client, signal } = session;
   // As bytes, so that long numbers keep their digits.
   const event = { ...attributes, extensions: { datacontenttype: 'application/json' } };

@@ -42,8 +42,7 @@ export const cursorHead = (cursor: Omit<Cursor, 'positions'>): string =>
 export const encodePosition = ({ partition, offset, epoch }: CursorPosition): string =>
   `${partition.toString(36)}.${offset.toString(36)}.${epoch.toString(36)}`;
 
-/** Parses a number of a cursor. @throws CursorInvalid */
-export function decodeNumber(text: string | undefined, max = Number.MAX_SAFE_INTEGER): number {
+function decodeNumber(text: string | undefined, max = Number.MAX_SAFE_INTEGER): number {
   const value = text !== undefined && NUMBER.test(text) ? Number.parseInt(text, 36) : Number.NaN;
   if (!(value <= max)) throw new CursorInvalid();
   return value;

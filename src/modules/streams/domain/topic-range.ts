@@ -1,4 +1,3 @@
-import { decodeNumber } from './cursor.js';
 import { CursorInvalid } from './streams.errors.js';
 
 /** Offsets of a partition, from `from` (inclusive) to `to` (exclusive; Infinity: no end). */
@@ -21,18 +20,14 @@ const VERSION = 't1';
 export function encodeRange({ topicId, stretches }: TopicRange): string {
   let text = `${VERSION}~${topicId}`;
   for (const { partition, from, to } of stretches)
-    text += `~${partition.toString(36)}.${from.toString(36)}.${to === Infinity ? '' : to.toString(36)}`;
+    text += `~${partition}.${from}.${to === Infinity ? '' : to}`;
   return text;
 }
 
 function decodeStretch(text: string): Stretch {
-  const [partition, from, to, ...rest] = text.split('.');
-  if (rest.length > 0) throw new CursorInvalid();
-  return {
-    partition: decodeNumber(partition),
-    from: decodeNumber(from),
-    to: to === '' ? Infinity : decodeNumber(to),
-  };
+  const [, partition, from, to] = /^(\d{1,6})\.(\d{1,15})\.(\d{0,15})$/.exec(text) ?? [];
+  if (partition === undefined) throw new CursorInvalid();
+  return { partition: Number(partition), from: Number(from), to: to ? Number(to) : Infinity };
 }
 
 /** Parses the text of `encodeRange`. @throws CursorInvalid for any other text */
