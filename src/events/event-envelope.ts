@@ -47,7 +47,8 @@ const CARRIAGE_RETURN = 13;
 let lastStored = { ms: Number.NaN, member: '' };
 
 function storedAtMember(ms: number): string {
-  if (ms !== lastStored.ms) lastStored = { ms, member: `"storedAt":${JSON.stringify(recordTime(ms) ?? null)},` };
+  if (ms !== lastStored.ms)
+    lastStored = { ms, member: `"storedAt":${JSON.stringify(recordTime(ms) ?? null)},` };
   return lastStored.member;
 }
 

@@ -44,10 +44,10 @@ async function publish(
   attributes: NewEvent,
 ) {
   if (json !== undefined) {
- const lines = [{ number: 1, text: json }];
- requireJson(lines);
- return send(session, topic, lines, attributes);
-}
+    const lines = [{ number: 1, text: json }];
+    requireJson(lines);
+    return send(session, topic, lines, attributes);
+  }
   if (session.host.stdin.isTTY)
     throw new Failure('usage', 'Give a JSON payload, or pipe lines of JSON in.');
   if (attributes.id !== undefined)
