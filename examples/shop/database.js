@@ -1,6 +1,6 @@
-import pg from 'pg';
+import { Pool } from 'pg';
 
-export const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+export const pool = new Pool({ connectionString: process.env.DATABASE_URL });
 // Without these listeners, a broken connection would end the process.
 pool.on('error', console.error);
 pool.on('connect', (client) => client.on('error', console.error));

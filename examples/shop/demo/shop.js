@@ -3,7 +3,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Millrace } from '@millrace/client';
-import pg from 'pg';
+import { Client } from 'pg';
 import { freePorts } from './ports.js';
 import { Program } from './program.js';
 import { wire } from './wiring.js';
@@ -52,7 +52,7 @@ export class Shop {
 
   /** Returns the rows of one statement in a service's database. */
   async query(database, sql) {
-    const client = new pg.Client(this.#databaseUrl(database));
+    const client = new Client(this.#databaseUrl(database));
     await client.connect();
     try {
       return (await client.query(sql)).rows;
