@@ -26,7 +26,8 @@ export function publishingStory(millrace: () => MillraceClient): void {
     it('accepts plain JSON and returns its place', async () => {
       const topic = await millrace().createTopic();
       const query = { type: 'order.paid', key: 'customer-7', id: 'a-1', source: '/shop' };
-      const published = await millrace().publish(topic, { total: 12.5 }, query);
+      const path = `/v1/topics/${topic}/events?${new URLSearchParams(query)}`;
+      const published = await millrace().must<Published>('POST', path, { json: { total: 12.5 } });
       expect(published).toMatchObject({ id: 'a-1', topic });
       const { events } = await readBack(topic, 1);
       expect(events[0]).toMatchObject({
