@@ -1,5 +1,5 @@
 import { connectionFailed, errorOf, MillraceError, unexpectedResponse, warn } from './errors.js';
-import { onAbort, sleep, within } from './signals.js';
+import { abortable, onAbort, sleep, within } from './signals.js';
 
 /** A failed attempt that the client is about to repeat. */
 export interface Retry {
@@ -124,7 +124,11 @@ export class Connection {
     const cancel = onAbort(call.signal, () => limit.abort());
     try {
       const body = this.open({ ...call, signal: limit.signal }).then((got) => this.bodyOf(got));
-      return (await within(call.timeoutMs ?? 30_000, limit, body)) as Result;
+      return (await within(
+        call.timeoutMs ?? 30_000,
+        limit,
+        abortable(body, limit.signal),
+      )) as Result;
     } catch (error) {
       call.signal?.throwIfAborted();
       throw connectionFailed(this.url, error);

@@ -1,6 +1,6 @@
 import type { Call, Connection } from './connection.js';
 import { connectionFailed, unexpectedResponse } from './errors.js';
-import { onAbort, within } from './signals.js';
+import { abortable, onAbort, within } from './signals.js';
 
 const NDJSON = 'application/x-ndjson';
 /** Millrace sends a heartbeat every 15 s. A connection that misses two is dead. */
@@ -38,18 +38,19 @@ export async function* readLines(
 }
 
 async function* linesOf(connection: Connection, call: Call, limit: AbortController) {
+  const inTime = <T>(work: Promise<T>): Promise<T> =>
+    within(SILENCE_MS, limit, abortable(work, limit.signal)).catch((error) => {
+      throw connectionFailed(connection.url, error);
+    });
   const request = { ...call, headers: { accept: NDJSON, ...call.headers }, signal: limit.signal };
-  const { body, headers, status } = await within(SILENCE_MS, limit, connection.open(request));
+  const { body, headers, status } = await inTime(connection.open(request));
   if (!body || !headers.get('content-type')?.startsWith(NDJSON))
     throw unexpectedResponse(connection.url, { status });
   const reader = body.getReader();
   const decoder = new TextDecoder();
   let rest = '';
   for (;;) {
-    limit.signal.throwIfAborted();
-    const { done, value } = await within(SILENCE_MS, limit, reader.read()).catch((error) => {
-      throw connectionFailed(connection.url, error);
-    });
+    const { done, value } = await inTime(reader.read());
     if (done) throw connectionFailed(connection.url, 'the server closed it');
     const lines = decoder.decode(value, { stream: true }).split('\n');
     lines[0] = rest + lines[0];

@@ -31,6 +31,14 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
+/** Awaits work that may ignore the signal. @throws the signal's reason as soon as it aborts */
+export function abortable<T>(work: Promise<T>, signal?: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const cancel = onAbort(signal, () => reject(signal!.reason));
+    void work.then(resolve, reject).then(cancel);
+  });
+}
+
 /** Awaits work that ends with the controller's signal, and aborts it if it takes too long. */
 export async function within<T>(ms: number, limit: AbortController, work: Promise<T>): Promise<T> {
   const timer = setTimeout(() => limit.abort(new Error(`no data for ${ms / 1000} s`)), ms);

@@ -3,7 +3,7 @@ import { obey, type Line, type ReadOptions } from './control.js';
 import { messageOf, MillraceError } from './errors.js';
 import type { Message } from './events.js';
 import { readLines } from './lines.js';
-import { onAbort } from './signals.js';
+import { abortable } from './signals.js';
 
 /** Options of `watch`. */
 export interface WatchOptions extends ReadOptions {
@@ -14,17 +14,11 @@ export interface WatchOptions extends ReadOptions {
 }
 
 async function tokenOf({ token, signal }: WatchOptions): Promise<string> {
-  let cancel: (() => void) | undefined;
   try {
-    return await new Promise<string>((resolve, reject) => {
-      cancel = onAbort(signal, reject);
-      Promise.resolve(token()).then(resolve, reject);
-    });
+    return await abortable(Promise.resolve(token()), signal);
   } catch (cause) {
     const message = `Getting a read token failed: ${messageOf(cause)}.`;
     throw new MillraceError('CLIENT.TOKEN_FAILED', message, { cause, transient: true });
-  } finally {
-    cancel?.();
   }
 }
 
