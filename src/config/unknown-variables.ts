@@ -1,5 +1,8 @@
 import type { Environment } from './variables.js';
 
+/** The client and the command line read these, often in the shell that starts Millrace. */
+const CLIENT_VARIABLES = new Set(['MILLRACE_URL', 'MILLRACE_API_KEY']);
+
 /** The Levenshtein distance between two names. */
 function editDistance(from: string, to: string): number {
   let previous = Array.from({ length: to.length + 1 }, (_, index) => index);
@@ -29,7 +32,7 @@ function nearest(name: string, known: readonly string[]): string | undefined {
 export function warnOfUnknownVariables(env: Environment, known: readonly string[]): string[] {
   return Object.keys(env)
     .filter((name) => name.startsWith('MILLRACE_') && !name.startsWith('MILLRACE_TEST_'))
-    .filter((name) => !known.includes(name))
+    .filter((name) => !known.includes(name) && !CLIENT_VARIABLES.has(name))
     .map((name) => {
       const meant = nearest(name, known);
       const hint = meant === undefined ? '' : ` Did you mean ${meant}?`;
