@@ -136,6 +136,7 @@ describe('settings', () => {
       MILLRACE_HTPP_PORT: '80',
       MILLRACE_SOMETHING_ELSE_ENTIRELY: '1',
       MILLRACE_TEST_KAFKA: 'for tests',
+      MILLRACE_URL: 'for the client',
       OTHER: '1',
     });
     expect(warnings).toEqual([

@@ -1,7 +1,7 @@
 import type { Environment } from './variables.js';
 
 /** The client and the command line read these, often in the shell that starts Millrace. */
-const CLIENT_VARIABLES = new Set(['MILLRACE_URL', 'MILLRACE_API_KEY']);
+const CLIENT_VARIABLES = new Set(['MILLRACE_URL', 'MILLRACE_API_KEY', 'MILLRACE_WEBHOOK_SECRET']);
 
 /** The Levenshtein distance between two names. */
 function editDistance(from: string, to: string): number {
