@@ -89,7 +89,7 @@ export function schemaChecks(started: () => IngestApp): void {
 
   it('does not count an event that Kafka did not acknowledge', async () => {
     jest.spyOn(app.log.publisher, 'publish').mockResolvedValueOnce([new LogUnavailable('gone')]);
-    await expect(publish(1)).rejects.toThrow('503');
+    await expect(publish(1)).rejects.toMatchObject({ status: 503 });
     expect(await faults()).toEqual([]);
   });
 
