@@ -27,7 +27,7 @@ export const codeOf = (error: unknown): string | undefined =>
   (error as { code?: string } | undefined)?.code;
 
 const KEY_HINT =
-  "Set MILLRACE_API_KEY. For a Millrace on this machine, you can run the command in Millrace's folder instead.";
+  "Set MILLRACE_API_KEY to a valid key. For a Millrace on this machine, you can run the command in Millrace's folder instead.";
 
 function kindOf({ status, code, transient, problem }: MillraceError): Failure['kind'] {
   if (status === 401 || status === 403 || problem['reason'] === 'revoked') return 'denied';

@@ -46,8 +46,12 @@ export class Reading {
   /** Yields batches of JSON lines. It ends without an error only at the end of the range. */
   async *lines(): AsyncGenerator<string[], void> {
     const { client, signal } = this.session;
+    const { from, to, key, partition } = this.selection;
     yield* client.tailLines(this.topic, {
-      ...this.selection,
+      from,
+      to,
+      key,
+      partition,
       filter: filterOf(this.selection),
       signal,
       onRange: (range) => this.onRange(range),

@@ -1,4 +1,5 @@
 import { Command, CommanderError } from 'commander';
+import { createRequire } from 'node:module';
 
 import { addDeadLetters } from './commands/dead-letters.js';
 import { addDoctor } from './commands/doctor.js';
@@ -13,6 +14,8 @@ import { ExitCode, failureOf } from './failure.js';
 import { Session, type GlobalOptions, type Host } from './session.js';
 import { examples } from './text.js';
 import { atLeast } from './values.js';
+
+const { version } = createRequire(import.meta.url)('../package.json') as { version: string };
 
 const commands = [
   addPublish,
@@ -38,6 +41,7 @@ const programOf = ({ stdout, stderr }: Host): Command =>
     .description(
       'You publish events to a topic. Subscriptions deliver them as a stream, a queue, webhooks or files.',
     )
+    .version(version)
     .option('--url <url>', "Millrace's address (default: MILLRACE_URL, else http://127.0.0.1:8080)")
     .option('--json', 'print each result as one line of JSON')
     .option('--patience <seconds>', 'how long to wait while Millrace is away', atLeast(1), 30)

@@ -88,6 +88,7 @@ export class Connection {
       throw invalid(
         'The address of Millrace must look like http://host:8080 or https://host/path.',
       );
+    if (new URL(this.url).pathname === '/v1') throw invalid('Give the address without /v1.');
     this.#apiKey = (options.apiKey ?? env['MILLRACE_API_KEY'])?.trim();
     if (/[^!-~]/.test(this.#apiKey ?? '')) throw invalid('The API key has invalid characters.');
     this.onRetry = options.onRetry ?? retryWarning();

@@ -75,6 +75,12 @@ export async function errorOf(url: string, response: Response): Promise<Millrace
     mayBeStored || status === 408 || status === 429 || code === 'REQUEST.BODY_INCOMPLETE';
   const retryAfterMs = delayOf(headers.get('retry-after') ?? '');
   const facts = { status, problem, retryAfterMs, transient, mayBeStored };
+  if (code === 'AUTH.KEY_MISSING')
+    return new MillraceError(
+      code,
+      'The API key is missing. Set MILLRACE_API_KEY, or apiKey.',
+      facts,
+    );
   return typeof code === 'string' && typeof detail === 'string'
     ? new MillraceError(code, detail, facts)
     : unexpectedResponse(url, facts);

@@ -80,6 +80,7 @@ export function encodeEvent(topic: string, event: NewEvent, id: string): string 
   const { id: _, type, source, data, key, subject, time, tenant, extensions, ...rest } = event;
   const [unknown] = Object.keys(rest);
   if (unknown) throw invalid(`"${unknown}" is unknown. Put it into "data" or "extensions"`);
+  if (typeof (key ?? '') !== 'string') throw invalid('"key" must be a string');
   try {
     const own = {
       specversion: '1.0',

@@ -1,6 +1,7 @@
 import { Connection, type ConnectionOptions } from './connection.js';
 import type { ReadOptions } from './control.js';
 import type { Message, NewEvent, Published } from './events.js';
+import { known } from './options.js';
 import { Publisher } from './publisher.js';
 import {
   request,
@@ -21,6 +22,9 @@ export interface MillraceOptions extends ConnectionOptions {
   readonly maxPendingBytes?: number;
 }
 
+const READ = ['signal', 'onGap'] as const;
+const TAIL = [...READ, 'from', 'to', 'filter', 'key', 'partition', 'onRange'] as const;
+
 /** A client of one Millrace. Create one and share it; it needs no closing. */
 export class Millrace {
   private readonly connection: Connection;
@@ -28,6 +32,7 @@ export class Millrace {
 
   /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
   constructor(options: MillraceOptions = {}) {
+    known(options, 'url', 'apiKey', 'onRetry', 'fetch', 'maxPendingBytes');
     this.connection = new Connection(options);
     this.publisher = new Publisher(this.connection, options.maxPendingBytes);
   }
@@ -54,7 +59,7 @@ export class Millrace {
     event: NewEvent,
     options: { readonly signal?: AbortSignal } = {},
   ): Promise<Published> {
-    return this.publisher.publish(topic, event, options.signal);
+    return this.publisher.publish(topic, event, known(options, 'signal').signal);
   }
 
   /**
@@ -67,6 +72,7 @@ export class Millrace {
     handler: WorkHandler<Data>,
     options: WorkOptions = {},
   ): Promise<void> {
+    known(options, 'concurrency', 'leaseSeconds', 'signal', 'onError');
     return new Worker(this.connection, id, handler, options).run();
   }
 
@@ -79,7 +85,7 @@ export class Millrace {
     id: string,
     options: ReadOptions = {},
   ): AsyncGenerator<Message<Data>, void> {
-    return subscribe(this.connection, id, options);
+    return subscribe(this.connection, id, known(options, ...READ));
   }
 
   /**
@@ -91,12 +97,12 @@ export class Millrace {
     topic: string,
     options: TailOptions = {},
   ): AsyncGenerator<StoredMessage<Data>, void> {
-    return tail(this.connection, topic, options);
+    return tail(this.connection, topic, known(options, ...TAIL));
   }
 
   /** Like `tail`, but yields batches of unparsed JSON lines, so long numbers keep their digits. */
   tailLines(topic: string, options: TailOptions = {}): AsyncGenerator<string[], void> {
-    return tailLines(this.connection, topic, options);
+    return tailLines(this.connection, topic, known(options, ...TAIL));
   }
 
   /**
@@ -104,6 +110,6 @@ export class Millrace {
    * @throws MillraceError that a retry cannot cure
    */
   watch<Data = unknown>(id: string, options: WatchOptions): AsyncGenerator<Message<Data>, void> {
-    return watch(this.connection, id, options);
+    return watch(this.connection, id, known(options, ...READ, 'token', 'from'));
   }
 }

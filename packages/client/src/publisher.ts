@@ -1,5 +1,5 @@
 import type { Connection } from './connection.js';
-import { messageOf, MillraceError } from './errors.js';
+import { messageOf, MillraceError, requireThat } from './errors.js';
 import { encodeEvent, type NewEvent, type Published } from './events.js';
 import { onAbort } from './signals.js';
 import { TopicSender, type Pending } from './topic-sender.js';
@@ -50,6 +50,7 @@ export class Publisher {
 
   /** @throws PublishError */
   async publish(topic: string, event: NewEvent, signal?: AbortSignal): Promise<Published> {
+    requireThat(typeof topic === 'string' && event, 'Pass a topic and an event: { type, data }.');
     const id = event.id ?? crypto.randomUUID();
     let pending: Pending | undefined;
     let cancel: (() => void) | undefined;

@@ -164,6 +164,21 @@ export function commandLineStory(millrace: () => MillraceClient): void {
       expect(await must(`dead-letters redrive ${hook.id} --wait`)).toBe('Delivered 1 of 1.\n');
     });
 
+    it('lists waiting events, and tries them at once', async () => {
+      const topic = await millrace().createTopic({ partitions: 1 });
+      const hook = await subscribe(topic, { retry: { scheduleSeconds: [3_600] } });
+      hook.respond(() => ({ status: 500 }));
+      await publishLabels(millrace(), topic, 'a1');
+      await eventually(
+        () => must(`subscriptions waiting ${hook.id}`),
+        (text) => text.includes('answered 500'),
+      );
+      expect(await must(`subscriptions show ${hook.id}`)).toContain('[3600]');
+      hook.respond(() => ({ status: 200 }));
+      await must(`subscriptions retry-now ${hook.id}`);
+      expect(await hook.takes(1)).toEqual(['a1']);
+    });
+
     it('checks the key', async () => {
       expect((await start('doctor').ended).stdout).toMatch(/ok +key/);
       const wrong = await start('doctor', { env: { MILLRACE_API_KEY: 'mr_wrong' } }).ended;

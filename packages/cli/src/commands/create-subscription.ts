@@ -88,9 +88,20 @@ function settingsOf(options: Options): object {
   return { [kind]: { url: endpoint, ordering, ...settings } };
 }
 
+async function exists(session: Session, id: string): Promise<boolean> {
+  try {
+    await session.request('GET', '/v1/subscriptions/{id}', { params: { id } });
+    return true;
+  } catch (error) {
+    if (codeOf(error) !== 'SUBSCRIPTIONS.NOT_FOUND') throw error;
+    return false;
+  }
+}
+
 async function create(session: Session, id: string, options: Options) {
   const { topic, kind, start, tenant } = options;
   const body = { topic, kind, start, tenant, filter: filterOf(options), ...settingsOf(options) };
+  const existed = await exists(session, id);
   const saved = await session
     .request('PUT', '/v1/subscriptions/{id}', { params: { id }, body })
     .catch((error: unknown) => {
@@ -99,6 +110,8 @@ async function create(session: Session, id: string, options: Options) {
       return session.request('POST', '/v1/subscriptions', { body: { id, ...body } });
     });
   await session.show(saved, `The ${kind} ${id} on ${topic} is ${saved.status}.`);
+  if (existed)
+    session.note('It existed already. Settings that you left out have their defaults now.');
   if (kind === 'webhook')
     session.note(`\`millrace subscriptions secret ${id}\` prints its signing secret.`);
 }

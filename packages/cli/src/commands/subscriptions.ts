@@ -35,6 +35,8 @@ export function addSubscriptions(program: Command, session: () => Session): void
       .action((id) => act(session(), id));
   add('show', 'show its status, positions, lag and readers', show);
   add('secret', "print a webhook's signing secret", secret);
+  add('waiting', 'list the events that wait for another attempt', waiting);
+  add('retry-now', 'try the waiting events at once', retryNow);
   add('pause', 'stop delivering; events wait in the topic', turn('pause'));
   add('resume', 'continue where it was paused', turn('resume'));
   add('enable', 'continue a webhook whose receiver answered 410', turn('enable'));
@@ -53,13 +55,36 @@ async function show(session: Session, id: string) {
   const stats: object = await session.request('GET', `${PATH}/stats`, { params: { id } });
   const { topic, kind, status, reason, tenant, filter } = found;
   const { partitions, ...numbers } = stats as { partitions?: object[] };
-  const text = facts({ id, topic, kind, status, reason, tenant, filter, ...numbers }, partitions);
+  // A webhook's headers may contain credentials.
+  const webhook = found.webhook && { ...found.webhook, headers: undefined };
+  const settings = found.queue ?? found.batch ?? webhook;
+  const text = facts(
+    { id, topic, kind, status, reason, tenant, filter, settings, ...numbers },
+    partitions,
+  );
   await session.show({ ...found, stats }, text);
 }
 
 async function secret(session: Session, id: string) {
   const found = await session.request('GET', `${PATH}/secret`, { params: { id } });
   await session.show(found, found.secrets[0]!.secret);
+}
+
+const waiting = (session: Session, id: string) =>
+  session.list(
+    (query) => session.request('GET', `${PATH}/waiting`, { params: { id }, query }),
+    ({ type, key, attempts, nextAttemptAt, error }) => ({
+      type,
+      key,
+      attempts,
+      nextAttemptAt,
+      error: error?.message,
+    }),
+  );
+
+async function retryNow(session: Session, id: string) {
+  const started = await session.request('POST', `${PATH}/retry-now`, { params: { id }, body: {} });
+  await session.show(started, `Waiting events that Millrace tries now: ${started.total}.`);
 }
 
 const turn = (verb: 'pause' | 'resume' | 'enable') => async (session: Session, id: string) => {

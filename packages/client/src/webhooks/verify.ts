@@ -6,8 +6,8 @@ import { Webhook } from 'standardwebhooks';
 import { MillraceError, requireThat } from '../errors.js';
 import { binaryEvent, jsonMessages, type WebhookMessage } from './messages.js';
 
-/** A webhook's secret, or several of which one must match. */
-export type Secrets = string | readonly string[];
+/** A webhook's secret, or several of which one must match. An unset variable is rejected. */
+export type Secrets = string | readonly string[] | undefined;
 
 /** Node's headers, or the `Headers` of fetch. */
 export type RequestHeaders = Iterable<[string, string]> | Readonly<Record<string, unknown>>;
@@ -26,7 +26,7 @@ export const invalidWebhook = (status: number, message: string, cause?: unknown)
 
 /** Returns the secrets as a list. @throws MillraceError CLIENT.ARGUMENT_INVALID */
 export function requireSecrets(secrets: Secrets): string[] {
-  const list = [secrets].flat();
+  const list = [secrets ?? []].flat();
   const valid = list.length > 0 && list.every((one) => /^whsec_[a-zA-Z\d+/]{32,}=*$/.test(one));
   requireThat(valid, 'Pass the secret "whsec_…" from GET /v1/subscriptions/{id}/secret.');
   return list;

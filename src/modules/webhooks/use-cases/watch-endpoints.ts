@@ -121,7 +121,7 @@ export class WatchEndpoints implements OnApplicationBootstrap, OnModuleDestroy {
     if (failingSince === null) return this.logger.log(`${endpoint} works again.`);
     this.logger.warn(
       `${endpoint} has failed since ${failingSince.toISOString()}: ${error.message} ` +
-        `GET /v1/subscriptions/${id}/waiting lists the waiting events.`,
+        `GET /v1/subscriptions/${id}/waiting and …/dead-letters list its events.`,
     );
   }
 }
