@@ -60,6 +60,7 @@ describe('subscriptions', () => {
     [{ topic: 'no-such-topic' }, 404, 'SUBSCRIPTIONS.TOPIC_UNKNOWN'],
     [{ start: 'yesterday' }, 400, 'SUBSCRIPTIONS.START_INVALID'],
     [{ start: { offsets: { '0': 99 } } }, 400, 'SUBSCRIPTIONS.START_INVALID'],
+    [{ tenant: 'a\0' }, 400, 'REQUEST.INVALID'],
     [{ id: 'Not An Id' }, 400, 'REQUEST.INVALID'],
     [{ colour: 'blue' }, 400, 'REQUEST.UNKNOWN_FIELD'],
   ])('cannot be defined by %j', async (body, status, code) => {

@@ -11,6 +11,7 @@ import {
   MaxLength,
   ValidateIf,
   ValidateNested,
+  NotContains,
 } from 'class-validator';
 
 import { OptionalObject, OptionalText } from '../../../common/http/fields.js';
@@ -64,6 +65,7 @@ class SubscriptionOptions {
   readonly recordHeaders?: string[] | null;
 
   @OptionalText(MAX_NAME, { type: String, nullable: true, description: 'Immutable.' })
+  @NotContains('\0', { message: 'tenant must not contain a NUL character' })
   readonly tenant?: string | null;
 
   @ApiPropertyOptional(startDocs)
