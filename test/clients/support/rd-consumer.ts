@@ -92,7 +92,8 @@ export class RdConsumer {
   }
 
   private async run(commit: boolean): Promise<void> {
-    while (!this.stopped) {
+    // A rebalance may have rejected the last commit. Leaving without it would repeat messages.
+    while (!this.stopped || this.uncommitted.size > 0) {
       const read = await done<readonly RdMessage[]>((cb) => this.native.consume(500, cb));
       this.messages.push(...read);
       if (!commit || this.commitAll(read)) this.applyChanges();
