@@ -1,4 +1,5 @@
 import { ErrorCode } from '../../src/kafka/wire/error-codes.js';
+import { eventually } from '../support/eventually.js';
 import { batchOf, FETCH, produceBody, PRODUCE, type FetchAnswer } from './support/batches.js';
 import { withOneBroker } from './support/one-broker.js';
 import type { RawClient } from './support/raw-client.js';
@@ -151,6 +152,11 @@ describe('a fetch session', () => {
     const fetch = byId ? fetcherOf('', topicId) : fetcherOf(topic);
     const { sessionId } = await fetch({ want: { 0: 0 } });
     await deleteTopic(client, topic);
+    // Kafka removes the topic from its metadata before it removes the partition.
+    await eventually(
+      () => fetcherOf(topic)({ want: { 0: 0 }, sessionEpoch: -1 }),
+      (answer) => partitionsIn(answer).includes(`0: error ${ErrorCode.UNKNOWN_TOPIC_OR_PARTITION}`),
+    );
     // Kafka remembers the name of the id, and reports a missing partition also with ids.
     const { UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID } = ErrorCode;
     const errors = [UNKNOWN_TOPIC_OR_PARTITION, ...(byId ? [UNKNOWN_TOPIC_ID] : [])];

@@ -87,7 +87,7 @@ export class RdConsumer {
     await this.stop();
     // Leaving takes the partitions away, which nobody else would do then.
     const leaving = done((cb) => this.native.disconnect(cb));
-    const timer = setInterval(() => this.applyChanges(), 10);
+    const timer = setInterval(() => this.applyLastChanges(), 10);
     await leaving.finally(() => clearInterval(timer));
   }
 
@@ -118,6 +118,15 @@ export class RdConsumer {
 
   private applyChanges(): void {
     for (const change of this.changes.splice(0)) change();
+  }
+
+  /** librdkafka may have left before its callback says so. It then has nothing to hand over. */
+  private applyLastChanges(): void {
+    try {
+      this.applyChanges();
+    } catch (error) {
+      if (!/is disconnected|Erroneous state/.test((error as Error).message)) throw error;
+    }
   }
 
   private change(gained: boolean, places: readonly Place[]): void {
