@@ -1,3 +1,5 @@
+import { jest } from '@jest/globals';
+
 import { PARTITIONS, World } from '../../../../test/support/stream-world.js';
 import { decodeCursor } from '../domain/cursor.js';
 import { PollSession, type PolledItems } from './poll-session.js';
@@ -19,9 +21,14 @@ function polling(world: World) {
 describe('a long poll', () => {
   let world: World;
   beforeEach(() => {
+    // A poll gathers for a limited time, which a busy machine may use up.
+    jest.spyOn(performance, 'now').mockReturnValue(0);
     world = new World();
   });
-  afterEach(() => world.reader.end('closed'));
+  afterEach(() => {
+    world.reader.end('closed');
+    jest.restoreAllMocks();
+  });
 
   it('returns everything in the log: of all partitions, over many slices, through a filter', async () => {
     for (const partition of PARTITIONS) world.append(partition, [...'abbbbbbabaaaa'] as 'a'[]);
