@@ -172,7 +172,8 @@ describe('the tools that measure', () => {
   });
 
   it('kafka-e2e-latency gets every record back', async () => {
-    const topic = unique('tool');
+    // The tool can create the topic, but it does not wait until the broker lists the partitions.
+    const topic = await newTopic(admin);
     const args = ['--topic', topic, '--num-records', '20', '--producer-acks', 'all'];
     const out = await tools.print('kafka-e2e-latency', [...args, '--record-size', '100']);
     expect(out).toMatch(/^Avg latency: [\d.]+ ms$/m);

@@ -7,10 +7,17 @@ export interface TopicOptions {
   readonly configs?: Readonly<Record<string, string>>;
 }
 
-/** Creates a topic of the caller's own with the Admin client. */
+/**
+ * Creates a topic of the caller's own with the Admin client. The controller answers before the
+ * broker knows the topic, so this also waits for the broker.
+ */
 export async function newTopic(admin: JavaClient, options: TopicOptions = {}): Promise<string> {
   const topic = unique('topic');
   await admin.call('createTopics', { topic, partitions: 1, replicas: 1, ...options });
+  await eventually(
+    () => admin.call<readonly string[]>('listTopics'),
+    (topics) => topics.includes(topic),
+  );
   return topic;
 }
 
@@ -53,7 +60,9 @@ export async function readToEnd(
   );
   await consumer.look();
   return consumer;
-} /** A configuration as the Admin client describes it. */
+}
+
+/** A configuration as the Admin client describes it. */
 export interface ConfigEntry {
   readonly value: string | null;
   readonly source: string;
