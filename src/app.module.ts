@@ -19,6 +19,8 @@ const domainModules: Readonly<Record<ModuleName, () => Promise<Type>>> = {
   queues: async () => (await import('./modules/queues/queues.module.js')).QueuesModule,
   webhooks: async () => (await import('./modules/webhooks/webhooks.module.js')).WebhooksModule,
   batches: async () => (await import('./modules/batches/batches.module.js')).BatchesModule,
+  activity: async () => (await import('./modules/activity/activity.module.js')).ActivityModule,
+  cluster: async () => (await import('./modules/cluster/cluster.module.js')).ClusterModule,
 };
 
 /** The root module: the libraries that every process needs, and the selected domain modules. */

@@ -8,6 +8,8 @@ export const moduleNames = [
   'queues',
   'webhooks',
   'batches',
+  'activity',
+  'cluster',
 ] as const;
 
 /** One of the domain modules. */

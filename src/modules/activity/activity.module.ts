@@ -1,0 +1,20 @@
+import { Module } from '@nestjs/common';
+
+import { DatabaseModule } from '../../database/database.module.js';
+import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
+import { TransportModule } from '../../kafka/transport/transport.module.js';
+
+/** Shows what became of events: attempts, an event's fate, counters, and notifications. */
+@Module({
+  imports: [
+    DatabaseModule.forModule({
+      module: 'activity',
+      entities: [],
+      migrations: [...transportMigrations],
+    }),
+    TransportModule.forModule({ module: 'activity' }),
+  ],
+  controllers: [],
+  providers: [],
+})
+export class ActivityModule {}
