@@ -21,6 +21,22 @@ export class TokenInvalid extends errorClass('AUTH.TOKEN_INVALID', 'unauthentica
   }
 }
 
+/** A session is malformed, expired or revoked; the response does not reveal which. */
+export class SessionInvalid extends errorClass('AUTH.SESSION_INVALID', 'unauthenticated') {
+  constructor() {
+    super('The session has ended. Sign in again.');
+  }
+}
+
+/** A request has a session's cookie, but does not come from a page of Millrace's own origin. */
+export class SessionOriginForbidden extends errorClass('AUTH.SESSION_ORIGIN_FORBIDDEN', 'forbidden') {
+  constructor() {
+    super(
+      "Only pages of Millrace's own origin may use a session. Send an API key instead. If this is the console behind a proxy, let the proxy keep the Host header.",
+    );
+  }
+}
+
 /** The limit of concurrent lookups of unknown keys is reached. */
 export class TooManyUnknownKeys extends errorClass('AUTH.TOO_MANY_UNKNOWN_KEYS', 'overloaded') {
   constructor() {

@@ -8,7 +8,9 @@ import { principalOfCall } from './current-principal.decorator.js';
 import type { KeyVerifier } from './key-verifier.js';
 import { ADMIN, type Principal } from './principal.js';
 import type { ReadTokens } from './read-tokens.js';
+import { RequestVerifier } from './request-verifier.js';
 import { PublicRoute, RequireScope, TakesReadToken } from './require-scope.decorator.js';
+import type { Sessions } from './sessions/sessions.js';
 
 class Handlers {
   undeclared(): void {}
@@ -30,9 +32,10 @@ const verifier = {
 
 const reader: Principal = { ...ADMIN, keyId: 'reader', scopes: new Set(['consume']) };
 const tokens = { verify: async () => reader } as unknown as ReadTokens;
+const requests = new RequestVerifier(verifier, { hasCookie: () => false } as unknown as Sessions);
 
 describe('the guard', () => {
-  const guard = new AuthGuard(new Reflector(), verifier, tokens);
+  const guard = new AuthGuard(new Reflector(), verifier, tokens, requests);
 
   const ask = (type: 'http' | 'rpc', name: keyof Handlers, authorization?: string, query = {}) => {
     const call = type === 'http' ? { headers: { authorization }, query } : { authorization };

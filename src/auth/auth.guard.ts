@@ -1,5 +1,6 @@
 import { Injectable, type CanActivate, type ExecutionContext } from '@nestjs/common';
 import { Reflector } from '@nestjs/core';
+import type { FastifyReply } from 'fastify';
 
 import { ROUTE_ACCESS, type RouteAccess } from '../common/http/route-access.js';
 import type { Scope } from '../kafka/contracts/access.contracts.js';
@@ -8,6 +9,8 @@ import { KeyVerifier } from './key-verifier.js';
 import { requireScope } from './permissions.js';
 import type { Principal } from './principal.js';
 import { ReadTokens } from './read-tokens.js';
+import { RequestVerifier } from './request-verifier.js';
+import type { BrowserRequest } from './sessions/browser-request.js';
 
 /** Only the operator may call REST routes that declare no access. */
 const DEFAULT_ACCESS: RouteAccess = { open: false, scope: 'admin' };
@@ -15,8 +18,7 @@ const DEFAULT_ACCESS: RouteAccess = { open: false, scope: 'admin' };
 /** Metadata key of handlers that also accept a read token. */
 export const TAKES_READ_TOKEN = 'millrace:takes-read-token';
 
-interface HttpRequest {
-  readonly headers: { readonly authorization?: string };
+interface HttpRequest extends BrowserRequest {
   readonly query: { readonly access_token?: unknown };
 }
 
@@ -35,9 +37,10 @@ export class AuthGuard implements CanActivate {
     private readonly reflector: Reflector,
     private readonly verifier: KeyVerifier,
     private readonly tokens: ReadTokens,
+    private readonly requests: RequestVerifier,
   ) {}
 
-  /** @throws KeyMissing, KeyInvalid, TokenInvalid, TooManyUnknownKeys, ScopeMissing */
+  /** @throws TokenInvalid, ScopeMissing, and the errors of `RequestVerifier.verify` */
   async canActivate(context: ExecutionContext): Promise<boolean> {
     const access = this.reflector.getAllAndOverride<RouteAccess | undefined>(ROUTE_ACCESS, [
       context.getHandler(),
@@ -52,14 +55,19 @@ export class AuthGuard implements CanActivate {
     return access === undefined || this.admit(access, call, verify);
   }
 
-  private callerOf(context: ExecutionContext, request: HttpRequest): Promise<Principal> {
+  private async callerOf(context: ExecutionContext, request: HttpRequest): Promise<Principal> {
     const { authorization } = request.headers;
     const token = request.query.access_token;
     const takesToken =
       authorization === undefined &&
       token !== undefined &&
       this.reflector.get<boolean | undefined>(TAKES_READ_TOKEN, context.getHandler());
-    return takesToken ? this.tokens.verify(token) : this.verifier.verify(authorization);
+    if (takesToken) return this.tokens.verify(token);
+    const caller = await this.requests.verify(request);
+    // Unlike `Authorization`, a cookie does not keep a proxy from caching a response for others.
+    if (caller.sessionExpiresAt !== undefined)
+      context.switchToHttp().getResponse<FastifyReply>().header('cache-control', 'no-store');
+    return caller;
   }
 
   private async admit(

@@ -5,17 +5,23 @@ import { AuthGuard } from './auth.guard.js';
 import { KeyVerifier } from './key-verifier.js';
 import { LargeBodyGate } from './large-body.gate.js';
 import { ReadTokens } from './read-tokens.js';
+import { RequestVerifier } from './request-verifier.js';
+import { SessionController } from './sessions/session.controller.js';
+import { Sessions } from './sessions/sessions.js';
 
-/** Checks the key of every request. Every process has this module. */
+/** Checks the key or session of every request. Every process has this module. */
 @Global()
 @Module({
+  controllers: [SessionController],
   providers: [
     KeyVerifier,
     AuthGuard,
     ReadTokens,
+    Sessions,
+    RequestVerifier,
     LargeBodyGate,
     { provide: APP_GUARD, useExisting: AuthGuard },
   ],
-  exports: [KeyVerifier, AuthGuard, ReadTokens],
+  exports: [KeyVerifier, AuthGuard, ReadTokens, RequestVerifier],
 })
 export class AuthModule {}

@@ -6,7 +6,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { BodyBudget } from '../common/http/body-budget.js';
 import { MetricsRegistry } from '../common/metrics/metrics-registry.js';
 import { showGauge } from '../common/metrics/show-gauge.js';
-import { KeyVerifier } from './key-verifier.js';
+import { RequestVerifier } from './request-verifier.js';
 
 /** Bodies up to this size are read before the key is checked. */
 const SMALL_BODY_BYTES = 16_384;
@@ -25,7 +25,7 @@ export class LargeBodyGate implements OnModuleInit {
 
   constructor(
     private readonly host: HttpAdapterHost,
-    private readonly verifier: KeyVerifier,
+    private readonly verifier: RequestVerifier,
     metrics: MetricsRegistry,
   ) {
     showGauge(
@@ -46,12 +46,12 @@ export class LargeBodyGate implements OnModuleInit {
   }
 
   private async admit(
-    { raw, headers }: FastifyRequest,
+    request: FastifyRequest,
     reply: FastifyReply,
     done: (error?: Error) => void,
   ): Promise<void> {
-    const error = await this.verifier.verify(headers.authorization).then(
-      () => this.reserveMemory(raw, reply),
+    const error = await this.verifier.verify(request).then(
+      () => this.reserveMemory(request.raw, reply),
       (failure: Error) => failure,
     );
     done(error);

@@ -27,6 +27,8 @@ export interface Principal {
   readonly tenant: string | null;
   /** Set if the request has a read token instead of a key. */
   readonly grant?: ReadGrant;
+  /** Set if the request has a session instead of a key. */
+  readonly sessionExpiresAt?: Date;
 }
 
 /** The installation's admin key, which has all rights. */

@@ -69,6 +69,7 @@ const ROUTES = [
   ...['claim', 'progress', 'complete', 'fail', 'retry', 'cancel'].map(
     (verb) => `POST /v1/batch-jobs/{id}/${verb}`,
   ),
+  'POST GET DELETE /v1/session',
   'POST GET /v1/keys',
   'GET DELETE /v1/keys/{id}',
 ];

@@ -180,6 +180,9 @@ export const routes: Readonly<Record<string, Route>> = {
   'POST /v1/batch-jobs/{id}/complete': withLease,
   'POST /v1/batch-jobs/{id}/fail': withLease,
 
+  'POST /v1/session': { scope: 'any', limit: 'none' },
+  'GET /v1/session': { scope: 'open', limit: 'none' },
+  'DELETE /v1/session': { scope: 'open', limit: 'none' },
   'GET /v1/keys': { scope: admin, limit: 'none' },
   'POST /v1/keys': { scope: admin, limit: 'none' },
   'GET /v1/keys/{id}': { scope: admin, limit: 'none' },

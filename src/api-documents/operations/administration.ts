@@ -4,6 +4,14 @@ import { at, page, uid } from './samples.js';
 
 const rights = { id: 'shop', scopes: ['publish'], topics: ['orders'] };
 const key = { uid, ...rights, subscriptions: null, tenant: null, createdAt: at };
+const session = {
+  keyId: 'support',
+  scopes: ['consume', 'manage'],
+  tenant: 'acme',
+  topics: null,
+  subscriptions: null,
+  expiresAt: at,
+};
 const letter = {
   id: uid,
   contract: 'catalog.topic.deleted.v1',
@@ -66,7 +74,23 @@ export const administration: Explanations = {
   },
   'DELETE /v1/keys/{id}': {
     summary: 'Revoke a key',
-    description: 'The key and its read tokens stop working in all processes within a second.',
+    description: 'The key, its read tokens and its sessions stop working in all processes within a second.',
+  },
+  'POST /v1/session': {
+    summary: 'Start a session',
+    description:
+      "Sets a cookie with which pages of Millrace's own origin, such as the console, have the rights of the key. This request needs the key itself.",
+    request: { expiresInSeconds: 3600 },
+    response: session,
+  },
+  'GET /v1/session': {
+    summary: 'Read the session',
+    description: "Returns the rights and the expiry of the cookie's session, or 204 without one.",
+    response: session,
+  },
+  'DELETE /v1/session': {
+    summary: 'End the session',
+    description: 'Removes the cookie from the browser. To end copies of it too, revoke the key.',
   },
   'GET /v1/transport/{module}/dead-letters': {
     summary: "List a module's dead letters",

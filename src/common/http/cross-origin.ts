@@ -12,8 +12,8 @@ export const isPreflight = ({ method, headers }: IncomingMessage): boolean =>
 /**
  * Allows pages of other origins to use the API (CORS,
  * https://fetch.spec.whatwg.org/#http-cors-protocol). Sets the headers on Node's response, so that
- * streams and Fastify's early errors have them too. Cookies are not allowed, because requests
- * authenticate with a key or token.
+ * streams and Fastify's early errors have them too. Cookies are not allowed, so these pages cannot use a
+ * session: they authenticate with a key or token.
  */
 export class CrossOrigin {
   private readonly origins: ReadonlySet<string>;

@@ -6,6 +6,7 @@ import { principalOfCall, rememberPrincipal } from '../../../auth/current-princi
 import { KeyVerifier } from '../../../auth/key-verifier.js';
 import { requirePublishing, requireScope } from '../../../auth/permissions.js';
 import type { Principal } from '../../../auth/principal.js';
+import { RequestVerifier } from '../../../auth/request-verifier.js';
 import { useRawBodies } from '../../../common/http/body-parsers.js';
 import { sendProblem } from '../../../common/http/send-problem.js';
 import { newUid } from '../../../common/ids.js';
@@ -48,6 +49,7 @@ export class PublishHttpRoute implements OnModuleInit {
   constructor(
     private readonly host: HttpAdapterHost,
     private readonly keys: KeyVerifier,
+    private readonly requests: RequestVerifier,
     private readonly publishEvents: PublishEvents,
     private readonly openApi: OpenApiRegistry,
   ) {}
@@ -78,7 +80,7 @@ export class PublishHttpRoute implements OnModuleInit {
   }
 
   private async admitLater(request: PublishRequest, done: (error?: Error) => void): Promise<void> {
-    const error = await this.keys.verify(request.headers.authorization).then(
+    const error = await this.requests.verify(request).then(
       (principal) => authorise(request, principal),
       (failure: Error) => failure,
     );

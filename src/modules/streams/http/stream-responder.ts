@@ -1,6 +1,8 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 
+import { principalOfCall } from '../../../auth/current-principal.decorator.js';
+import { CLOCK, type Clock } from '../../../common/clock.js';
 import type { Reader } from '../reading/reader.js';
 import { Readers } from '../reading/readers.js';
 import { STREAM_LIMITS, type StreamLimits } from '../reading/stream-limits.js';
@@ -18,10 +20,11 @@ export class StreamResponder {
     private readonly readers: Readers,
     private readonly vanishedClients: VanishedClients,
     @Inject(STREAM_LIMITS) private readonly limits: StreamLimits,
+    @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
   /**
-   * Sends a reader's items until it or the connection ends, and then stops the reader.
+   * Sends a reader's items until it, the connection or the session ends, and then stops the reader.
    * @param name of the subscription or topic, for the log
    */
   async respond(
@@ -32,6 +35,9 @@ export class StreamResponder {
   ): Promise<void> {
     reply.hijack();
     this.vanishedClients.watch(reply.request.socket);
+    const until = principalOfCall(reply.request)?.sessionExpiresAt;
+    const expiry =
+      until && setTimeout(() => reader.end('expired'), until.getTime() - this.clock.now().getTime());
     try {
       await serveStream(reply.raw, reader, kind === 'sse' ? serverSentEvents : ndjson, this.limits);
     } catch (error) {
@@ -39,6 +45,7 @@ export class StreamResponder {
       this.logger.error(`Stream ${name} failed`, error instanceof Error ? error.stack : error);
       reply.raw.destroy();
     } finally {
+      clearTimeout(expiry);
       await this.readers.stop(reader);
     }
   }

@@ -23,8 +23,9 @@ export class IssueReadToken {
   /** @throws StreamNotFound, SubscriptionForbidden */
   async execute(principal: Principal, id: string, lifetimeSeconds: number): Promise<IssuedToken> {
     const { uid: subscriptionUid } = await this.directory.require(principal, id);
-    const expiresAt = new Date(this.clock.now().getTime() + lifetimeSeconds * 1_000);
-    const { keyUid } = principal;
+    const { keyUid, sessionExpiresAt } = principal;
+    const wanted = this.clock.now().getTime() + lifetimeSeconds * 1_000;
+    const expiresAt = new Date(Math.min(wanted, sessionExpiresAt?.getTime() ?? wanted));
     return { token: this.tokens.issue({ keyUid, subscriptionUid, expiresAt }), expiresAt };
   }
 }
