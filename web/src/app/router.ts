@@ -1,0 +1,55 @@
+import { createRoute, createRouter } from '@tanstack/react-router';
+import { onUnauthorized } from '../api/client';
+import { queryClient } from '../api/query-client';
+import { clusterRoutes } from '../features/cluster/routes';
+import { eventRoutes } from '../features/events/routes';
+import { keyRoutes } from '../features/keys/routes';
+import { sessionRoutes } from '../features/session/routes';
+import { startRoutes } from '../features/start/routes';
+import { subscriptionDetailRoutes } from '../features/subscriptions/detail/routes';
+import { subscriptionFormRoutes } from '../features/subscriptions/form/routes';
+import { subscriptionListRoutes } from '../features/subscriptions/list/routes';
+import { topicRoutes } from '../features/topics/routes';
+import { parseSearch, stringifySearch } from '../lib/search-params';
+import { BrokenPage, UnknownPage } from './fallback-pages';
+import { appRoute, rootRoute } from './root-route';
+
+const routeTree = rootRoute.addChildren([
+  ...sessionRoutes,
+  appRoute.addChildren([
+    ...startRoutes,
+    ...topicRoutes,
+    ...eventRoutes,
+    ...subscriptionListRoutes,
+    ...subscriptionFormRoutes,
+    ...subscriptionDetailRoutes,
+    ...clusterRoutes,
+    ...keyRoutes,
+    createRoute({ getParentRoute: () => appRoute, path: '$', component: UnknownPage }),
+  ]),
+]);
+
+/** The router of all pages. */
+export const router = createRouter({
+  routeTree,
+  basepath: '/console',
+  parseSearch,
+  stringifySearch,
+  defaultPreload: 'intent',
+  defaultErrorComponent: BrokenPage,
+  // A page must not carry its state from one topic or subscription to the next.
+  defaultRemountDeps: ({ params }) => params,
+});
+
+onUnauthorized(() => {
+  const { pathname, href } = router.latestLocation;
+  if (pathname.endsWith('/login')) return;
+  // The next key may belong to another tenant.
+  void router.navigate({ to: '/login', search: { next: href } }).then(() => queryClient.clear());
+});
+
+declare module '@tanstack/react-router' {
+  interface Register {
+    router: typeof router;
+  }
+}

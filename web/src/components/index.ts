@@ -1,0 +1,15 @@
+export { Badge, type Tone } from './badge';
+export { Button } from './button';
+export { CopyButton } from './copy-button';
+export { Confirm, Dialog } from './dialog';
+export { Facts, Progress, Stat, Stats } from './figures';
+export { Checkbox, Field, SearchField, SelectField, TextField } from './fields';
+export { FilterEditor } from './filter-editor';
+export { Icon } from './icon';
+export { JsonEditor } from './json-editor';
+export { PageHeader, Panel, Tabs } from './page';
+export { ListChanged, Pager } from './pager';
+export { JsonView, TextView } from './payload';
+export { Empty, Failure, Loaded, Loading, Notice } from './states';
+export { Table, type Column } from './table';
+export { Time } from './time';

@@ -1,0 +1,22 @@
+import { useEffect, useState } from 'react';
+import { formatRelative, formatTime } from '../lib/format';
+
+function Relative({ time }: { time: string }) {
+  const [now, setNow] = useState(Date.now);
+  useEffect(() => {
+    const timer = setInterval(() => setNow(Date.now()), 1000);
+    return () => clearInterval(timer);
+  }, []);
+  return formatRelative(time, now);
+}
+
+/** A time in the browser's zone, or its distance from now. The tooltip has it in UTC. */
+export function Time({ value, relative }: { value?: string | number | null; relative?: boolean }) {
+  const time: string | null = new Date(value ?? NaN).toJSON();
+  if (!time) return <span className="muted">–</span>;
+  return (
+    <time dateTime={time} title={time}>
+      {relative ? <Relative time={time} /> : formatTime(time)}
+    </time>
+  );
+}

@@ -1,0 +1,54 @@
+const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
+const short = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
+const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
+
+type Units = readonly (readonly [size: number, name: string])[];
+const BYTES: Units = ['B', 'kB', 'MB', 'GB', 'TB'].map((name, power) => [1000 ** power, name]);
+const SECONDS: Units = [
+  [0.001, 'ms'],
+  [1, 's'],
+  [60, 'min'],
+  [3600, 'h'],
+  [86_400, 'd'],
+];
+
+function inUnits(value: number, units: Units, format = short): string {
+  const [size, name] = units.findLast(([least]) => value >= least) ?? units[0]!;
+  return `${format.format(value / size)} ${name}`;
+}
+
+/** `12,345` */
+export const formatCount = (count: number): string => whole.format(count);
+
+/** `12.3K`, for rates and axes. */
+export const formatCompact = (value: number): string => compact.format(value);
+
+/** `1.5 MB` */
+export const formatBytes = (bytes: number): string => inUnits(bytes, BYTES);
+
+/** `250 ms`, `1.5 min` or `7 d` */
+export const formatSeconds = (seconds: number): string => inUnits(seconds, SECONDS);
+
+/** `1 event` or `2,000 events` */
+export const plural = (count: number, one: string, many = `${one}s`): string =>
+  `${formatCount(count)} ${count === 1 ? one : many}`;
+
+/** `2026-03-01 14:05:09`, in the browser's time zone. */
+export const formatTime = (time: string | number | Date): string =>
+  new Date(time).toLocaleString('sv');
+
+/** `5 min ago`, `now` or `in 30 s` */
+export function formatRelative(time: string | number | Date, nowMs: number): string {
+  const seconds = (new Date(time).getTime() - nowMs) / 1000;
+  if (Math.abs(seconds) < 1) return 'now';
+  const span = inUnits(Math.abs(seconds), SECONDS, whole);
+  return seconds < 0 ? `${span} ago` : `in ${span}`;
+}
+
+/** A time as the value of a `datetime-local` input. Empty if it is no time. */
+export const toLocalInput = (time = ''): string =>
+  Number.isNaN(Date.parse(time)) ? '' : formatTime(time).replace(' ', 'T');
+
+/** The value of a `datetime-local` input in RFC 3339, if it is a time. */
+export const fromLocalInput = (value: string): string | undefined =>
+  new Date(value).toJSON() ?? undefined;
