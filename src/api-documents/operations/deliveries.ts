@@ -1,5 +1,5 @@
 import type { Explanations } from './explanation.js';
-import { at, event, later, messageId, operation, page } from './samples.js';
+import { at, confirmable, event, later, messageId, operation, page } from './samples.js';
 
 const error = {
   code: 'WEBHOOKS.TIMEOUT_HEADERS',
@@ -68,9 +68,10 @@ export const deliveries: Explanations = {
   'POST /v1/subscriptions/{id}/dead-letters/redrive': {
     summary: 'Redrive dead letters',
     description:
-      'Delivers dead letters again with all their attempts: those in `ids`, those that match `filter`, or all.',
+      'Delivers dead letters again with all their attempts: those in `ids`, those that match `filter`, or all. `dryRun` only counts them, and returns a `confirmation` that redrives the counted ones and no others.',
     request: { ids: [letter.id] },
     response: operation('redrive'),
+    variants: { 200: { total: 1, ...confirmable } },
   },
   'GET /v1/subscriptions/{id}/secret': {
     summary: "Read a webhook's secrets",

@@ -55,3 +55,6 @@ export const pathValues: Readonly<Record<string, string | number>> = {
   'keys/{id}': 'shop',
   'operations/{id}': operation('redrive').id,
 };
+
+/** The part of a dry run's response that carries it out. */
+export const confirmable = { confirmation: 'v1.…', expiresAt: later };

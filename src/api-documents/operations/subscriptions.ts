@@ -1,5 +1,5 @@
 import type { Explanations } from './explanation.js';
-import { at, operation, page, uid } from './samples.js';
+import { at, confirmable, operation, page, uid } from './samples.js';
 
 const filter = { exact: { type: 'order.created' } };
 const webhook = {
@@ -90,10 +90,10 @@ export const subscriptions: Explanations = {
   'POST /v1/subscriptions/{id}/seek': {
     summary: 'Replay or skip events',
     description:
-      'Moves the subscription to a time, to offsets, or to an end of the topic. `dryRun` only returns the places.',
+      'Moves the subscription to a time, to offsets, or to an end of the topic. `dryRun` only returns the places, and a `confirmation` that moves it to exactly these offsets.',
     request: { to: 'earliest' },
     response: { ...operation('seek'), ...places },
-    variants: { 200: places },
+    variants: { 200: { ...places, ...confirmable } },
   },
   'GET /v1/subscriptions/{id}/stats': {
     summary: "Read a subscription's progress",

@@ -7,6 +7,7 @@ import type {
   DeliveryRequests,
   DeliveryStats,
   GapPage,
+  OperationRequest,
   PageRequest,
   RedriveRequest,
   ResendRequest,
@@ -15,8 +16,10 @@ import type {
   WaitingPage,
 } from '../../kafka/contracts/delivery-requests.js';
 import type {
+  ConfirmedRedrive,
   DeadLetterWithEvent,
   OperationState,
+  RedriveCount,
   SeekReply,
 } from '../../kafka/contracts/delivery-shapes.js';
 import type { ModuleName } from '../../kafka/contracts/module-names.js';
@@ -99,6 +102,16 @@ export function deliveryHandlers(module: ModuleName, requests: DeliveryRequests)
     @HandlesRequest(requests.redrive)
     redrive(@Payload() request: RedriveRequest): Promise<OperationState> {
       return this.startRedrive.execute(request);
+    }
+
+    @HandlesRequest(requests.countRedrive)
+    countRedrive(@Payload() request: RedriveRequest): Promise<RedriveCount> {
+      return this.startRedrive.count(request);
+    }
+
+    @HandlesRequest(requests.confirmRedrive)
+    confirmRedrive(@Payload() request: OperationRequest): Promise<ConfirmedRedrive> {
+      return this.startRedrive.confirm(request);
     }
 
     @HandlesRequest(requests.resend)

@@ -4,6 +4,7 @@ import { Endpoints1797740000000 } from './endpoints.migration.js';
 import { KeepPauses1797720000000 } from './keep-pauses.migration.js';
 import { LaneBatches1798600000000 } from './lane-batches.migration.js';
 import { LaneStarts1798500000000 } from './lane-starts.migration.js';
+import { RedriveCounts1798810000000 } from './redrive-counts.migration.js';
 import { SeekOperations1798510000000 } from './seek-operations.migration.js';
 import { Seeks1798200000000 } from './seeks.migration.js';
 import { SettledOffsets1798100000000 } from './settled-offsets.migration.js';
@@ -19,4 +20,5 @@ export const deliveryMigrations = [
   LaneStarts1798500000000,
   SeekOperations1798510000000,
   LaneBatches1798600000000,
+  RedriveCounts1798810000000,
 ] as const;

@@ -1,5 +1,6 @@
 import type { DataSource } from 'typeorm';
 import { findOrphans, removeRows, type OrphanedRows } from './forget.js';
+import { sweepCounts } from './redrive-counts.js';
 import { sweepDone } from './sweep-done.js';
 import { sweepFloors } from './sweep-floors.js';
 import { sweepSeeks } from './seeks.js';
@@ -18,6 +19,10 @@ export class ExceptionSweep {
 
   sweepSeeks(): Promise<void> {
     return sweepSeeks(this.dataSource);
+  }
+
+  sweepCounts(): Promise<void> {
+    return sweepCounts(this.dataSource);
   }
 
   /** @param knownUids all subscriptions that exist */

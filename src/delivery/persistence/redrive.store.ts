@@ -15,6 +15,7 @@ import {
 } from './kept-records.js';
 import { lastOfEach } from './last-of-each.js';
 import { findOperation, runOnce, type NewOperation } from './operation.store.js';
+import { findCount, storeCount } from './redrive-counts.js';
 import { isRowId } from './row-id.js';
 
 /** Dead letters per query if a filter selects them; each may be as large as an event can be. */
@@ -35,8 +36,8 @@ export interface ChosenRecord extends RecordPlace {
 }
 
 /**
- * Starts deliveries again. If the operation's id exists, both methods change nothing and return the
- * stored operation. If the subscription was deleted, they return undefined.
+ * Starts deliveries again. If the operation's id exists, a start changes nothing and returns the
+ * stored operation. If the subscription was deleted, it returns undefined.
  */
 export class RedriveStore {
   constructor(private readonly dataSource: DataSource) {}
@@ -53,6 +54,24 @@ export class RedriveStore {
     if (known !== undefined) return known;
     const ids = await this.idsOf(operation.subscriptionUid, selection);
     return runOnce(this.dataSource, operation, (manager) => reviveDead(manager, operation, ids));
+  }
+
+  /** Counts dead letters, and remembers them for `redriveCounted` with the same operation. */
+  async count(operation: NewOperation, selection: DeadLetterSelection): Promise<number> {
+    const ids = await this.idsOf(operation.subscriptionUid, selection);
+    return storeCount(this.dataSource, operation, ids);
+  }
+
+  /**
+   * Redrives the counted letters that have stayed dead since the count.
+   * @returns undefined also if the count is no longer stored
+   */
+  async redriveCounted(operation: NewOperation): Promise<OperationState | undefined> {
+    const counted = await findCount(this.dataSource, operation);
+    if (counted === undefined) return findOperation(this.dataSource.manager, operation.id);
+    return runOnce(this.dataSource, operation, (manager) =>
+      reviveDead(manager, operation, counted.ids, counted.deaths),
+    );
   }
 
   /**
@@ -130,11 +149,16 @@ function isMeantRow(row: DeadRow, isMeant: DeadLetterPredicate): boolean {
   );
 }
 
-/** Skips rows that others are changing now: they are no longer dead. @returns how many were dead */
+/**
+ * Skips rows that others are changing now: they are no longer dead.
+ * @param deaths when each of `ids` must have died; null: at any time
+ * @returns how many were dead
+ */
 async function reviveDead(
   manager: EntityManager,
   { id, subscriptionUid }: NewOperation,
   ids: readonly string[] | null,
+  deaths: readonly string[] | null = null,
 ): Promise<number> {
   // A seek changes dead letters that stay dead, and holds these floors meanwhile.
   const lanes = await manager.query<PartitionName[]>(
@@ -148,8 +172,10 @@ async function reviveDead(
      WHERE id IN (
        SELECT id FROM exceptions
        WHERE subscription_uid = $1 AND state = 'dead' AND ($2::bigint[] IS NULL OR id = ANY($2))
+         AND ($5::timestamptz[] IS NULL
+           OR (id, dead_at) IN (SELECT * FROM unnest($2::bigint[], $5::timestamptz[])))
        FOR UPDATE SKIP LOCKED)`,
-    [subscriptionUid, ids, new Date(), id],
+    [subscriptionUid, ids, new Date(), id, deaths],
   );
   return revived;
 }

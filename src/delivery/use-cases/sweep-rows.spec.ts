@@ -33,6 +33,7 @@ class World {
         if (this.broken) throw new Error('no database');
       },
       sweepFloors: async () => undefined,
+      sweepCounts: async () => undefined,
       sweepSeeks: async () => undefined,
       findOrphans: async (known) =>
         this.stored.filter((uid) => !known.includes(uid)).map((uid) => rowsOf(uid)),

@@ -45,6 +45,7 @@ export class SweepRows implements OnApplicationBootstrap, OnModuleDestroy {
       await this.rows.sweepDone();
       await this.rows.sweepFloors();
       await this.rows.sweepSeeks();
+      await this.rows.sweepCounts();
       await this.dropOrphans();
     } catch (error) {
       this.logger.warn(`Unneeded rows cannot be deleted: ${String(error)}`);

@@ -1,6 +1,8 @@
+/** Long because it is one list: the requests that all delivery kinds share, with their types. */
 import { defineRequest, type RequestContract } from './contract.js';
 import type {
   ChosenEvent,
+  ConfirmedRedrive,
   DeadLetterSummary,
   DeadLetterWithEvent,
   DeliveryGap,
@@ -8,6 +10,7 @@ import type {
   EndpointHealth,
   ExceptionCounts,
   OperationState,
+  RedriveCount,
   SeekReply,
   WaitingEvent,
 } from './delivery-shapes.js';
@@ -97,6 +100,10 @@ const nullableString = { type: ['string', 'null'] } as const;
 
 const page = { limit: { type: 'integer', minimum: 1 }, after: nullableString };
 const position = { type: 'integer', minimum: 0 };
+const letters = {
+  ids: { type: ['array', 'null'], items: string },
+  filter: { type: ['object', 'null'] },
+};
 const events = {
   type: 'array',
   minItems: 1,
@@ -226,7 +233,21 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
     redrive: operation<RedriveRequest>(
       'dead-letters.redrive',
       `Delivers dead letters of a ${kind} subscription again`,
-      { ids: { type: ['array', 'null'], items: string }, filter: { type: ['object', 'null'] } },
+      letters,
+    ),
+    countRedrive: request<RedriveRequest, RedriveCount>(
+      'redrive.count',
+      `Counts dead letters of a ${kind} subscription, and remembers them for the operation.`,
+      aboutSubscription({ operationId: string, ...letters }),
+      replyWith({ total: { type: 'integer' } }),
+      OPERATION_TIMEOUT_MS,
+    ),
+    confirmRedrive: request<OperationRequest, ConfirmedRedrive>(
+      'redrive.confirm',
+      `Delivers the counted dead letters of a ${kind} subscription again, as an operation.`,
+      aboutSubscription({ operationId: string }),
+      replyWith({ operation: { type: ['object', 'null'] } }),
+      OPERATION_TIMEOUT_MS,
     ),
     resend: operation<ResendRequest>(
       'events.resend',

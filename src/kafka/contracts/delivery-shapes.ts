@@ -152,6 +152,17 @@ export interface OperationState {
   readonly finishedAt: string | null;
 }
 
+/** The number of dead letters that a redrive would deliver. */
+export interface RedriveCount {
+  readonly total: number;
+}
+
+/** The redrive of counted dead letters. */
+export interface ConfirmedRedrive {
+  /** Null: the count is no longer stored, so nothing has started. */
+  readonly operation: OperationState | null;
+}
+
 /** The place of an event in the subscription's topic. */
 export interface ChosenEvent {
   readonly partition: number;

@@ -22,6 +22,7 @@ import { BatchDefinitions } from './kinds/batch/use-cases/batch-definitions.js';
 import { DeliveryKinds } from './kinds/delivery-kinds.js';
 import { SubscriptionSettings } from './kinds/subscription-settings.js';
 import { DeletedTopics } from './persistence/deleted-topics.js';
+import { Confirmations } from './use-cases/confirmations.js';
 import { CreateSubscriptions1795400000000 } from './persistence/migrations/1795400000000-create-subscriptions.js';
 import { AddRecordHeaders1797619000000 } from './persistence/migrations/1797619000000-add-record-headers.js';
 import { AddWebhook1795824000000 } from './persistence/migrations/1795824000000-add-settings.js';
@@ -69,6 +70,7 @@ const useCases = [
   ListSubscriptions,
   PatchSubscription,
   PutSubscription,
+  Confirmations,
   RequestRedrive,
   RotateSecret,
   SeekSubscription,

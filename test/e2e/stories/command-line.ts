@@ -109,9 +109,11 @@ export function commandLineStory(millrace: () => MillraceClient): void {
       await must(`subscriptions create ${id} --topic ${topic} --kind stream --start earliest`, {
         env,
       });
-      expect(await must(`seek ${id} --to latest --dry-run`)).toMatch(/\n0 +0 +2\n/);
+      const [places, next] = (await must(`seek ${id} --to latest --dry-run`)).split('\nmillrace ');
+      expect(places).toMatch(/\n0 +0 +2\n/);
+      await must(next!.trim());
       expect(await json(`seek ${id} --to offset:0:1`)).toMatchObject([
-        { partitions: [{ from: 0, to: 1 }] },
+        { partitions: [{ from: 2, to: 1 }] },
       ]);
       expect(await must(`subscriptions show ${id}`)).toMatch(/readers +0[^]*\n0 +1 +0 +2 +1 /);
       await must(`subscriptions pause ${id}`);
@@ -161,7 +163,9 @@ export function commandLineStory(millrace: () => MillraceClient): void {
       expect(await must(`dead-letters list ${hook.id}`)).toContain('answered 500');
       expect((await start(`dead-letters redrive ${hook.id} --wait`).ended).code).toBe(1);
       hook.respond(() => ({ status: 200 }));
-      expect(await must(`dead-letters redrive ${hook.id} --wait`)).toBe('Delivered 1 of 1.\n');
+      const [count, next] = (await must(`dead-letters redrive ${hook.id} --dry-run`)).split('\nmillrace ');
+      expect(count).toContain('Dead letters: 1.');
+      expect(await must(`${next!.trim()} --wait`)).toBe('Delivered 1 of 1.\n');
     });
 
     it('lists waiting events, and tries them at once', async () => {

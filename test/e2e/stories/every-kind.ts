@@ -6,7 +6,7 @@ import { uniqueName, type MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { labels } from '../../support/labelled-receiver.js';
 import { consumers, type Consumer } from '../support/consumers.js';
-import { finished } from '../support/operations.js';
+import { dryRun, finished } from '../support/operations.js';
 import { publishLabels } from '../support/webhooks.js';
 
 type Subscribed = Consumer & { readonly id: string; readonly path: string };
@@ -127,7 +127,7 @@ export function everyKindStory(millrace: () => MillraceClient): void {
           () => millrace().call<SeekPlaces>('POST', `${path}/seek`, { json: { to, dryRun: true } }),
           (answer) => answer.body.partitions[0]?.from === 2,
         );
-        expect([status, body]).toEqual([200, { partitions }]);
+        expect([status, body.partitions]).toEqual([200, partitions]);
       }
       const started = await seek(moved, to);
       expect(started.body).toMatchObject({ type: 'seek', partitions });
@@ -141,16 +141,20 @@ export function everyKindStory(millrace: () => MillraceClient): void {
       expect(await takes(witness, 3)).toEqual(labels('k', 3));
     });
 
-    it('moves ahead with a seek, also while it is paused', async () => {
+    it('moves ahead to the end that a dry run saw, only once, also while it is paused', async () => {
       const moved = await subscribe();
       await publish('k1');
       await takes(moved, 1);
       await pause(moved);
       await publish('k2');
-      await finished(millrace(), await seek(moved, 'latest'));
+      const confirm = await dryRun(millrace(), `${moved.path}/seek`, { to: 'latest' });
       await publish('k3');
+      const { id } = await finished(millrace(), await confirm());
       await resume(moved);
       expect(await takes(moved, 2)).toEqual(['k1', 'k3']);
+      expect(await finished(millrace(), await confirm())).toMatchObject({ id });
+      await publish('k4');
+      expect(await takes(moved, 3)).toEqual(['k1', 'k3', 'k4']);
     });
 
     it('records a gap if a seek leads to events that the topic no longer has', async () => {

@@ -1,6 +1,7 @@
 import type { MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { labels, type LabelScript } from '../../support/labelled-receiver.js';
+import { dryRun, finished } from '../support/operations.js';
 import { publishLabels, webhooksOf } from '../support/webhooks.js';
 
 const allFail: LabelScript = () => ({ status: 500, body: 'not today' });
@@ -99,6 +100,18 @@ export function webhookDeadLettersStory(millrace: () => MillraceClient): void {
       expect(done).toMatchObject({ total: 2, delivered: 2, failed: 0 });
       expect(subscription.taken.toSorted()).toEqual(['a1', 'a2']);
       expect((await subscription.deadLetters()).map(({ eventId }) => eventId)).toEqual(['b1']);
+    });
+
+    it('is redriven by a confirmation only if the dry run has counted it', async () => {
+      const { topic, subscription } = await buried({ retry: once }, 'a1', 'a2', 'b1');
+      const path = `${subscription.path}/dead-letters/redrive`;
+      const confirm = await dryRun(millrace(), path, { filter: { prefix: { id: 'a' } } });
+      await subscription.operate('dead-letters/redrive', { filter: { exact: { id: 'a2' } } });
+      await publishLabels(millrace(), topic, 'a3');
+      await subscription.waitForDeadLetters(4);
+      subscription.respond(allWork);
+      expect(await finished(millrace(), await confirm())).toMatchObject({ total: 1, delivered: 1 });
+      expect(subscription.taken).toEqual(['a1']);
     });
 
     it('is redriven with all others in the order of offsets, one per key at a time', async () => {

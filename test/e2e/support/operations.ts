@@ -10,3 +10,10 @@ export function finished(millrace: MillraceClient, started: Answer): Promise<Ope
     ({ status }) => status === 'done',
   );
 }
+
+/** Makes the dry run of a seek or redrive. @returns a function that confirms it */
+export async function dryRun(millrace: MillraceClient, path: string, choice: object = {}) {
+  const json = { ...choice, dryRun: true };
+  const { confirmation } = await millrace.must<{ confirmation: string }>('POST', path, { json });
+  return () => millrace.call('POST', path, { json: { confirmation } });
+}

@@ -44,7 +44,7 @@ describe('a stream that is moved to another place', () => {
     const before = (await reader.events(4)).at(-1)!.id!;
     expect((await commit(stream, before)).status).toBe(200);
     const moved = { partitions: [{ partition: 0, from: 4, to: 1 }] };
-    expect(await seek(stream, { to: { offsets: { 0: 1 } }, dryRun: true })).toEqual(moved);
+    expect(await seek(stream, { to: { offsets: { 0: 1 } }, dryRun: true })).toMatchObject(moved);
     const done = { type: 'seek', status: 'done', total: 1, delivered: 1, ...moved };
     expect(await seek(stream, { to: { offsets: { 0: 1 } } })).toMatchObject(done);
     expect(await commit(stream, before)).toMatchObject({

@@ -62,6 +62,9 @@ describe('the operations of a webhook subscription', () => {
   });
 
   it.each([
+    [{ confirmation: 'v1.a', ids: ['a'] }, 'SUBSCRIPTIONS.CONFIRMATION_NOT_ALONE'],
+    [{ confirmation: 'v1.a', dryRun: true }, 'SUBSCRIPTIONS.CONFIRMATION_NOT_ALONE'],
+    [{ confirmation: null }, 'REQUEST.INVALID'],
     [{ ids: ['a'], filter: { exact: { type: 't' } } }, 'SUBSCRIPTIONS.REDRIVE_CHOICE_INVALID'],
     [{ filter: { sql: 'a = 1' } }, 'FILTER.UNKNOWN_DIALECT'],
     [{ ids: [] }, 'REQUEST.INVALID'],

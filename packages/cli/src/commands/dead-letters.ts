@@ -23,7 +23,9 @@ export function addDeadLetters(program: Command, session: () => Session): void {
     .command('redrive <subscription> [ids...]')
     .description('send all or the named ones again')
     .option('--wait', 'wait until each is delivered or is a dead letter again')
-    .action((id, ids, { wait }) => redrive(session(), id, ids, wait));
+    .option('--dry-run', 'count them without sending')
+    .option('--confirm <confirmation>', 'send those that a dry run has counted, and no others')
+    .action((id, ids, options) => redrive(session(), id, ids, options));
 }
 
 const list = (session: Session, subscription: string) =>
@@ -39,10 +41,20 @@ const list = (session: Session, subscription: string) =>
     }),
   );
 
-async function redrive(session: Session, id: string, ids: string[], wait = false) {
-  const body = ids.length === 0 ? {} : { ids };
-  const started = await session.request('POST', `${PATH}/redrive`, { params: { id }, body });
-  if (wait)
-    await finish(session, started, ({ delivered, total }) => `Delivered ${delivered} of ${total}.`);
-  else await session.show(started, `Dead letters that Millrace sends again: ${started.total}.`);
+interface RedriveOptions {
+  readonly wait?: boolean;
+  readonly dryRun?: boolean;
+  readonly confirm?: string;
+}
+
+async function redrive(session: Session, id: string, ids: string[], options: RedriveOptions) {
+  const { wait, dryRun, confirm: confirmation } = options;
+  const body = { ids: ids.length === 0 ? undefined : ids, dryRun, confirmation };
+  const answer = await session.request('POST', `${PATH}/redrive`, { params: { id }, body });
+  if ('confirmation' in answer) {
+    const next = `millrace dead-letters redrive ${id} --confirm ${answer.confirmation}`;
+    await session.show(answer, `Dead letters: ${answer.total}. To send exactly these:\n${next}`);
+  } else if (wait)
+    await finish(session, answer, ({ delivered, total }) => `Delivered ${delivered} of ${total}.`);
+  else await session.show(answer, `Dead letters that Millrace sends again: ${answer.total}.`);
 }

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 
+import { Failure } from '../failure.js';
 import { finish } from '../operation.js';
 import type { Session } from '../session.js';
 import { examples, table } from '../text.js';
@@ -13,18 +14,28 @@ export function addSeek(program: Command, session: () => Session): void {
     .description(
       'Moves one subscription in its topic. Events from the new place on are delivered, again if need be, with the same message ids. Events before it are skipped.',
     )
-    .requiredOption('--to <place>', PLACES, position)
+    .option('--to <place>', PLACES, position)
     .option('--dry-run', 'show the offsets without moving')
+    .option('--confirm <confirmation>', 'move to exactly the offsets of a dry run')
     .addHelpText('after', examples('seek mail --to 2h --dry-run', 'seek reports --to earliest'))
     .action((id, options) => seek(session(), id, options));
 }
 
-async function seek(session: Session, id: string, body: { to: Position; dryRun?: boolean }) {
+interface SeekOptions {
+  readonly to?: Position;
+  readonly dryRun?: boolean;
+  readonly confirm?: string;
+}
+
+async function seek(session: Session, id: string, { to, dryRun, confirm }: SeekOptions) {
+  if ((to === undefined) === (confirm === undefined))
+    throw new Failure('usage', 'Set either --to or --confirm.');
   const answer = await session.request('POST', '/v1/subscriptions/{id}/seek', {
     params: { id },
-    body,
+    body: { to, dryRun, confirmation: confirm },
   });
   const places = table(answer.partitions);
-  if ('status' in answer) await finish(session, answer, () => places);
-  else await session.show(answer, `${places}\nNothing has moved: this is a dry run.`);
+  if ('status' in answer) return finish(session, answer, () => places);
+  const next = `To move to exactly these offsets:\nmillrace seek ${id} --confirm ${answer.confirmation}`;
+  return session.show(answer, `${places}\nNothing has moved: this is a dry run. ${next}`);
 }

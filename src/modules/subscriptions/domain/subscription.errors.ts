@@ -63,6 +63,26 @@ export class RedriveChoiceInvalid extends errorClass(
   }
 }
 
+/** A request has a confirmation, and also a field that the dry run has already decided. */
+export class ConfirmationNotAlone extends errorClass(
+  'SUBSCRIPTIONS.CONFIRMATION_NOT_ALONE',
+  'invalid',
+) {
+  constructor() {
+    super('Send `confirmation` without other fields. Its dry run has decided what happens.');
+  }
+}
+
+/** Millrace cannot do what the dry run of a redrive or seek showed. */
+export class ConfirmationOutdated extends errorClass(
+  'SUBSCRIPTIONS.CONFIRMATION_OUTDATED',
+  'conflict',
+) {
+  constructor(why: string, options?: ErrorOptions) {
+    super(`The dry run no longer applies: ${why}. Repeat the dry run.`, {}, options);
+  }
+}
+
 /** The event of a test delivery is too large. */
 export class TestEventTooLarge extends errorClass(
   'SUBSCRIPTIONS.TEST_EVENT_TOO_LARGE',

@@ -14,6 +14,7 @@ import { GetDeadLetter } from '../use-cases/get-dead-letter.js';
 import { RequestRedrive } from '../use-cases/request-redrive.js';
 import { RedriveBody } from './delivery.bodies.js';
 import { DeadLetterPageView, DeadLetterWithEventView } from './delivery.views.js';
+import { RedriveCountView } from './dry-run.views.js';
 
 /** A subscription's dead letters. */
 @ApiTags('subscriptions')
@@ -69,16 +70,18 @@ export class SubscriptionDeadLettersController {
 
   @Post('redrive')
   @ExactNumbers()
-  @HttpCode(202)
+  @HttpCode(200)
   @RequireScope('manage')
   @ApiBody({ type: RedriveBody, required: false })
+  @ApiResponse({ status: 200, type: RedriveCountView, description: 'With `dryRun`.' })
   @ApiResponse({ status: 202, type: OperationView, headers: acceptedHeaders })
   async redrive(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
     @Body() body: RedriveBody,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<OperationView> {
-    return accepted(reply, await this.requestRedrive.execute(principal, id, body));
+  ): Promise<OperationView | RedriveCountView> {
+    const redrive = await this.requestRedrive.execute(principal, id, body);
+    return 'id' in redrive ? accepted(reply.code(202), redrive) : redrive;
   }
 }

@@ -14,6 +14,7 @@ import {
   Max,
   MaxLength,
   Min,
+  ValidateIf,
   ValidateNested,
 } from 'class-validator';
 
@@ -39,8 +40,26 @@ const ChosenIds = (description: string): PropertyDecorator =>
     ApiPropertyOptional({ type: [String], maxItems: MAX_NAMED, description }),
   );
 
+/** The fields of an action that a caller can look at first, and confirm later. */
+class TwoStepBody {
+  @ApiPropertyOptional({
+    type: Boolean,
+    nullable: true,
+    description: 'Change nothing. Return what would happen, and a `confirmation`.',
+  })
+  @IsOptional()
+  @IsBoolean()
+  readonly dryRun?: boolean | null;
+
+  @ApiPropertyOptional({ description: 'Carries out a dry run. Send it without other fields.' })
+  // Null is rejected: a script that has lost its confirmation must not redrive all dead letters.
+  @ValidateIf(({ confirmation }: TwoStepBody) => confirmation !== undefined)
+  @IsString()
+  readonly confirmation?: string;
+}
+
 /** Body of POST …/dead-letters/redrive. An empty one selects all. */
-export class RedriveBody {
+export class RedriveBody extends TwoStepBody {
   @ChosenIds('Only these ids.')
   readonly ids?: string[] | null;
 
@@ -86,23 +105,16 @@ export class ResendBody {
   readonly events!: ChosenEventBody[];
 }
 
-/** Body of POST …/seek. */
-export class SeekBody {
-  @ApiProperty({
-    ...startSchema,
-    description: 'Where to continue. Partitions without an offset stay where they are.',
-  })
-  @IsDefined()
-  readonly to!: unknown;
-
+/** Body of POST …/seek. It needs `to` or `confirmation`. */
+export class SeekBody extends TwoStepBody {
   @ApiPropertyOptional({
-    type: Boolean,
-    nullable: true,
-    description: 'Return the places without moving the subscription.',
+    ...startSchema,
+    description:
+      'Where to continue; required without `confirmation`. Partitions without an offset stay where they are.',
   })
-  @IsOptional()
-  @IsBoolean()
-  readonly dryRun?: boolean | null;
+  @ValidateIf(({ confirmation }: SeekBody) => confirmation === undefined)
+  @IsDefined()
+  readonly to?: unknown;
 }
 
 /** Body of POST …/test. */

@@ -8,13 +8,14 @@ import { RequireScope } from '../../../auth/require-scope.decorator.js';
 import { PageQuery } from '../../../common/http/page-query.js';
 import type { Page } from '../../../common/paging.js';
 import { accepted, acceptedHeaders } from '../../../delivery/http/accepted.js';
-import { SeekPlacesView, StartedSeekView } from '../../../delivery/http/operation.views.js';
+import { StartedSeekView } from '../../../delivery/http/operation.views.js';
 import type { DeliveryGap, SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
 import type { SubscriptionStats } from '../kinds/delivery-kinds.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
 import { ChangeStatus } from '../use-cases/change-status.js';
 import { SeekSubscription } from '../use-cases/seek-subscription.js';
 import { SeekBody } from './delivery.bodies.js';
+import { SeekPreviewView } from './dry-run.views.js';
 import { SubscriptionView } from './subscription.view.js';
 import { SubscriptionViews } from './subscription-views.js';
 import { gapsSchema, statsSchema } from './progress.openapi.js';
@@ -67,15 +68,15 @@ export class SubscriptionActionsController {
   @Post('seek')
   @HttpCode(200)
   @RequireScope('manage')
-  @ApiResponse({ status: 200, type: SeekPlacesView, description: 'With `dryRun`.' })
+  @ApiResponse({ status: 200, type: SeekPreviewView, description: 'With `dryRun`.' })
   @ApiResponse({ status: 202, type: StartedSeekView, headers: acceptedHeaders })
   async seek(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
-    @Body() { to, dryRun }: SeekBody,
+    @Body() body: SeekBody,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SeekReply> {
-    const seek = await this.seekSubscription.execute(principal, id, to, dryRun === true);
+    const seek = await this.seekSubscription.execute(principal, id, body);
     return 'id' in seek ? accepted(reply.code(202), seek) : seek;
   }
 

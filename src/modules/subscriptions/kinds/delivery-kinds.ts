@@ -78,6 +78,8 @@ const subjects: Readonly<Record<KindRequest, string>> = {
   deadLetter: 'dead letters',
   deleteDeadLetter: 'dead letters',
   redrive: 'dead letters',
+  countRedrive: 'dead letters',
+  confirmRedrive: 'dead letters',
   resend: 'deliveries to resend',
   retry: 'waiting events',
   test: 'deliveries to test',

@@ -1,31 +1,71 @@
 import { Injectable } from '@nestjs/common';
 
 import type { Principal } from '../../../auth/principal.js';
+import { newOperationId } from '../../../delivery/operation-id.js';
 import { compileFilter } from '../../../events/filter/compile-filter.js';
-import type { OperationState } from '../../../kafka/contracts/delivery-shapes.js';
+import type { RedriveRequest } from '../../../kafka/contracts/delivery-requests.js';
+import type { OperationState, RedriveCount } from '../../../kafka/contracts/delivery-shapes.js';
 import type { FilterExpression } from '../../../kafka/contracts/subscriptions.contracts.js';
-import { RedriveChoiceInvalid } from '../domain/subscription.errors.js';
+import { ConfirmationOutdated, RedriveChoiceInvalid } from '../domain/subscription.errors.js';
+import type { Subscription } from '../domain/subscription.js';
+import { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import { AskDelivery } from './ask-delivery.js';
+import { Confirmations, requireAlone, type Confirmable } from './confirmations.js';
+import { GetSubscription } from './get-subscription.js';
 
 /** Selects dead letters by id, by a filter over their events, or all. */
 export interface RedriveChoice {
   readonly ids?: readonly string[] | null;
   readonly filter?: FilterExpression | null;
+  /** Whether only to count them. */
+  readonly dryRun?: boolean | null;
+  /** Selects those that a dry run has counted. */
+  readonly confirmation?: string;
 }
 
-/** Starts a redrive. */
+/** Starts a redrive, at once or after a dry run. */
 @Injectable()
 export class RequestRedrive {
-  constructor(private readonly askDelivery: AskDelivery) {}
+  constructor(
+    private readonly askDelivery: AskDelivery,
+    private readonly getSubscription: GetSubscription,
+    private readonly kinds: DeliveryKinds,
+    private readonly confirmations: Confirmations,
+  ) {}
 
-  /** @throws RedriveChoiceInvalid, FilterInvalid, and the errors of AskDelivery */
+  /**
+   * @throws RedriveChoiceInvalid, FilterInvalid, ConfirmationNotAlone, ConfirmationOutdated, and
+   *   the errors of AskDelivery
+   */
   async execute(
     principal: Principal,
     id: string,
-    { ids = null, filter = null }: RedriveChoice,
-  ): Promise<OperationState> {
+    { confirmation, ...choice }: RedriveChoice,
+  ): Promise<OperationState | (RedriveCount & Confirmable)> {
+    if (confirmation !== undefined) {
+      requireAlone(choice);
+      return this.confirm(await this.getSubscription.execute(principal, id), confirmation);
+    }
+    const { ids = null, filter = null, dryRun } = choice;
     if (ids !== null && filter !== null) throw new RedriveChoiceInvalid();
     compileFilter(filter);
-    return this.askDelivery.start(principal, id, 'redrive', { ids, filter });
+    return dryRun === true
+      ? this.count(await this.getSubscription.execute(principal, id), { ids, filter })
+      : this.askDelivery.start(principal, id, 'redrive', { ids, filter });
+  }
+
+  private async count({ uid, kind }: Subscription, letters: Pick<RedriveRequest, 'ids' | 'filter'>) {
+    const plan = { operationId: newOperationId(kind) };
+    const request = { subscriptionUid: uid, ...plan, ...letters };
+    const { total } = await this.kinds.ask(kind, 'countRedrive', request);
+    return { total, ...this.confirmations.issue('redrive', uid, plan) };
+  }
+
+  private async confirm({ uid, kind }: Subscription, confirmation: string) {
+    const plan = this.confirmations.open('redrive', uid, confirmation);
+    const request = { subscriptionUid: uid, ...plan };
+    const { operation } = await this.kinds.ask(kind, 'confirmRedrive', request);
+    if (operation === null) throw new ConfirmationOutdated('newer dry runs have replaced it');
+    return operation;
   }
 }

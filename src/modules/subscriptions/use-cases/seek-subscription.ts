@@ -2,47 +2,87 @@ import { Injectable } from '@nestjs/common';
 
 import type { Principal } from '../../../auth/principal.js';
 import { newOperationId } from '../../../delivery/operation-id.js';
+import type { SeekRequest } from '../../../kafka/contracts/delivery-requests.js';
 import type { SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
 import type { PartitionOffsets } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { parseStart, type StartPosition } from '../../../delivery/positions/start-position.js';
-import { TransitionRefused } from '../domain/subscription.errors.js';
+import { skipsMore } from '../domain/previewed-seek.js';
+import { ConfirmationOutdated, TransitionRefused } from '../domain/subscription.errors.js';
+import type { Subscription } from '../domain/subscription.js';
 import { DeliveryKinds } from '../kinds/delivery-kinds.js';
+import { Confirmations, requireAlone, type Confirmable } from './confirmations.js';
 import { GetSubscription } from './get-subscription.js';
 import { LogPositions } from '../../../delivery/positions/log-positions.js';
 
-/** Moves a subscription to another place of its topic. */
+/** Where to move: to a place, or to the offsets of a dry run. */
+export interface SeekChoice {
+  /** A start position as unchecked JSON. Partitions without an offset stay where they are. */
+  readonly to?: unknown;
+  /** Whether only to return the places. */
+  readonly dryRun?: boolean | null;
+  readonly confirmation?: string;
+}
+
+type Move = Pick<SeekRequest, 'operationId' | 'topicId' | 'offsets'>;
+
+/** Moves a subscription to another place of its topic, at once or after a dry run. */
 @Injectable()
 export class SeekSubscription {
   constructor(
     private readonly getSubscription: GetSubscription,
     private readonly positions: LogPositions,
     private readonly kinds: DeliveryKinds,
+    private readonly confirmations: Confirmations,
   ) {}
 
   /**
-   * @param to a start position as unchecked JSON; partitions without an offset stay where they are
-   * @param dryRun whether only to return the places
    * @throws SubscriptionNotFound, StartInvalid, TransitionRefused if it is broken,
-   *   SubscriptionTopicUnknown, LogUnavailable, RequestTimedOut, RemoteError
+   *   ConfirmationNotAlone, ConfirmationOutdated, SubscriptionTopicUnknown, LogUnavailable,
+   *   RequestTimedOut, RemoteError
    */
   async execute(
     principal: Principal,
     id: string,
-    to: unknown,
-    dryRun: boolean,
-  ): Promise<SeekReply> {
-    const { uid, kind, topic, status, filters } = await this.getSubscription.execute(principal, id);
-    const place = parseStart(to, 'to');
-    if (status === 'broken') throw new TransitionRefused('seek', status);
-    const { kafkaTopicId, offsets } = await this.positions.fixStart(topic, place);
-    return this.kinds.ask(kind, 'seek', {
-      subscriptionUid: uid,
-      operationId: newOperationId(kind),
-      topicId: kafkaTopicId,
-      offsets: chosen(place, offsets),
-      filterRevision: filters.at(-1)?.number ?? 0,
-      dryRun,
-    });
+    { confirmation, ...choice }: SeekChoice,
+  ): Promise<SeekReply & Partial<Confirmable>> {
+    const subscription = await this.getSubscription.execute(principal, id);
+    if (subscription.status === 'broken') throw new TransitionRefused('seek', 'broken');
+    if (confirmation !== undefined) {
+      requireAlone(choice);
+      return this.confirm(subscription, confirmation);
+    }
+    const move = await this.moveTo(subscription, parseStart(choice.to, 'to'));
+    return choice.dryRun === true ? this.preview(subscription, move) : this.ask(subscription, move);
+  }
+
+  private async moveTo({ kind, topic }: Subscription, place: StartPosition): Promise<Move> {
+    const { kafkaTopicId: topicId, offsets } = await this.positions.fixStart(topic, place);
+    return { operationId: newOperationId(kind), topicId, offsets: chosen(place, offsets) };
+  }
+
+  private async preview(subscription: Subscription, move: Move) {
+    const { partitions } = await this.ask(subscription, move, { dryRun: true });
+    const plan = { operationId: move.operationId, topicId: move.topicId, partitions };
+    return { partitions, ...this.confirmations.issue('seek', subscription.uid, plan) };
+  }
+
+  private async confirm(subscription: Subscription, confirmation: string): Promise<SeekReply> {
+    const { partitions, ...plan } = this.confirmations.open('seek', subscription.uid, confirmation);
+    const ends = await this.positions.fixStart(subscription.topic, 'latest');
+    if (ends.kafkaTopicId !== plan.topicId)
+      throw new ConfirmationOutdated('the topic was created again');
+    if (partitions.some(({ partition, to }) => to > (ends.offsets[partition] ?? 0)))
+      throw new ConfirmationOutdated('the topic now ends before its offsets');
+    const offsets = Object.fromEntries(partitions.map(({ partition, to }) => [partition, to]));
+    const present = await this.ask(subscription, { ...plan, offsets }, { dryRun: true });
+    if (skipsMore(partitions, present.partitions))
+      throw new ConfirmationOutdated('the subscription has moved back, and would skip more events');
+    return this.ask(subscription, { ...plan, offsets });
+  }
+
+  private ask({ uid, kind, filters }: Subscription, move: Move, { dryRun = false } = {}) {
+    const filterRevision = filters.at(-1)?.number ?? 0;
+    return this.kinds.ask(kind, 'seek', { subscriptionUid: uid, ...move, filterRevision, dryRun });
   }
 }
 

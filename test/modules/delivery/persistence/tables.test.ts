@@ -41,6 +41,7 @@ describe("delivery's tables", () => {
     'migrations',
     'operations',
     'partition_floors',
+    'redrive_counts',
     'seeks',
   ];
 

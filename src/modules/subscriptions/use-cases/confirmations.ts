@@ -1,0 +1,58 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import { CLOCK, type Clock } from '../../../common/clock.js';
+import { Sealer } from '../../../common/sealing/sealer.js';
+import type { SeekPlaces } from '../../../kafka/contracts/delivery-shapes.js';
+import { ConfirmationNotAlone, ConfirmationOutdated } from '../domain/subscription.errors.js';
+
+const VALID_MS = 15 * 60_000;
+
+/** The decisions of a dry run. They include the operation's id, so it starts only once. */
+interface Plans {
+  readonly redrive: { readonly operationId: string };
+  readonly seek: SeekPlaces & { readonly operationId: string; readonly topicId: string };
+}
+
+/** The part of a dry run's response that lets the caller carry it out. */
+export interface Confirmable {
+  readonly confirmation: string;
+  readonly expiresAt: string;
+}
+
+/** Seals the plan of a dry run for one action on one subscription. Every process can open it. */
+@Injectable()
+export class Confirmations {
+  constructor(
+    private readonly sealer: Sealer,
+    @Inject(CLOCK) private readonly clock: Clock,
+  ) {}
+
+  /** The confirmation is valid for 15 minutes. */
+  issue<Action extends keyof Plans>(action: Action, uid: string, plan: Plans[Action]): Confirmable {
+    const end = this.clock.now().getTime() + VALID_MS;
+    const confirmation = this.sealer.seal(JSON.stringify([end, plan]), `${action} ${uid}`);
+    return { confirmation, expiresAt: new Date(end).toISOString() };
+  }
+
+  /** @throws ConfirmationOutdated */
+  open<Action extends keyof Plans>(action: Action, uid: string, sealed: string): Plans[Action] {
+    const [end, plan] = JSON.parse(this.unseal(action, uid, sealed)) as [number, Plans[Action]];
+    if (this.clock.now().getTime() >= end) throw new ConfirmationOutdated('it has expired');
+    return plan;
+  }
+
+  private unseal(action: string, uid: string, sealed: string): string {
+    try {
+      return this.sealer.open(sealed, `${action} ${uid}`);
+    } catch (cause) {
+      const why = `its confirmation is not for a ${action} of this subscription, or the subscription was created again`;
+      throw new ConfirmationOutdated(why, { cause });
+    }
+  }
+}
+
+/** @param others the fields of a request beside its confirmation @throws ConfirmationNotAlone */
+export function requireAlone(others: object): void {
+  if (Object.values(others).some((value) => (value ?? false) !== false))
+    throw new ConfirmationNotAlone();
+}

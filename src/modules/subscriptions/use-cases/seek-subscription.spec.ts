@@ -1,0 +1,57 @@
+import type { Principal } from '../../../auth/principal.js';
+import type { Clock } from '../../../common/clock.js';
+import { Sealer } from '../../../common/sealing/sealer.js';
+import type { LogPositions } from '../../../delivery/positions/log-positions.js';
+import { soughtPartitions } from '../../../delivery/sought-partitions.js';
+import type { SeekRequest } from '../../../kafka/contracts/delivery-requests.js';
+import type { DeliveryKinds } from '../kinds/delivery-kinds.js';
+import { Confirmations } from './confirmations.js';
+import type { GetSubscription } from './get-subscription.js';
+import { SeekSubscription, type SeekChoice } from './seek-subscription.js';
+
+/** Makes a dry run from offset 40 of 100, and then changes the world. */
+async function previewed(to: unknown, change: object) {
+  const world = { uid: 'uid-1', topicId: 'topic-1', ends: { 0: 100 }, position: 40, nowMs: 0 };
+  const moves: SeekRequest['offsets'][] = [];
+  const execute = async () => ({ uid: world.uid, kind: 'stream', filters: [] });
+  const fixStart = async () => ({ kafkaTopicId: world.topicId, offsets: world.ends });
+  const ask = async (_kind: string, _name: string, { offsets, dryRun }: SeekRequest) => {
+    if (!dryRun) moves.push(offsets);
+    return { partitions: soughtPartitions(offsets, new Map([[0, world.position]])) };
+  };
+  const useCase = new SeekSubscription(
+    { execute } as unknown as GetSubscription,
+    { fixStart } as unknown as LogPositions,
+    { ask } as unknown as DeliveryKinds,
+    new Confirmations(new Sealer(Buffer.alloc(32)), { now: () => new Date(world.nowMs) } as Clock),
+  );
+  const seek = (choice: SeekChoice) => useCase.execute({} as Principal, 'billing', choice);
+  const { confirmation } = await seek({ to, dryRun: true });
+  Object.assign(world, change);
+  return { moves, confirm: () => seek({ confirmation }) };
+}
+
+describe('a confirmed seek', () => {
+  it.each([
+    ['events and partitions were added', 'latest', { ends: { 0: 130, 1: 5 } }, 100],
+    ['its time has another offset now', { time: '2030-01-01T00:00:00Z' }, { ends: { 0: 130 } }, 100],
+    ['the subscription has passed it', 'latest', { ends: { 0: 130 }, position: 120 }, 100],
+    ['the subscription has moved back to it', { offsets: { 0: 10 } }, { position: 10 }, 10],
+  ])('goes to the previewed offset although %s', async (_, to, change, offset) => {
+    const { confirm, moves } = await previewed(to, change);
+    await confirm();
+    expect(moves).toEqual([{ 0: offset }]);
+  });
+
+  it.each([
+    ['it has expired', { nowMs: 15 * 60_000 }],
+    ['the subscription was created again', { uid: 'uid-2' }],
+    ['the topic was created again', { topicId: 'topic-2' }],
+    ['the topic now ends before its offsets', { ends: { 0: 99 } }],
+    ['the subscription has moved back', { position: 39 }],
+  ])('moves nothing if %s', async (why, change) => {
+    const { confirm, moves } = await previewed('latest', change);
+    await expect(confirm()).rejects.toThrow(why);
+    expect(moves).toEqual([]);
+  });
+});

@@ -1,0 +1,113 @@
+import { randomUUID } from 'node:crypto';
+
+import type { ExceptionWrite } from '../../../../src/delivery/core/checkpoint.js';
+import { PostgresCheckpointStore } from '../../../../src/delivery/persistence/checkpoint.store.js';
+import { DeadLetterStore } from '../../../../src/delivery/persistence/dead-letter.store.js';
+import { storeExceptions } from '../../../../src/delivery/persistence/exception-writes.js';
+import { KEPT_COUNTS, sweepCounts } from '../../../../src/delivery/persistence/redrive-counts.js';
+import { RedriveStore } from '../../../../src/delivery/persistence/redrive.store.js';
+import { checkpoint, claimOne, dead, freshPartitions, openDeliverySchema, retry, type DeliverySchema } from './delivery-schema.js';
+
+describe('a redrive of counted dead letters', () => {
+  let schema: DeliverySchema;
+  let redrives: RedriveStore;
+  let letters: DeadLetterStore;
+
+  beforeAll(async () => {
+    schema = await openDeliverySchema();
+    redrives = new RedriveStore(schema.dataSource);
+    letters = new DeadLetterStore(schema.dataSource);
+  });
+
+  afterAll(() => schema.close());
+
+  /** A subscription with dead letters at these offsets. */
+  async function buried(...offsets: readonly number[]) {
+    const store = new PostgresCheckpointStore(schema.dataSource);
+    const uid = randomUUID();
+    const partition = freshPartitions(1)[0]!;
+    const { ownerEpoch } = await claimOne(store, partition);
+    const changes = (...writes: ExceptionWrite[]) => [checkpoint(partition, ownerEpoch, { writes })];
+    const write = (...writes: ExceptionWrite[]) => store.write(changes(...writes));
+    const another = () => ({ id: randomUUID(), subscriptionUid: uid, type: 'redrive' }) as const;
+    const take = async () => (await store.takeRedriven([partition])).map(({ offset }) => offset);
+    await write(...offsets.map((offset) => dead(uid, offset)));
+    const ids = (await letters.list(uid, 10)).map(({ id }) => id);
+    return { uid, ids, changes, write, take, another, operation: another() };
+  }
+
+  it('counts all, by id or by filter, and redrives nothing by that', async () => {
+    const { ids, another, take } = await buried(1, 2, 3);
+    const foreign = await buried(1);
+    expect(await redrives.count(another(), null)).toBe(3);
+    expect(await redrives.count(another(), [ids[0]!, ids[0]!, 'no id', ...foreign.ids])).toBe(1);
+    expect(await redrives.count(another(), (_, { offset }) => offset > 1)).toBe(2);
+    expect(await take()).toEqual([]);
+  });
+
+  it('leaves out a letter with a lower id that died later, also if the count is repeated', async () => {
+    const { uid, operation, write, take } = await buried();
+    await write(retry(uid, 1), dead(uid, 2));
+    await redrives.count(operation, null);
+    await write(dead(uid, 1));
+    expect(await redrives.count(operation, null)).toBe(1);
+    await redrives.redriveCounted(operation);
+    expect(await take()).toEqual([2]);
+  });
+
+  it('leaves out a letter that died earlier and was committed later', async () => {
+    const { uid, operation, changes, write, take } = await buried();
+    await schema.dataSource.transaction(async (late) => {
+      await storeExceptions(late, changes(dead(uid, 1)));
+      await write(dead(uid, 2));
+      expect(await redrives.count(operation, null)).toBe(1);
+    });
+    await redrives.redriveCounted(operation);
+    expect(await take()).toEqual([2]);
+  });
+
+  it('leaves out letters that were deleted or died again, but not one that was saved twice', async () => {
+    const { uid, ids, operation, another, write, take } = await buried(1, 2, 3);
+    await redrives.count(operation, null);
+    await letters.remove(uid, ids[0]!);
+    await redrives.redrive(another(), [ids[1]!]);
+    await take();
+    await write(dead(uid, 2), dead(uid, 3));
+    expect(await redrives.redriveCounted(operation)).toMatchObject({ total: 1 });
+    expect(await take()).toEqual([3]);
+  });
+
+  it('redrives nothing after a count of 0', async () => {
+    const { uid, operation, write } = await buried();
+    await redrives.count(operation, null);
+    await write(dead(uid, 1));
+    expect(await redrives.redriveCounted(operation)).toMatchObject({ total: 0, status: 'done' });
+  });
+
+  it('starts once if it is confirmed twice at the same time', async () => {
+    const { operation } = await buried(1, 2);
+    await redrives.count(operation, null);
+    const both = await Promise.all([1, 2].map(() => redrives.redriveCounted(operation)));
+    expect(both).toMatchObject([{ total: 2 }, both[0]]);
+  });
+
+  it('keeps only the newest counts of a subscription', async () => {
+    const [{ another }, other] = [await buried(1), await buried(1)];
+    const operations = Array.from({ length: KEPT_COUNTS + 1 }, another);
+    for (const operation of [other.operation, ...operations]) await redrives.count(operation, null);
+    expect(await redrives.redriveCounted(operations[0]!)).toBeUndefined();
+    expect(await redrives.redriveCounted(operations[1]!)).toMatchObject({ total: 1 });
+    expect(await redrives.redriveCounted(other.operation)).toMatchObject({ total: 1 });
+  });
+
+  it('forgets a count after an hour', async () => {
+    const { operation: old, another } = await buried(1);
+    await redrives.count(old, null);
+    await schema.dataSource.query(`UPDATE redrive_counts SET counted_at = now() - interval '61 min'`);
+    const young = another();
+    await redrives.count(young, null);
+    await sweepCounts(schema.dataSource);
+    expect(await redrives.redriveCounted(old)).toBeUndefined();
+    expect(await redrives.redriveCounted(young)).toMatchObject({ total: 1 });
+  });
+});
