@@ -29,6 +29,7 @@ const ROUTES = [
   'PUT GET /v1/topics/{topic}/schemas/{type}',
   'PUT GET /v1/topics/{topic}/schemas/{type}/{version}',
   'GET /v1/topics/{topic}/schema-faults',
+  'POST /v1/topics/{topic}/try-filter',
   'POST GET /v1/topics/{topic}/events',
   'GET /v1/topics/{topic}/events/{partition}/{offset}',
   'POST GET /v1/subscriptions',

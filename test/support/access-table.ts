@@ -83,6 +83,7 @@ export const routes: Readonly<Record<string, Route>> = {
     request: json({ schema: true }),
   },
   'GET /v1/topics/{topic}/schema-faults': { scope: manage, limit: 'topic' },
+  'POST /v1/topics/{topic}/try-filter': { scope: consume, limit: 'topic', request: json({}) },
   'POST /v1/topics/{topic}/events': { scope: publish, limit: 'publish', request: json(1) },
   'GET /v1/topics/{topic}/events': { scope: consume, limit: 'topic' },
   'GET /v1/topics/{topic}/events/{partition}/{offset}': { scope: consume, limit: 'topic' },

@@ -17,6 +17,17 @@ export const streams: Explanations = {
     description: 'Returns the event at a place, such as the one that a publish response names.',
     response: stored,
   },
+  'POST /v1/topics/{topic}/try-filter': {
+    summary: 'Try a filter',
+    description:
+      'Applies a filter to the last events of each partition, and returns the result for each event, newest first. It stores nothing.',
+    request: { filter: { prefix: { type: 'order.' } }, limit: 20 },
+    response: {
+      events: [
+        { partition: 0, offset: 41, type: 'order.created', subject: null, storedAt: at, matches: true },
+      ],
+    },
+  },
   'GET /v1/streams/{id}/events': {
     summary: 'Read a stream',
     description:

@@ -1,7 +1,8 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiProperty, ApiPropertyOptional, type ApiPropertyOptions } from '@nestjs/swagger';
-import { Type } from 'class-transformer';
+import { Transform, Type } from 'class-transformer';
 import {
+  IsBoolean,
   IsIn,
   IsInt,
   IsObject,
@@ -33,6 +34,15 @@ export const OptionalInteger = (
 /** An optional text of limited length. */
 export const OptionalText = (maxLength: number, docs: ApiPropertyOptions): PropertyDecorator =>
   applyDecorators(MaxLength(maxLength), IsString(), IsOptional(), ApiPropertyOptional(docs));
+
+/** An optional `true` or `false` in a query. */
+export const OptionalFlag = (description: string): PropertyDecorator =>
+  applyDecorators(
+    Transform(({ value }) => (value === 'true' || value === 'false' ? value === 'true' : value)),
+    IsBoolean(),
+    IsOptional(),
+    ApiPropertyOptional({ type: Boolean, description }),
+  );
 
 /** The base of a class that describes a page of a list. */
 export function pageViewOf<Item>(item: new (...args: never[]) => Item) {

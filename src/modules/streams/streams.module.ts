@@ -12,6 +12,7 @@ import { LookController } from './http/look.controller.js';
 import { ReadTokensController } from './http/read-tokens.controller.js';
 import { StreamResponder } from './http/stream-responder.js';
 import { StreamsController } from './http/streams.controller.js';
+import { TryFilterController } from './http/try-filter.controller.js';
 import { SILENT_PEERS, VanishedClients } from './http/vanished-clients.js';
 import { StreamsHandlers } from './kafka/streams.handlers.js';
 import { GapStore } from './persistence/gap.store.js';
@@ -40,6 +41,7 @@ import { OpenReader } from './use-cases/open-reader.js';
 import { OpenTopicReader } from './use-cases/open-topic-reader.js';
 import { PollEvents } from './use-cases/poll-events.js';
 import { SeekStream } from './use-cases/seek-stream.js';
+import { TryFilter } from './use-cases/try-filter.js';
 
 /** Subscriptions of kind `stream`, which clients read over their own connections. */
 @Module({
@@ -57,7 +59,7 @@ import { SeekStream } from './use-cases/seek-stream.js';
     }),
     TransportModule.forModule({ module: 'streams' }),
   ],
-  controllers: [StreamsController, ReadTokensController, LookController, StreamsHandlers],
+  controllers: [StreamsController, ReadTokensController, LookController, TryFilterController, StreamsHandlers],
   providers: [
     storeOf(GapList, 'streams'),
     storeOf(OperationStore, 'streams'),
@@ -85,6 +87,7 @@ import { SeekStream } from './use-cases/seek-stream.js';
     StreamDirectory,
     StreamResponder,
     TopicWatch,
+    TryFilter,
     VanishedClients,
     Watchers,
   ],

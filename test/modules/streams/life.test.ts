@@ -4,6 +4,7 @@ import { openTransaction } from '../../support/open-transaction.js';
 import { envelopes, SseConnection, type SseMessage } from '../../support/sse.js';
 import { StreamsApp, testBed, type TestBed } from './streams-app.js';
 import { topicStreamTests } from './topic-streams.js';
+import { tryFilterTests } from './try-filter.js';
 
 const told = (reader: SseConnection, event: string): Promise<SseMessage | undefined> =>
   eventually(
@@ -28,6 +29,7 @@ describe('a stream', () => {
   });
 
   topicStreamTests(() => app);
+  tryFilterTests(() => app);
 
   const streamOf = async (more: Record<string, unknown> = {}) => {
     const topic = await app.createTopic();

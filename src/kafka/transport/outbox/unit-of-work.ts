@@ -44,6 +44,16 @@ export class UnitOfWork {
     return result;
   }
 
+  /** Runs `work` like `run`, with the checks of its messages, but stores and publishes nothing. */
+  async rehearse<T>(work: (transaction: UnitOfWorkTransaction) => Promise<T>): Promise<T> {
+    return this.dataSource.transaction(async (manager) => {
+      await manager.query('SAVEPOINT rehearsal');
+      const result = await work(this.transactionOf(manager, []));
+      await manager.query('ROLLBACK TO SAVEPOINT rehearsal');
+      return result;
+    });
+  }
+
   /** @param withoutMessages returns the ids if `work` published nothing */
   private commit<T>(
     work: (transaction: UnitOfWorkTransaction) => Promise<T>,
@@ -51,21 +61,25 @@ export class UnitOfWork {
   ): Promise<{ readonly result: T; readonly ids: readonly string[] }> {
     return this.dataSource.transaction(async (manager) => {
       const outgoing: OutgoingMessage[] = [];
-      const result = await work({
-        manager,
-        publishState: <State>(
-          contract: StateContract<State>,
-          uid: string,
-          version: number,
-          state: State | null,
-        ) => void outgoing.push(this.messages.state(contract, uid, version, state)),
-        publishEvent: <Payload>(contract: EventContract<Payload>, key: string, payload: Payload) =>
-          void outgoing.push(this.messages.event(contract, key, payload)),
-      });
+      const result = await work(this.transactionOf(manager, outgoing));
       const ids = await (outgoing.length > 0
         ? appendToOutbox(manager, outgoing)
         : withoutMessages(manager));
       return { result, ids };
     });
+  }
+
+  private transactionOf(manager: EntityManager, outgoing: OutgoingMessage[]): UnitOfWorkTransaction {
+    return {
+      manager,
+      publishState: <State>(
+        contract: StateContract<State>,
+        uid: string,
+        version: number,
+        state: State | null,
+      ) => void outgoing.push(this.messages.state(contract, uid, version, state)),
+      publishEvent: <Payload>(contract: EventContract<Payload>, key: string, payload: Payload) =>
+        void outgoing.push(this.messages.event(contract, key, payload)),
+    };
   }
 }

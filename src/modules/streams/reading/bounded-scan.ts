@@ -1,5 +1,5 @@
 import type { EventLog, LogRecord, PartitionReader } from '../../../kafka/log/event-log.js';
-import { LogUnreadable } from '../../../kafka/log/log.errors.js';
+import { LogOffsetOutOfRange, LogUnreadable } from '../../../kafka/log/log.errors.js';
 import type { Stretch } from '../domain/topic-range.js';
 
 const SLICE_BYTES = 256 * 1024;
@@ -87,5 +87,17 @@ export class BoundedScan {
     this.position = toOffset;
     await this.reader.close();
     this.reader = this.open();
+  }
+}
+
+/** Like `peek`, but also returns undefined if the time is up or the range has expired. */
+export async function peekUntil(scan: BoundedScan, timeUp: AbortSignal): Promise<LogRecord | undefined> {
+  try {
+    return await scan.peek(timeUp);
+  } catch (error) {
+    if (timeUp.aborted) return undefined;
+    // Retention deleted the range during the scan. The next query scans the rest.
+    if (error instanceof LogOffsetOutOfRange) return undefined;
+    throw error;
   }
 }

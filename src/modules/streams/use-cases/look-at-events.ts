@@ -6,10 +6,9 @@ import type { CloudEvent } from '../../../events/cloud-event.js';
 import { compileFilter, type EventPredicate } from '../../../events/filter/compile-filter.js';
 import { applicationHeaders } from '../../../events/record-headers.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '../../../kafka/log/event-log.js';
-import { LogOffsetOutOfRange } from '../../../kafka/log/log.errors.js';
 import type { EventPlace } from '../../../events/event-envelope.js';
 import { encodeLook } from '../domain/look-cursor.js';
-import { BoundedScan, type UnreadablePart } from '../reading/bounded-scan.js';
+import { BoundedScan, peekUntil, type UnreadablePart } from '../reading/bounded-scan.js';
 import { LookStart, type LookedTopic, type LookWhere } from '../reading/look-start.js';
 
 /** Limits of one query: a rare filter causes several small requests instead of a huge one. */
@@ -127,17 +126,6 @@ async function oldest(
     if (best === undefined || record.timestamp < best.record.timestamp) best = { scan, record };
   }
   return best;
-}
-
-async function peekUntil(scan: BoundedScan, timeUp: AbortSignal): Promise<LogRecord | undefined> {
-  try {
-    return await scan.peek(timeUp);
-  } catch (error) {
-    if (timeUp.aborted) return undefined;
-    // Retention deleted the range during the scan. The next query scans the rest.
-    if (error instanceof LogOffsetOutOfRange) return undefined;
-    throw error;
-  }
 }
 
 function nextCursor(topic: LookedTopic, scans: readonly BoundedScan[]): string | null {

@@ -14,12 +14,15 @@ import {
   NotContains,
 } from 'class-validator';
 
-import { OptionalObject, OptionalText } from '../../../common/http/fields.js';
+import { OptionalChoice, OptionalFlag, OptionalObject, OptionalText } from '../../../common/http/fields.js';
 import { IsEntityId } from '../../../common/http/entity-id.js';
 import { PageQuery } from '../../../common/http/page-query.js';
 import {
   subscriptionKinds,
+  subscriptionStatuses,
   type FilterExpression,
+  type SubscriptionKind,
+  type SubscriptionStatus,
 } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { recordHeaderLimits } from '../domain/record-headers.js';
 import { startSchema } from '../../../delivery/positions/start.openapi.js';
@@ -147,4 +150,27 @@ export class PatchSubscriptionBody extends SubscriptionOptions {
 export class SubscriptionListQuery extends PageQuery {
   @OptionalText(MAX_NAME, { description: 'Only subscriptions of this topic.' })
   readonly topic?: string;
+
+  @OptionalText(MAX_NAME, {
+    description: 'Only those whose id, topic, tenant or URL contains this text, in any case.',
+  })
+  readonly q?: string;
+
+  @OptionalChoice(subscriptionKinds, { description: 'Only those of this kind.' })
+  readonly kind?: SubscriptionKind;
+
+  @OptionalChoice(subscriptionStatuses, { description: 'Only those with this status.' })
+  readonly status?: SubscriptionStatus;
+
+  @OptionalFlag('Only those with (true) or without (false) a `failingSince`.')
+  readonly failing?: boolean;
+
+  @OptionalText(MAX_NAME, { description: 'Only those of this tenant.' })
+  readonly tenant?: string;
+}
+
+/** Query of the requests that create or change a subscription. */
+export class DryRunQuery {
+  @OptionalFlag('Checks the request and returns its result with 200, but stores nothing.')
+  readonly dryRun?: boolean;
 }

@@ -33,6 +33,7 @@ import { PatchSubscription } from '../use-cases/patch-subscription.js';
 import { PutSubscription } from '../use-cases/put-subscription.js';
 import {
   CreateSubscriptionBody,
+  DryRunQuery,
   PatchSubscriptionBody,
   PutSubscriptionBody,
   SubscriptionListQuery,
@@ -73,13 +74,16 @@ export class SubscriptionsController {
   @ExactNumbers()
   @RequireScope('manage')
   @ApiResponse({ status: 201, type: SubscriptionView })
+  @ApiResponse({ status: 200, type: SubscriptionView, description: 'With `dryRun`.' })
   async create(
     @CurrentPrincipal() principal: Principal,
     @Body() body: CreateSubscriptionBody,
+    @Query() { dryRun = false }: DryRunQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SubscriptionView> {
     const input = inputOf(body);
-    return this.show(reply, await this.createSubscription.execute(principal, body.id, input));
+    const created = await this.createSubscription.execute(principal, body.id, input, dryRun);
+    return this.show(reply, created, dryRun);
   }
 
   @Get()
@@ -113,14 +117,15 @@ export class SubscriptionsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id', EntityIdPipe) id: string,
     @Body() body: PutSubscriptionBody,
+    @Query() { dryRun = false }: DryRunQuery,
     @Headers('if-match') ifMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SubscriptionView> {
     requireSameId(body.id, id);
     const input = inputOf(body);
-    const result = await this.putSubscription.execute(principal, id, input, ifMatch);
+    const result = await this.putSubscription.execute(principal, id, input, { ifMatch, dryRun });
     reply.code(result.created ? 201 : 200);
-    return this.show(reply, result.subscription);
+    return this.show(reply, result.subscription, dryRun);
   }
 
   @Patch(':id')
@@ -132,11 +137,13 @@ export class SubscriptionsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
     @Body() body: PatchSubscriptionBody,
+    @Query() { dryRun = false }: DryRunQuery,
     @Headers('if-match') ifMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SubscriptionView> {
     requireSameId(body.id, id);
-    return this.show(reply, await this.patchSubscription.execute(principal, id, body, ifMatch));
+    const changed = await this.patchSubscription.execute(principal, id, body, { ifMatch, dryRun });
+    return this.show(reply, changed, dryRun);
   }
 
   @Delete(':id')
@@ -150,8 +157,10 @@ export class SubscriptionsController {
     await this.deleteSubscription.execute(principal, id, ifMatch);
   }
 
-  private show(reply: FastifyReply, subscription: Subscription): SubscriptionView {
-    reply.header('etag', etagOf(subscription));
+  /** The result of a dry run does not exist, so it has no ETag. */
+  private show(reply: FastifyReply, subscription: Subscription, dryRun = false): SubscriptionView {
+    if (dryRun) reply.code(200);
+    else reply.header('etag', etagOf(subscription));
     return this.views.show(subscription);
   }
 }

@@ -10,6 +10,23 @@ import { SubscriptionEntity } from './subscription.entity.js';
 
 const UNIQUE_VIOLATION = '23505';
 
+/** The texts that a search reads. The settings of every kind are in the column `webhook`. */
+const SEARCHED = `concat_ws(chr(10), s.id, s.topic, s.tenant, webhook ->> 'url', webhook -> 'files' ->> 'url')`;
+
+/** Postgres's JSON operators reject a document with a NUL, which a receiver's answer may contain. */
+const FAILING = `coalesce(CAST(s.health AS text) LIKE '%"failingSince":"%', false)`;
+
+/** The conditions that a caller can set on a list. All of them must hold. */
+export interface SubscriptionSearch {
+  /** A part of the id, the topic, the tenant or the URL, in any case. */
+  readonly q?: string;
+  readonly topic?: string;
+  readonly kind?: Subscription['kind'];
+  readonly status?: Subscription['status'];
+  readonly failing?: boolean;
+  readonly tenant?: string;
+}
+
 /** Selects the subscriptions of a list, which is sorted by id. */
 export interface SubscriptionQuery {
   /** If set, only this tenant's subscriptions. */
@@ -18,7 +35,7 @@ export interface SubscriptionQuery {
   readonly ids: readonly string[] | null;
   /** If set, only subscriptions of these topics. */
   readonly topics: readonly string[] | null;
-  readonly topic?: string;
+  readonly search: SubscriptionSearch;
   readonly afterId?: string;
   readonly limit: number;
 }
@@ -65,7 +82,13 @@ export class SubscriptionStore {
     if (query.tenant !== null) rows.andWhere('s.tenant = :tenant', { tenant: query.tenant });
     if (query.ids !== null) rows.andWhere('s.id = ANY(:ids)', { ids: query.ids });
     if (query.topics !== null) rows.andWhere('s.topic = ANY(:topics)', { topics: query.topics });
-    if (query.topic !== undefined) rows.andWhere('s.topic = :topic', { topic: query.topic });
+    const { q, topic, kind, status, failing, tenant: owner } = query.search;
+    if (topic !== undefined) rows.andWhere('s.topic = :topic', { topic });
+    if (kind !== undefined) rows.andWhere('s.kind = :kind', { kind });
+    if (status !== undefined) rows.andWhere('s.status = :status', { status });
+    if (owner !== undefined) rows.andWhere('s.tenant = :owner', { owner });
+    if (failing !== undefined) rows.andWhere(`${FAILING} = :failing`, { failing });
+    if (q !== undefined) rows.andWhere(`strpos(lower(${SEARCHED}), lower(:q)) > 0`, { q });
     if (query.afterId !== undefined)
       rows.andWhere('s.id COLLATE "C" > :after', { after: query.afterId });
     return subscriptionsOf(await rows.getMany());

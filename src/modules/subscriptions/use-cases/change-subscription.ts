@@ -26,15 +26,21 @@ import { LogPositions } from '../../../delivery/positions/log-positions.js';
 import { requireVisible } from './require-visible.js';
 import { SubscriptionWriter } from './subscription-writer.js';
 
+/** How a request applies its change. */
+export interface WriteOptions {
+  readonly ifMatch: string | undefined;
+  /** Whether to check the change without storing it. */
+  readonly dryRun: boolean;
+}
+
 /** A change of an existing subscription. */
-export interface SubscriptionRevision {
+export interface SubscriptionRevision extends WriteOptions {
   readonly identity: SubscriptionChange;
   /** Creates the new filter from the present one; null: all events. */
   readonly filterOf: (present: Subscription) => FilterExpression | null;
   /** Undefined keeps the present ones. */
   readonly recordHeaders: readonly string[] | undefined;
   readonly settingsOf: SettingsWish;
-  readonly ifMatch: string | undefined;
 }
 
 /**
@@ -70,7 +76,7 @@ export class ChangeSubscription {
       requireNoneAdded(principal.tenant, present.recordHeaders, changed.recordHeaders);
       if (changed === present) return present;
       return this.writer.update(tx, changed, subscriptionUpdated, at);
-    });
+    }, revision.dryRun);
   }
 
   /** The changed subscription, or the same object if nothing changes. */

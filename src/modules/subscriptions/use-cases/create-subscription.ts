@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { requireSubscription, requireTopic, tenantFor } from '../../../auth/permissions.js';
+import { requireSubscription, requireTopic, seesSubscription, tenantFor } from '../../../auth/permissions.js';
 import type { Principal } from '../../../auth/principal.js';
 import { CLOCK, type Clock } from '../../../common/clock.js';
 import { newUid } from '../../../common/ids.js';
@@ -8,6 +8,7 @@ import { compileFilter } from '../../../events/filter/compile-filter.js';
 import { topicsState, type TopicState } from '../../../kafka/contracts/catalog.contracts.js';
 import { subscriptionCreated } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { InjectUnitOfWork } from '../../../kafka/transport/outbox/inject-unit-of-work.decorator.js';
+import type { UnitOfWorkTransaction } from '../../../kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '../../../kafka/transport/outbox/unit-of-work.js';
 import { InjectStateTable } from '../../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateIndex, StateTable } from '../../../kafka/transport/state/state-table.js';
@@ -16,10 +17,12 @@ import { requireKind, type SubscriptionInput } from '../domain/new-subscription.
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
 import { parseStart } from '../../../delivery/positions/start-position.js';
 import type { Subscription } from '../domain/subscription.js';
+import { SubscriptionIdTaken } from '../domain/subscription.errors.js';
 import { SubscriptionTopicUnknown } from '../../../delivery/positions/position.errors.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
 import { requireNoHeadersInBatches } from '../kinds/webhook/domain/webhook-batch.js';
 import { DeletedTopics } from '../persistence/deleted-topics.js';
+import { SubscriptionStore } from '../persistence/subscription.store.js';
 import { LogPositions } from '../../../delivery/positions/log-positions.js';
 import { SubscriptionWriter } from './subscription-writer.js';
 
@@ -34,6 +37,7 @@ export class CreateSubscription {
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly positions: LogPositions,
     private readonly deletedTopics: DeletedTopics,
+    private readonly store: SubscriptionStore,
     private readonly writer: SubscriptionWriter,
     private readonly settings: SubscriptionSettings,
   ) {
@@ -41,19 +45,32 @@ export class CreateSubscription {
   }
 
   /**
+   * @param dryRun whether to check the subscription without storing it
    * @throws SubscriptionIdTaken, UnknownKind, StartInvalid, SubscriptionTopicUnknown,
    * TenantForbidden, FilterInvalid, RecordHeadersForbidden, LogUnavailable, and the errors of
    * SubscriptionSettings.create
    */
-  async execute(principal: Principal, id: string, input: SubscriptionInput): Promise<Subscription> {
+  async execute(principal: Principal, id: string, input: SubscriptionInput, dryRun: boolean): Promise<Subscription> {
     requireSubscription(principal, id);
     requireTopic(principal, input.topic);
     const subscription = await this.design(principal, id, input);
-    return this.unitOfWork.run(async (tx) => {
-      if (await this.deletedTopics.lockAndAsk(tx.manager, subscription.topicUid))
-        throw new SubscriptionTopicUnknown(input.topic);
-      return this.writer.create(tx, subscription, subscriptionCreated);
-    });
+    if (dryRun) await this.rehearse(principal, subscription);
+    else await this.unitOfWork.run((tx) => this.insert(tx, subscription));
+    return subscription;
+  }
+
+  private async insert(tx: UnitOfWorkTransaction, subscription: Subscription): Promise<void> {
+    if (await this.deletedTopics.lockAndAsk(tx.manager, subscription.topicUid))
+      throw new SubscriptionTopicUnknown(subscription.topic);
+    await this.writer.create(tx, subscription, subscriptionCreated);
+  }
+
+  /** A dry run leaves no trace, so it must not let a key probe for ids that are hidden from it. */
+  private async rehearse(principal: Principal, subscription: Subscription): Promise<void> {
+    const holder = await this.store.findById(subscription.id);
+    if (holder && seesSubscription(principal, holder)) throw new SubscriptionIdTaken(holder.id);
+    const withFreeId = { ...subscription, id: subscription.uid };
+    await this.unitOfWork.rehearse((tx) => this.insert(tx, withFreeId));
   }
 
   private async design(

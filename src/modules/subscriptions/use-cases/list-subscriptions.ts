@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import type { Principal } from '../../../auth/principal.js';
 import { decodePageCursor, pageOf, type Page } from '../../../common/paging.js';
 import type { Subscription } from '../domain/subscription.js';
-import { SubscriptionStore } from '../persistence/subscription.store.js';
+import { SubscriptionStore, type SubscriptionSearch } from '../persistence/subscription.store.js';
 
 /** Returns a page of the subscriptions that the caller may see, sorted by id. */
 @Injectable()
@@ -13,13 +13,13 @@ export class ListSubscriptions {
   /** @throws PageCursorInvalid */
   async execute(
     principal: Principal,
-    query: { readonly limit: number; readonly cursor?: string; readonly topic?: string },
+    query: SubscriptionSearch & { readonly limit: number; readonly cursor?: string },
   ): Promise<Page<Subscription>> {
     const rows = await this.store.list({
       tenant: principal.tenant,
       ids: principal.subscriptions,
       topics: principal.subscriptionTopics,
-      topic: query.topic,
+      search: query,
       afterId:
         query.cursor === undefined ? undefined : String(decodePageCursor(query.cursor, 1)[0]),
       limit: query.limit + 1,

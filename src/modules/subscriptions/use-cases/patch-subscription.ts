@@ -9,7 +9,7 @@ import { patchBatch, type BatchInput } from '../kinds/batch/domain/batch-definit
 import { patchQueue, type QueueInput } from '../kinds/queue/domain/queue-definition.js';
 import type { WebhookInput } from '../kinds/webhook/domain/webhook-definition.js';
 import { patchWebhook } from '../kinds/webhook/domain/webhook-patch.js';
-import { ChangeSubscription } from './change-subscription.js';
+import { ChangeSubscription, type WriteOptions } from './change-subscription.js';
 
 /** A JSON Merge Patch of a subscription: undefined keeps a field, null removes it. */
 export interface SubscriptionPatch {
@@ -34,7 +34,7 @@ export class PatchSubscription {
     principal: Principal,
     id: string,
     patch: SubscriptionPatch,
-    ifMatch: string | undefined,
+    options: WriteOptions,
   ): Promise<Subscription> {
     const { topic, kind, tenant, filter, recordHeaders, queue, webhook, batch } = patch;
     const start = patch.start === undefined ? undefined : parseStart(patch.start);
@@ -47,7 +47,7 @@ export class PatchSubscription {
         webhook: (present) => patchWebhook(present, webhook),
         batch: (present) => patchBatch(present, batch),
       },
-      ifMatch,
+      ...options,
     });
   }
 }

@@ -8,7 +8,7 @@ import { parseStart } from '../../../delivery/positions/start-position.js';
 import type { Subscription } from '../domain/subscription.js';
 import { SubscriptionIdTaken, SubscriptionNotFound } from '../domain/subscription.errors.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
-import { ChangeSubscription } from './change-subscription.js';
+import { ChangeSubscription, type WriteOptions } from './change-subscription.js';
 import { CreateSubscription } from './create-subscription.js';
 
 /** A subscription after a PUT, and whether the PUT created it. */
@@ -36,21 +36,21 @@ export class PutSubscription {
     principal: Principal,
     id: string,
     input: SubscriptionInput,
-    ifMatch: string | undefined,
+    options: WriteOptions,
   ): Promise<PutResult> {
     requireSubscription(principal, id);
     const present = await this.store.findById(id);
     // A hidden subscription looks like a missing one.
     if (present !== undefined && seesSubscription(principal, present))
-      return this.change(principal, id, input, ifMatch);
+      return this.change(principal, id, input, options);
     if (principal.tenant !== null) throw new SubscriptionNotFound(id);
-    requireIfMatch(ifMatch, undefined);
+    requireIfMatch(options.ifMatch, undefined);
     try {
-      const subscription = await this.createSubscription.execute(principal, id, input);
+      const subscription = await this.createSubscription.execute(principal, id, input, options.dryRun);
       return { subscription, created: true };
     } catch (error) {
       // With two concurrent PUTs, the second one finds the subscription of the first.
-      if (error instanceof SubscriptionIdTaken) return this.change(principal, id, input, ifMatch);
+      if (error instanceof SubscriptionIdTaken) return this.change(principal, id, input, options);
       throw error;
     }
   }
@@ -59,7 +59,7 @@ export class PutSubscription {
     principal: Principal,
     id: string,
     input: SubscriptionInput,
-    ifMatch: string | undefined,
+    options: WriteOptions,
   ): Promise<PutResult> {
     const { topic, kind, tenant, filter, recordHeaders, queue, webhook, batch } = input;
     const start = input.start === undefined ? undefined : parseStart(input.start);
@@ -68,7 +68,7 @@ export class PutSubscription {
       filterOf: () => filter,
       recordHeaders,
       settingsOf: { queue: () => queue, webhook: () => webhook, batch: () => batch },
-      ifMatch,
+      ...options,
     });
     return { subscription, created: false };
   }

@@ -28,18 +28,21 @@ export class SubscriptionWriter {
 
   /**
    * Locks a subscription and changes it in the same transaction.
+   * @param dryRun whether to undo the change
    * @throws SubscriptionForbidden, SubscriptionNotFound
    */
   change<T>(
     principal: Principal,
     id: string,
     work: (tx: UnitOfWorkTransaction, present: Subscription, at: Date) => Promise<T>,
+    dryRun = false,
   ): Promise<T> {
     requireSubscription(principal, id);
-    return this.unitOfWork.run(async (tx) => {
+    const change = async (tx: UnitOfWorkTransaction): Promise<T> => {
       const present = requireVisible(id, await this.store.lockById(tx.manager, id), principal);
       return work(tx, present, this.clock.now());
-    });
+    };
+    return dryRun ? this.unitOfWork.rehearse(change) : this.unitOfWork.run(change);
   }
 
   /** @throws SubscriptionIdTaken */

@@ -1,0 +1,55 @@
+import type { EventLog, LogRecord } from '../../../kafka/log/event-log.js';
+import type { Stretch } from '../domain/topic-range.js';
+import { BoundedScan, peekUntil } from './bounded-scan.js';
+import type { LookedTopic } from './look-start.js';
+
+const MAX_RECORDS = 10_000;
+const MAX_BYTES = 32 * 1024 * 1024;
+const MAX_MS = 3_000;
+
+/** Reads ranges step by step from their ends towards their starts, with limited work. */
+export class BackwardScan {
+  private readonly timeUp = AbortSignal.timeout(MAX_MS);
+  private records = 0;
+  private bytes = 0;
+
+  constructor(
+    private readonly log: EventLog,
+    private readonly topic: LookedTopic,
+    private unread: readonly Stretch[],
+  ) {}
+
+  /** Whether everything is read, or a limit is reached. */
+  get finished(): boolean {
+    return this.exhausted || this.unread.every(({ from, to }) => from >= to);
+  }
+
+  /** Reads the last unread offsets. The partitions share their number equally. */
+  async *step(offsets: number): AsyncGenerator<LogRecord> {
+    const open = this.unread.filter(({ from, to }) => from < to);
+    const share = Math.ceil(offsets / open.length);
+    this.unread = open.map((stretch) => ({ ...stretch, to: stretch.to - share }));
+    for (const { partition, from, to } of open)
+      if (!this.exhausted) yield* this.read({ partition, from: Math.max(from, to - share), to });
+  }
+
+  private get exhausted(): boolean {
+    return this.records >= MAX_RECORDS || this.bytes >= MAX_BYTES || this.timeUp.aborted;
+  }
+
+  private async *read(stretch: Stretch): AsyncGenerator<LogRecord> {
+    const scan = new BoundedScan(this.log, this.topic, stretch);
+    try {
+      while (!this.exhausted) {
+        const record = await peekUntil(scan, this.timeUp);
+        if (record === undefined) return;
+        scan.take();
+        this.records += 1;
+        this.bytes += record.bytes;
+        yield record;
+      }
+    } finally {
+      await scan.close();
+    }
+  }
+}

@@ -1,0 +1,61 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import { tenantFor } from '../../../auth/permissions.js';
+import type { Principal } from '../../../auth/principal.js';
+import { DEFAULT_PAGE_LIMIT } from '../../../common/paging.js';
+import { PlaceNames } from '../../../delivery/place-names.js';
+import { compileFilter } from '../../../events/filter/compile-filter.js';
+import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
+import { BackwardScan } from '../reading/backward-scan.js';
+import { LookStart } from '../reading/look-start.js';
+
+/** A filter, and the events to try it on. */
+export interface FilterTrial {
+  readonly filter?: unknown;
+  /** Only this tenant's events, as for a subscription of the tenant. */
+  readonly tenant?: string | null;
+  readonly limit?: number | null;
+}
+
+/** An event, and the filter's result for it. */
+export interface TriedEvent {
+  readonly partition: number;
+  readonly offset: number;
+  readonly type: string;
+  readonly subject: string | null;
+  readonly storedAtMs: number;
+  readonly matches: boolean;
+}
+
+/** Applies a filter to the last events of each partition. */
+@Injectable()
+export class TryFilter {
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    private readonly start: LookStart,
+    private readonly names: PlaceNames,
+  ) {}
+
+  /**
+   * @returns the events, newest first
+   * @throws StreamTopicUnknown, TopicForbidden, TenantForbidden, FilterInvalid, LogUnavailable
+   */
+  async execute(principal: Principal, name: string, trial: FilterTrial): Promise<TriedEvent[]> {
+    const tenant = tenantFor(principal, trial.tenant);
+    const passes = compileFilter(trial.filter);
+    const limit = trial.limit ?? DEFAULT_PAGE_LIMIT;
+    const topic = await this.start.requireTopic(principal, name);
+    const scan = new BackwardScan(this.log, topic, await this.start.stretches(topic, {}, limit));
+    const tried: TriedEvent[] = [];
+    for (let offsets = limit; tried.length < limit && !scan.finished; offsets *= 2) {
+      for await (const record of scan.step(offsets)) {
+        const event = this.names.eventOf(record);
+        if (tenant !== null && event.tenant !== tenant) continue;
+        const { partition, offset, timestamp: storedAtMs } = record;
+        const { type, subject = null } = event;
+        tried.push({ partition, offset, type, subject, storedAtMs, matches: passes(event) });
+      }
+    }
+    return tried.sort((a, b) => b.storedAtMs - a.storedAtMs || b.offset - a.offset).slice(0, limit);
+  }
+}

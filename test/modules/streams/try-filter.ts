@@ -1,0 +1,39 @@
+import type { CallOptions } from '../../support/client.js';
+import type { StreamsApp } from './streams-app.js';
+
+interface Trial {
+  readonly events: { partition: number; offset: number; matches: boolean }[];
+}
+
+/** Trying a filter on recent events. */
+export function tryFilterTests(app: () => StreamsApp): void {
+  const tryOn = (topic: string, options: CallOptions) =>
+    app().client.call<Trial>('POST', `/v1/topics/${topic}/try-filter`, options);
+
+  describe('a filter that is tried', () => {
+    it('is applied once to each of the last events, also beside empty partitions', async () => {
+      const { name } = await app().createTopic({ partitions: 3 });
+      const json = { filter: { data: { exact: { n: 19 } } }, limit: 3 };
+      expect((await tryOn(name, { json })).body.events).toEqual([]);
+      await app().publishNumbers(name, 1, 20, 1);
+      expect((await tryOn(name, { json })).body.events).toMatchObject([
+        { partition: 1, offset: 19, matches: false },
+        { partition: 1, offset: 18, matches: true },
+        { partition: 1, offset: 17, matches: false },
+      ]);
+      await app().publishNumbers(name, 1, 2, 2);
+      expect((await tryOn(name, { json: { limit: 24 } })).body.events).toHaveLength(22);
+      expect((await tryOn(name, { json: { filter: { sql: '' } } })).status).toBe(400);
+    });
+
+    it("finds a tenant's events behind those of others, and shows no others", async () => {
+      const { name } = await app().createTopic();
+      await app().publish(name, ['acme', 'other'].map((tenant) => ({ id: tenant, tenant })));
+      await app().publishNumbers(name, 1, 200);
+      const { key } = app().createKey({ tenant: 'acme' });
+      for (const options of [{ json: { tenant: 'acme' } }, { key, json: { tenant: null } }])
+        expect((await tryOn(name, options)).body.events).toMatchObject([{ offset: 0 }]);
+      expect((await tryOn(name, { key, json: { tenant: 'other' } })).status).toBe(403);
+    });
+  });
+}
