@@ -7,6 +7,7 @@ import type { Settings } from './config/settings.js';
 import type { ModuleName } from './kafka/contracts/module-names.js';
 import { LogModule } from './kafka/log/log.module.js';
 import { StateTablesModule } from './kafka/transport/state/state-tables.module.js';
+import { ReportsModule } from './reports/reports.module.js';
 
 /** Loads the code of a domain module only in processes that run it. */
 const domainModules: Readonly<Record<ModuleName, () => Promise<Type>>> = {
@@ -40,6 +41,7 @@ export class AppModule {
         DocumentsModule,
         AuthModule,
         LogModule,
+        ReportsModule,
         StateTablesModule.forRoot(),
         ...chosen,
       ],

@@ -14,8 +14,10 @@ const PREFIX = {
   prefix: { description: "Prefix of the installation's internal topics.", default: 'millrace.' },
 };
 
-const addressOf = (contract: Contract): string =>
-  contract.kind === 'state' ? `{prefix}state.${contract.name}` : `{prefix}${contract.name}`;
+function addressOf(contract: Contract): string {
+  if (contract.kind === 'report') return `{prefix}${contract.topic}`;
+  return contract.kind === 'state' ? `{prefix}state.${contract.name}` : `{prefix}${contract.name}`;
+}
 
 const ref = (path: string) => ({ $ref: `#/${path}` });
 
@@ -53,7 +55,7 @@ function channelsOf(contract: Contract): readonly (readonly [string, unknown])[]
   return [own, [reply, { ...address, messages: { [reply]: ref(`components/messages/${reply}`) } }]];
 }
 
-/** From Millrace's side: it sends states and events, and receives requests. */
+/** From Millrace's side: it sends states, events and reports, and receives requests. */
 function operationOf(contract: Contract): readonly [string, unknown] {
   const base = {
     action: contract.kind === 'request' ? 'receive' : 'send',
@@ -79,7 +81,7 @@ export function asyncApiDocument(contracts: readonly Contract[]): AsyncApiDocume
       title: 'Millrace over Kafka',
       version: '1',
       description:
-        'State topics, domain events and commands. Commands marked public take an API key in the header `authorization`.',
+        'State topics, domain events, reports and commands. Commands marked public take an API key in the header `authorization`.',
     },
     defaultContentType: 'application/json',
     channels: Object.fromEntries(contracts.flatMap(channelsOf)),

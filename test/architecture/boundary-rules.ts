@@ -100,7 +100,7 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     severity: 'error',
     from: { path: '^src/common/' },
     to: {
-      path: '^src/(modules|auth|events|files|delivery|platform|database|config|kafka)/',
+      path: '^src/(modules|auth|events|files|delivery|reports|platform|database|config|kafka)/',
     },
   },
   {
@@ -108,14 +108,14 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     comment: 'The libraries at the bottom know neither the messages nor what is built on Kafka.',
     severity: 'error',
     from: { path: '^src/(common|config|database|events)/', pathNot: SPEC },
-    to: { path: '^src/(kafka|auth|files|delivery|platform|api-documents)/' },
+    to: { path: '^src/(kafka|auth|files|delivery|reports|platform|api-documents)/' },
   },
   {
     name: 'libraries-know-no-module',
     comment: 'A library serves modules; only the composition of the application names them.',
     severity: 'error',
     from: {
-      path: '^src/(common|config|database|events|files|delivery|auth|kafka|platform|api-documents)/',
+      path: '^src/(common|config|database|events|files|delivery|reports|auth|kafka|platform|api-documents)/',
     },
     to: { path: '^src/(modules/|app\\.|main\\.)' },
   },

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import {
   contractsIn,
   defineEvent,
+  defineReport,
   defineRequest,
   defineState,
   type Contract,
@@ -39,6 +40,7 @@ describe('contracts between modules', () => {
     ['a foreign name', defineEvent({ ...base, name: 'x.topic.deleted.v1' }), 'not named after'],
     ['no producer', defineState({ ...base, name: 'catalog.things.v1' }), 'never publishes it'],
     ['no reader', defineState({ ...base, name: 'catalog.things.v1' }), 'nobody reads it'],
+    ['no sender', defineReport({ ...base, name: 'catalog.a.v1', topic: 'a' }), 'nobody sends it'],
     ['no handler', defineEvent({ ...base, name: 'catalog.a.done.v1' }), 'nobody handles it'],
     [
       'a command that no test sends',

@@ -6,7 +6,7 @@ export type JsonSchema = Readonly<Record<string, unknown>>;
 interface ContractBase {
   /** Dotted name that ends in a version: `catalog.topics.v1`. Kafka topic: prefix + name. */
   readonly name: string;
-  /** The module that publishes it (state, event) or handles it (request). */
+  /** The module that publishes it (state, event) or handles it (request, report). */
   readonly owner: ModuleName;
   /** One sentence for readers of /asyncapi.json. */
   readonly description: string;
@@ -64,9 +64,22 @@ export interface RequestContract<Request, Reply> extends ContractBase {
   readonly reply?: Reply;
 }
 
+/**
+ * Many small facts in one signed record, which any process sends to the owner. A report passes no
+ * outbox, so a killed process loses its last ones.
+ */
+export interface ReportContract<Payload> extends ContractBase {
+  readonly kind: 'report';
+  /** Its Kafka topic is the prefix + this, instead of its name. */
+  readonly topic: string;
+  readonly schema: JsonSchema;
+  /** Type carrier only; never set. */
+  readonly payload?: Payload;
+}
+
 /** Any message between modules. */
 export type Contract =
-  StateContract<unknown> | EventContract<unknown> | RequestContract<unknown, unknown>;
+  StateContract<unknown> | EventContract<unknown> | RequestContract<unknown, unknown> | ReportContract<unknown>;
 
 const isContract = (value: unknown): value is Contract =>
   typeof value === 'object' && value !== null && 'kind' in value && 'owner' in value;
@@ -99,3 +112,8 @@ export const defineEvent = <Payload>(
 export const defineRequest = <Request, Reply>(
   contract: Omit<RequestContract<Request, Reply>, 'kind' | 'request' | 'reply'>,
 ): RequestContract<Request, Reply> => ({ ...contract, kind: 'request' });
+
+/** Defines a report. */
+export const defineReport = <Payload>(
+  contract: Omit<ReportContract<Payload>, 'kind' | 'payload'>,
+): ReportContract<Payload> => ({ ...contract, kind: 'report' });

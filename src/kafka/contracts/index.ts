@@ -1,4 +1,5 @@
 import * as access from './access.contracts.js';
+import * as activity from './activity.contracts.js';
 import * as batches from './batches.contracts.js';
 import * as catalog from './catalog.contracts.js';
 import { contractsIn, type Contract } from './contract.js';
@@ -12,6 +13,7 @@ import * as webhooks from './webhooks.contracts.js';
 /** All messages between modules, sorted by name. /asyncapi.json shows them. */
 export const allContracts: readonly Contract[] = [
   access,
+  activity,
   batches,
   catalog,
   ingest,

@@ -40,6 +40,11 @@ function sidesOf(name: string, contract: Contract, sides: Sides): readonly Rule[
           'nobody handles it, and no test receives it',
         ],
       ];
+    case 'report':
+      return [
+        [mentions(others, `ofReports\\(${name}\\)`), 'nobody sends it'],
+        [mentions(owner, '\\bReportTopic\\b'), 'its owner never reads it'],
+      ];
     case 'request': {
       const [group = name, member] = name.split('.');
       const isSent = contract.broadcast

@@ -4,7 +4,7 @@ import { LogTopicExists } from '../../log/log.errors.js';
 import { InternalTopicMisshapen } from '../transport.errors.js';
 
 /** The purpose of a topic between modules, which decides its partitions and retention. */
-export type TopicPurpose = 'state' | 'messages' | 'broadcasts' | 'replies' | 'dead-letters';
+export type TopicPurpose = 'state' | 'messages' | 'broadcasts' | 'replies' | 'dead-letters' | 'reports';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -45,15 +45,22 @@ const configsOf: Readonly<Record<TopicPurpose, Readonly<Record<string, string>>>
   replies: keptFor(HOUR_MS, 2 * MIB),
   // Larger than the original message, because it also contains the error.
   'dead-letters': keptFor(90 * DAY_MS, 2 * MIB),
+  // Only a buffer for the time in which `activity` or Postgres is down.
+  reports: {
+    ...keptFor(DAY_MS, USUAL_BYTES),
+    'retention.bytes': String(256 * MIB),
+    'segment.ms': String(6 * HOUR_MS),
+  },
 };
 
-/** State, broadcasts, replies and dead letters are each read in one sequence. */
+/** State, broadcasts, replies, dead letters and reports are each read in one sequence. */
 const partitionsOf: Readonly<Record<TopicPurpose, number>> = {
   state: 1,
   messages: 3,
   broadcasts: 1,
   replies: 1,
   'dead-letters': 1,
+  reports: 1,
 };
 
 /** Millrace reads only the first partition, even if somebody else created the topic. */

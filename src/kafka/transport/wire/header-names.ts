@@ -20,7 +20,7 @@ export const headerNames = {
   deadline: 'millrace-deadline',
   /** `Bearer mr_…`, for public commands. */
   authorization: 'authorization',
-  /** HMAC of an internal request or an authenticated state record. */
+  /** HMAC of an internal request, a report or an authenticated state record. */
   signature: 'millrace-signature',
   /** Unique id of an event. The inbox drops duplicates. */
   messageId: 'millrace-message-id',

@@ -1,4 +1,4 @@
-import type { Contract } from '../../contracts/contract.js';
+import type { Contract, ReportContract } from '../../contracts/contract.js';
 import type { ModuleName } from '../../contracts/module-names.js';
 
 /** Names of the installation's topics and groups in Kafka. All start with its prefix. */
@@ -8,6 +8,10 @@ export class TopicNames {
   /** Topic of a contract. State topics contain `state.`. */
   of(contract: Pick<Contract, 'name' | 'kind'>): string {
     return `${this.prefix}${contract.kind === 'state' ? 'state.' : ''}${contract.name}`;
+  }
+
+  ofReports({ topic }: ReportContract<unknown>): string {
+    return `${this.prefix}${topic}`;
   }
 
   /** The purpose of an outbox row's topic. */

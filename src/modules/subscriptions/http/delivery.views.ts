@@ -1,8 +1,8 @@
 import { ApiProperty, ApiPropertyOptional } from '@nestjs/swagger';
 
 import { pageViewOf } from '../../../common/http/fields.js';
+import { AttemptFaultView } from '../../../delivery/http/attempt-fault.view.js';
 import type {
-  AttemptFault,
   DeadLetterSummary,
   DeliveryProgress,
   EventSummary,
@@ -12,21 +12,6 @@ import type {
 } from '../../../kafka/contracts/delivery-shapes.js';
 import type { JsonCloudEvent } from '../../../kafka/contracts/ingest.contracts.js';
 import { progressSchema } from './progress.openapi.js';
-
-/** Why an attempt failed. */
-export class AttemptFaultView implements AttemptFault {
-  @ApiProperty({ example: 'WEBHOOKS.TIMEOUT_HEADERS' })
-  readonly code!: string;
-
-  @ApiProperty()
-  readonly message!: string;
-
-  @ApiPropertyOptional({ type: 'integer', description: 'HTTP status, if the receiver answered.' })
-  readonly status?: number;
-
-  @ApiPropertyOptional({ description: 'The start of the response.' })
-  readonly answer?: string;
-}
 
 /** The last failed attempt at an endpoint. */
 export class LastFailureView {
