@@ -8,6 +8,9 @@ COPY packages/cli/package.json packages/cli/
 RUN npm ci --ignore-scripts
 COPY nest-cli.json tsconfig.json tsconfig.build.json .swcrc ./
 COPY src src
+COPY scripts scripts
+COPY packages/client/src packages/client/src
+COPY web web
 RUN npm run build
 
 FROM node:24.21.0-trixie-slim AS dependencies
@@ -31,6 +34,7 @@ ENV NODE_ENV=production \
 RUN install -d -o node -g node -m 0700 /var/lib/millrace
 COPY --from=dependencies /app/node_modules node_modules
 COPY --from=build /app/dist dist
+COPY --from=build /app/web/dist web/dist
 COPY package.json LICENSE ./
 # The image's user `node`, by number: Kubernetes' runAsNonRoot believes no name.
 USER 1000:1000

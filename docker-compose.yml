@@ -68,9 +68,9 @@ services:
     logging:
       driver: local
 
-  millrace:
+  millrace: &millrace
     build: .
-    environment:
+    environment: &settings
       DATABASE_URL: postgres://millrace:${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD, see docs/deployment.md}@postgres:5432/millrace
       KAFKA_BROKERS: kafka:9092
       # Empty: made at the first start, and kept in the volume.
@@ -112,6 +112,72 @@ services:
     restart: unless-stopped
     logging:
       driver: local
+
+  # The profile `split` replaces the service above with a container per module, behind nginx:
+  # `docker compose up gateway`. The modules share its volume, and so its keys.
+  access: &module
+    <<: *millrace
+    profiles: [split]
+    ports: []
+    environment: { <<: *settings, MILLRACE_MODULES: access }
+  catalog:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: catalog }
+  ingest:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: ingest }
+  subscriptions:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: subscriptions }
+  streams:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: streams }
+  queues:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: queues }
+  webhooks:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: webhooks }
+  batches:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: batches }
+  activity:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: activity }
+  cluster:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: cluster }
+
+  gateway:
+    image: nginx:1.28.0-alpine
+    profiles: [split]
+    configs:
+      - source: gateway
+        target: /etc/nginx/conf.d/default.conf
+    depends_on:
+      access: { condition: service_healthy }
+      catalog: { condition: service_healthy }
+      ingest: { condition: service_healthy }
+      subscriptions: { condition: service_healthy }
+      streams: { condition: service_healthy }
+      queues: { condition: service_healthy }
+      webhooks: { condition: service_healthy }
+      batches: { condition: service_healthy }
+      activity: { condition: service_healthy }
+      cluster: { condition: service_healthy }
+    ports:
+      - 127.0.0.1:8090:8080
+    healthcheck:
+      test: [CMD, wget, -q, --spider, 'http://127.0.0.1:8080/livez']
+      interval: 10s
+      timeout: 5s
+    restart: unless-stopped
+    logging:
+      driver: local
+
+configs:
+  gateway:
+    file: ./deploy/gateway.conf
 
 volumes:
   kafka-data:

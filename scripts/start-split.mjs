@@ -1,9 +1,11 @@
 /**
  * `npm run start:split`: one process per module, with a shared embedded Postgres and broker (or
- * those in DATABASE_URL and KAFKA_BROKERS). The ports start at MILLRACE_HTTP_PORT (0: any free
- * ports). Ctrl-C drains all processes.
+ * those in DATABASE_URL and KAFKA_BROKERS). A gateway listens on MILLRACE_HTTP_PORT, and the modules
+ * on the ports after it (0: any free ports). Ctrl-C drains all processes.
  */
+import { buildInBackground } from './console-state.mjs';
 import { getReadyToRun } from './ready-to-run.mjs';
 
 await getReadyToRun();
 await import('../dist/split.js');
+await buildInBackground();

@@ -1,12 +1,13 @@
 /**
  * `npm start`: compiles changed files and runs Millrace in the same process. After a change, it runs
- * dist/ as it is, and bundles it in the background for the next start.
+ * dist/ as it is, and bundles it in the background for the next start. It builds the console there too.
  */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { bundlePath, codePath, compileBundle, runBundle } from './bundled.mjs';
+import { buildInBackground } from './console-state.mjs';
 import { getReadyToRun } from './ready-to-run.mjs';
 
 await getReadyToRun();
@@ -30,3 +31,4 @@ if (path !== undefined && !hasCode) {
     .on('error', () => undefined)
     .unref();
 }
+await buildInBackground();

@@ -16,8 +16,10 @@ const build = [join(root, 'scripts/build.mjs')];
 /** `npm start` runs the bundle, so tests of whole programs must not run anything else. */
 const bundle = [join(root, 'scripts/bundle.mjs')];
 const packages = [join(root, 'scripts/packages.mjs'), '--build'];
+const webConsole = [join(root, 'scripts/console.mjs')];
 const checks = [
   ['typecheck', [bin('typescript/bin/tsc'), '-p', 'tsconfig.json']],
+  ['typecheck web', [bin('typescript/bin/tsc'), '-p', 'web/tsconfig.json']],
   ['lint', [bin('oxlint/bin/oxlint')]],
   ['format', [bin('prettier/bin/prettier.cjs'), '--check', '.', '--log-level', 'warn', '--cache']],
 ];
@@ -83,6 +85,7 @@ async function runJest(args) {
 count({ name: 'build', ...(await run(build)) });
 count({ name: 'bundle', ...(await run(bundle)) });
 count({ name: 'packages', ...(await run(packages)) });
+count({ name: 'console', ...(await run(webConsole)) });
 const checking = runChecks();
 const tests = await runJest(given.length > 0 ? given : ['--ignoreProjects', 'long', 'clients']);
 // Printed at the end, so that a failure does not get lost among the tests' output.

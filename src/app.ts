@@ -2,13 +2,12 @@ import { NestFactory } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { FastifyInstance } from 'fastify';
 import { AppModule } from './app.module.js';
-import { errorCode } from './common/errors/error-code.js';
 import { configureHttp } from './common/http/configure-http.js';
 import { httpAdapter } from './common/http/http-adapter.js';
 import type { Settings } from './config/settings.js';
-import { StartRefused } from './config/start-refused.js';
 import { connectTransports, startTransports } from './kafka/transport/connect-transports.js';
 import { ApplicationLogger } from './platform/application-logger.js';
+import { listenFailure, urlOfAddress } from './platform/listening.js';
 import { watchSilentConnections } from './platform/silent-connections.js';
 
 const IDLE_SWEEP_MS = 50;
@@ -36,16 +35,7 @@ async function listen(app: NestFastifyApplication, { http }: Settings): Promise<
   try {
     await app.listen(http.port, http.host);
   } catch (error) {
-    const code = errorCode(error);
-    if (code === 'EADDRINUSE') {
-      throw new StartRefused(
-        `Port ${http.port} of ${http.host} is taken by another program. Set MILLRACE_HTTP_PORT to a free port, or to 0 for any free port.`,
-      );
-    }
-    if (code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND') {
-      throw new StartRefused(`MILLRACE_HTTP_HOST ${http.host} is not an address of this machine.`);
-    }
-    throw error;
+    throw listenFailure(error, http);
   }
 }
 
@@ -72,8 +62,7 @@ export function urlOf(app: NestFastifyApplication): string {
   if (address === undefined || typeof address === 'string') {
     throw new Error('the application does not listen on a port');
   }
-  const host = address.family === 'IPv6' ? `[${address.address}]` : address.address;
-  return `http://${host}:${address.port}`;
+  return urlOfAddress(address);
 }
 
 /**

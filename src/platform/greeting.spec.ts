@@ -22,6 +22,11 @@ describe('the greeting', () => {
     expect(greeting(given)).not.toContain('kkkk');
   });
 
+  it('names the console if the process serves it', () => {
+    expect(greeting(facts({}))).toContain('http://127.0.0.1:8080/console');
+    expect(greeting(facts({ MILLRACE_MODULES: 'ingest' }))).not.toContain('/console');
+  });
+
   it('quotes the path of the key for the shell', () => {
     expect(greeting(facts({}))).toContain(`$(cat '/data/it'\\''s here/admin.key')`);
   });

@@ -47,6 +47,7 @@ export function greeting(facts: GreetingFacts): string {
   const lines = [
     `Millrace listens on ${url}  (ready in ${(startedInMs / 1_000).toFixed(1)} s)`,
     '',
+    ...(requested.modules.includes('activity') ? [`  Console    ${url}/console`] : []),
     `  Modules    ${requested.modules.join(', ')}`,
     `  Kafka      ${brokers.join(', ')}${embedded(requested.kafka.brokers)}`,
     `  Postgres   ${requested.databaseUrl === undefined ? 'embedded' : 'DATABASE_URL'}`,

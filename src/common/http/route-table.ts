@@ -1,7 +1,7 @@
 import { MethodNotAllowed } from './request-errors.js';
 
 /** Converts a route's URL (`:name`, `*`) to a pattern for request paths. */
-function patternOf(url: string): RegExp {
+export function patternOf(url: string): RegExp {
   const source = url
     .split('/')
     .map((part) => {

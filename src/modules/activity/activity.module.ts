@@ -3,10 +3,12 @@ import { Module } from '@nestjs/common';
 import { DatabaseModule } from '../../database/database.module.js';
 import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
 import { TransportModule } from '../../kafka/transport/transport.module.js';
+import { ConsoleModule } from './console/console.module.js';
 
 /** Shows what became of events: attempts, an event's fate, counters, and notifications. */
 @Module({
   imports: [
+    ConsoleModule,
     DatabaseModule.forModule({
       module: 'activity',
       entities: [],

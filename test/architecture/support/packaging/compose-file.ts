@@ -5,6 +5,7 @@ export interface Service {
   readonly image?: string;
   readonly build?: string;
   readonly environment?: Readonly<Record<string, string>>;
+  readonly profiles?: readonly string[];
   readonly ports?: readonly string[];
   /** `name:/target`. */
   readonly volumes?: readonly string[];
@@ -27,7 +28,7 @@ export interface ComposeFile {
 
 /** Reads a compose file; a part that is not there is empty. */
 export function readCompose(text: string): ComposeFile {
-  const { services, volumes } = parse(text) as Partial<ComposeFile>;
+  const { services, volumes } = parse(text, { merge: true, maxAliasCount: -1 }) as Partial<ComposeFile>;
   return { services: services ?? {}, volumes: volumes ?? {} };
 }
 

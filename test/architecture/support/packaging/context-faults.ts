@@ -1,6 +1,6 @@
 import { copyOf, type Instruction, type Stage } from './dockerfile.js';
 import { isIgnored } from './docker-ignore.js';
-import { isCompiled, type ProjectFacts } from './project-facts.js';
+import { isCompiled, SOURCES, type ProjectFacts } from './project-facts.js';
 import { faultsOf, type Rule } from './rule.js';
 
 /** Secrets, and what would only make the context large. */
@@ -65,7 +65,7 @@ function runRules(stage: Stage, index: number, project: ProjectFacts): readonly 
   const script = /npm run ([\w:-]+)/.exec(text)?.[1];
   const needed = [
     ...(text.includes('npm ci') ? ['package.json', 'package-lock.json', ...project.manifests] : []),
-    ...(script === 'build' ? [...project.buildConfiguration, 'src'] : []),
+    ...(script === 'build' ? [...project.buildConfiguration, ...SOURCES] : []),
   ];
   return [
     [

@@ -7,6 +7,7 @@ import { millraceFaults } from './millrace-faults.js';
 import { postgresFaults } from './postgres-faults.js';
 import type { ProjectFacts } from './project-facts.js';
 import { serviceFaults } from './service-faults.js';
+import { splitFaults } from './split-faults.js';
 
 /** The texts of the packaging, under the names that they have in the project. */
 export interface Packaging {
@@ -35,6 +36,7 @@ function composeFaults(packaging: Packaging, project: ProjectFacts): readonly st
   const image = imageFactsOf(parseDockerfile(packaging.Dockerfile));
   return [
     ...serviceFaults(file),
+    ...splitFaults(file),
     ...kafkaFaults('kafka', kafka, kafkaVariables),
     ...postgresFaults(postgres, postgresVariables),
     ...millraceFaults(millrace, environmentOf(millrace, GIVEN), { image, project, servers }),

@@ -3,9 +3,12 @@ import { join } from 'node:path';
 
 import { readSources } from '../sources.js';
 
+/** The folders that `npm run build` reads. */
+export const SOURCES = ['src', 'scripts', 'web', 'packages/client/src'];
+
 /** What the image and the compose file must agree with. */
 export interface ProjectFacts {
-  /** Paths from the root: files at the top, the manifests, and everything under src. */
+  /** Paths from the root: files at the top, the manifests, and everything under SOURCES. */
   readonly files: readonly string[];
   /** The package.json of each workspace. */
   readonly manifests: readonly string[];
@@ -20,7 +23,7 @@ export interface ProjectFacts {
   readonly drainLimitSeconds: number;
   /** V8's flags of `npm start`. */
   readonly startFlags: readonly string[];
-  /** What `npm run build` reads besides src. */
+  /** What `npm run build` reads besides SOURCES. */
   readonly buildConfiguration: readonly string[];
   /** Packages that the program imports, without what is for tests. */
   readonly imports: ReadonlySet<string>;
@@ -42,7 +45,7 @@ function buildConfigurationOf(read: (path: string) => string): readonly string[]
 
 function filesOf(root: string): readonly string[] {
   const top = readdirSync(root, { withFileTypes: true }).filter((entry) => entry.isFile());
-  const src = readdirSync(join(root, 'src'), { recursive: true, withFileTypes: true })
+  const src = SOURCES.flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name).slice(root.length + 1));
   return [...top.map((entry) => entry.name), ...src];

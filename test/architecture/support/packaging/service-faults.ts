@@ -31,7 +31,7 @@ function dependencyRules(name: string, service: Service, file: ComposeFile): rea
 function volumeRules(name: string, service: Service, file: ComposeFile): readonly Rule[] {
   const mounts = mountsOf(service);
   return [
-    [mounts.length > 0, `${name}: keeps its data in no volume`],
+    [mounts.length > 0 || name === 'gateway', `${name}: keeps its data in no volume`],
     ...mounts.map(({ volume }): Rule => [
       volume in file.volumes,
       `${name}: ${volume} is no volume of the file`,

@@ -50,6 +50,8 @@ const ofTheDockerfile: readonly (readonly [fault: string, from: string, to: stri
   ],
   ['tsconfig.json was not copied before it', ' tsconfig.json', ''],
   ['cli/package.json was not copied before it', 'COPY packages/cli/', 'COPY packages/client/'],
+  ['web was not copied before it', 'COPY web web\n', ''],
+  ['the console is not in the image', '/app/web/dist web/dist', '/app/web/dist web'],
   ['.swcrc was not copied before it', ' .swcrc', ''],
 ];
 
@@ -62,7 +64,10 @@ const ofTheContext: readonly (readonly [fault: string, from: string, to: string]
 ];
 
 const ofTheComposeFile: readonly (readonly [fault: string, from: string, to: string])[] = [
-  ['a service is missing', '  millrace:\n', '  application:\n'],
+  ['a service is missing', '  millrace: &', '  application: &'],
+  ['no container runs queues alone', 'MILLRACE_MODULES: queues', 'MILLRACE_MODULES: streams'],
+  ['the gateway does not start ingest', '      ingest: { condition: service_healthy }\n', ''],
+  ['access starts without its profile', '    profiles: [split]\n', ''],
   ['kafka: apache/kafka:latest is not fixed', 'apache/kafka:4.3.1', 'apache/kafka:latest'],
   ['postgres: postgres is not fixed', 'postgres:18.6-trixie', 'postgres'],
   ['postgres: postgres:18 is not fixed', 'postgres:18.6-trixie', 'postgres:18'],
