@@ -38,11 +38,11 @@ export default {
   // No test is judged by it: a busy machine may take several times as long as an idle one.
   testTimeout: 180_000,
   projects: [
-    project('unit', ['src/**/*.spec.ts', 'packages/*/src/**/*.spec.ts']),
+    project('unit', ['src/**/*.spec.ts', 'packages/*/src/**/*.spec.ts', 'web/src/**/*.spec.ts']),
     project('architecture', ['test/architecture/**/*.test.ts']),
     project('conformance', ['test/conformance/**/!(*.long).test.ts']),
     project('modules', ['test/modules/**/*.test.ts'], withServers),
-    project('e2e', ['test/e2e/**/!(*.long).test.ts'], withServers),
+    project('e2e', ['test/{e2e,console}/**/!(*.long).test.ts'], withServers),
     project('split', ['test/split/**/!(*.long).test.ts'], withServers),
     project('crash', ['test/crash/**/!(*.long).test.ts']),
     // Needs a JVM and Maven: not part of `npm test` either, see test/kafka/run.mjs.

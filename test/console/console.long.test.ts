@@ -1,0 +1,6 @@
+import { stories } from './stories/index.js';
+import { tellInBrowser } from './support/index.js';
+
+describe('The console', () => {
+  tellInBrowser(stories);
+});
