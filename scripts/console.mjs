@@ -2,7 +2,7 @@
  * `npm run build:console`: builds web/ into web/dist, unless that is done. Any number of builds may
  * run at once, also while Millrace serves the folder. See docs/adr/0102.
  */
-import { mkdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join, normalize } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, gzip } from 'node:zlib';
@@ -17,10 +17,7 @@ async function bundle() {
   process.env.NODE_ENV = 'production';
   const { build } = await import('vite');
   const built = await build({ root: web, logLevel: 'error', build: { write: false } });
-  const files = new Map(built.output.map((file) => [normalize(file.fileName), file.code ?? file.source]));
-  for (const path of await filesIn(join(web, 'public'), () => true))
-    files.set(path, await readFile(join(web, 'public', path)));
-  return files;
+  return new Map(built.output.map((file) => [normalize(file.fileName), file.code ?? file.source]));
 }
 
 async function store(name, content) {

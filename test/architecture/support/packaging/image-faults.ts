@@ -123,7 +123,7 @@ function contentRules(stages: readonly Stage[], project: ProjectFacts): readonly
       copied.some(({ from, sources }) => from === undefined && sources.includes('package.json')),
       'without package.json, Node takes dist/ for CommonJS',
     ],
-    ...['dist', 'node_modules'].map((target): Rule => [
+    ...['dist', 'web/dist', 'node_modules'].map((target): Rule => [
       copied.some((copy) => copy.from !== undefined && copy.target === target),
       `${target} is not in the image`,
     ]),

@@ -51,7 +51,7 @@ const ofTheDockerfile: readonly (readonly [fault: string, from: string, to: stri
   ['tsconfig.json was not copied before it', ' tsconfig.json', ''],
   ['cli/package.json was not copied before it', 'COPY packages/cli/', 'COPY packages/client/'],
   ['web was not copied before it', 'COPY web web\n', ''],
-  ['the console is not in the image', '/app/web/dist web/dist', '/app/web/dist web'],
+  ['web/dist is not in the image', '/app/web/dist web/dist', '/app/web/dist web'],
   ['.swcrc was not copied before it', ' .swcrc', ''],
 ];
 

@@ -1,0 +1,34 @@
+import { useMutation } from '@tanstack/react-query';
+import { useState } from 'react';
+import { api } from '../../api/client';
+import { Button, Confirm, Dialog, Notice, TextView } from '../../components';
+import { bodyOf, EMPTY_DRAFT, idFault } from './key-draft';
+import { KeyFields } from './key-fields';
+import { refreshKeys } from './queries';
+
+/** Creates a key, and shows it once. */
+export function CreateKeyDialog({ onClose }: { onClose: () => void }) {
+  const [draft, setDraft] = useState(EMPTY_DRAFT);
+  const create = useMutation({
+    mutationFn: () => api('POST', '/v1/keys', { body: bodyOf(draft) }),
+    onSettled: refreshKeys,
+    // The cache must not keep the key after the dialog has closed.
+    gcTime: 0,
+  });
+  if (create.data)
+    return (
+      <Dialog title={`The key ${create.data.id} is ready`} onClose={onClose}>
+        <Notice tone="warn">Copy it now. Millrace stores only its hash, and cannot show it again.</Notice>
+        <TextView label="The new key" text={create.data.key} />
+        <div className="dialog-actions">
+          <Button variant="primary" onClick={onClose}>Done</Button>
+        </div>
+      </Dialog>
+    );
+  return (
+    <Confirm title="New key" action="Create the key" disabled={draft.scopes.length === 0 || idFault(draft) !== undefined}
+      busy={create.isPending} error={create.error} onConfirm={() => create.mutate()} onClose={onClose}>
+      <KeyFields draft={draft} onChange={setDraft} />
+    </Confirm>
+  );
+}

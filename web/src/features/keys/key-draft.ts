@@ -1,0 +1,28 @@
+import type { Schemas } from '../../api/client';
+import type { Scope } from '../session/session';
+
+/** The form of a new key, as typed. */
+export interface KeyDraft {
+  id: string;
+  scopes: Scope[];
+  tenant: string;
+  topics: string;
+  subscriptions: string;
+}
+
+/** The form at its start. */
+export const EMPTY_DRAFT: KeyDraft = { id: '', scopes: [], tenant: '', topics: '', subscriptions: '' };
+
+/** The fault of the id, if it has one. */
+export const idFault = ({ id }: KeyDraft): string | undefined =>
+  /^(?:[a-z0-9][a-z0-9._-]{0,63})?$/.test(id)
+    ? undefined
+    : 'Use up to 64 of a-z, 0-9, dot, underscore and hyphen. Begin with a letter or digit.';
+
+const namesIn = (text: string): string[] | null => text.match(/[^\s,]+/g);
+
+/** The request for a draft. An admin's key has no limits. */
+export function bodyOf({ id, scopes, tenant, topics, subscriptions }: KeyDraft): Schemas['CreateKeyBody'] {
+  const limits = { tenant: tenant.trim() || null, topics: namesIn(topics), subscriptions: namesIn(subscriptions) };
+  return { id: id || undefined, scopes, ...(scopes.includes('admin') ? {} : limits) };
+}

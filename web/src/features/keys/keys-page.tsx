@@ -1,0 +1,36 @@
+import { useState } from 'react';
+import { Button, Facts, Notice, PageHeader, Panel, Time } from '../../components';
+import { useSession } from '../session/session';
+import { CreateKeyDialog } from './create-key-dialog';
+import { KeyList } from './key-list';
+import { Limit, Scopes } from './rights';
+
+/** The installation's keys, for an admin, and the rights of the session's own key. */
+export function KeysPage() {
+  const session = useSession();
+  const isAdmin = session.can('admin');
+  const [creating, setCreating] = useState(false);
+  return (
+    <>
+      <PageHeader
+        title="Keys"
+        description="Give each program and each person a key with only the rights that they need."
+        actions={isAdmin && <Button variant="primary" onClick={() => setCreating(true)}>New key</Button>}
+      />
+      {isAdmin ? <KeyList /> : <Notice>Only a key with the scope admin can list, create and revoke keys.</Notice>}
+      <Panel title="Your key">
+        <Facts
+          facts={{
+            Id: session.keyId,
+            Scopes: <Scopes scopes={session.scopes} />,
+            Tenant: <Limit names={session.tenant} />,
+            Topics: <Limit names={session.topics} />,
+            Subscriptions: <Limit names={session.subscriptions} />,
+            'Session ends': <Time value={session.expiresAt} />,
+          }}
+        />
+      </Panel>
+      {creating && <CreateKeyDialog onClose={() => setCreating(false)} />}
+    </>
+  );
+}

@@ -1,0 +1,13 @@
+import { queryOptions } from '@tanstack/react-query';
+import { api } from '../../api/client';
+import { queryClient } from '../../api/query-client';
+
+/** One page of the keys, sorted by id. */
+export const keysQuery = (cursor: string | undefined) =>
+  queryOptions({
+    queryKey: ['keys', cursor],
+    queryFn: ({ signal }) => api('GET', '/v1/keys', { query: { cursor, limit: 50 }, signal }),
+  });
+
+/** Reloads the list after a change. */
+export const refreshKeys = (): void => void queryClient.invalidateQueries({ queryKey: ['keys'] });

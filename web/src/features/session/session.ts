@@ -1,0 +1,21 @@
+import { queryOptions, useSuspenseQuery } from '@tanstack/react-query';
+import { api, type Schemas } from '../../api/client';
+
+/** The key that is signed in, and its rights. */
+export type Session = Schemas['SessionView'];
+/** A right of a key. */
+export type Scope = Session['scopes'][number];
+
+/** The browser's session, or null. The rights of a key never change, so it is read once. */
+export const sessionQuery = queryOptions({
+  queryKey: ['session'],
+  queryFn: async (): Promise<Session | null> => (await api('GET', '/v1/session')) ?? null,
+  staleTime: Infinity,
+});
+
+/** The session of a page below `appRoute`. `can` knows that `admin` includes all scopes. */
+export function useSession(): Session & { can: (scope: Scope) => boolean } {
+  const { data: session } = useSuspenseQuery(sessionQuery);
+  if (!session) throw new Error('The session has ended. Sign in again.');
+  return { ...session, can: (scope) => session.scopes.some((own) => own === scope || own === 'admin') };
+}
