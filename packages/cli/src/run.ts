@@ -1,6 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { createRequire } from 'node:module';
 
+import { addCluster } from './commands/cluster.js';
 import { addDeadLetters } from './commands/dead-letters.js';
 import { addDoctor } from './commands/doctor.js';
 import { addExport } from './commands/export.js';
@@ -26,6 +27,7 @@ const commands = [
   addSubscriptions,
   addDeadLetters,
   addSeek,
+  addCluster,
   addDoctor,
 ];
 

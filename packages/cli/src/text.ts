@@ -29,6 +29,14 @@ export function facts(fields: object, partitions: readonly object[] = []): strin
   return partitions.length === 0 ? text : `${text}\n\n${table(partitions)}`;
 }
 
+/** A number of bytes, such as `1.5 MB`. */
+export function size(bytes: number | null): string {
+  if (bytes === null) return '-';
+  if (bytes < 1000) return `${bytes} B`;
+  const power = Math.floor(Math.log10(bytes) / 3);
+  return `${(bytes / 1000 ** power).toFixed(1)} ${'kMGTPE'[power - 1]}B`;
+}
+
 /** The end of a command's help. */
 export const examples = (...commands: readonly string[]): string =>
   `\nExamples:\n${commands.map((command) => `  millrace ${command}`).join('\n')}`;

@@ -1,5 +1,25 @@
 import { Module } from '@nestjs/common';
 
-/** Shows what Kafka is made of: brokers, the quorum, partitions, and consumer groups. */
-@Module({})
+import { ClusterController } from './http/cluster.controller.js';
+import { CheckReplication } from './use-cases/check-replication.js';
+import { ClusterMetrics } from './use-cases/cluster-metrics.js';
+import { ClusterReadings } from './use-cases/cluster-readings.js';
+import { DescribeCluster } from './use-cases/describe-cluster.js';
+import { DescribeGroup } from './use-cases/describe-group.js';
+import { ListGroups } from './use-cases/list-groups.js';
+import { ListTopics } from './use-cases/list-topics.js';
+
+/** Shows what Kafka is made of: brokers, the quorum, partitions, and groups. It stores nothing. */
+@Module({
+  controllers: [ClusterController],
+  providers: [
+    ClusterReadings,
+    DescribeCluster,
+    ListTopics,
+    ListGroups,
+    DescribeGroup,
+    CheckReplication,
+    ClusterMetrics,
+  ],
+})
 export class ClusterModule {}

@@ -1,39 +1,12 @@
 import { api } from './api.js';
 import { ErrorCode } from '../../wire/error-codes.js';
 import { diskSpaceOf } from '../storage/disk-space.js';
-import { array, bool, int16, int32, int64, string } from '../../wire/grammar/types.js';
+import { describeLogDirsApi } from '../../wire/messages/describe-log-dirs.js';
 
 /** DescribeLogDirs: the data directory and the size of each partition in it. */
 export const describeLogDirs = api({
-  key: 35,
-  name: 'DescribeLogDirs',
+  ...describeLogDirsApi,
   versions: '1-4',
-  flexibleFrom: 2,
-  request: {
-    topics: array({
-      topic: string(),
-      partitions: array(int32()),
-    }).nullable(),
-  },
-  response: {
-    throttleTimeMs: int32().or(0),
-    errorCode: int16('3+').or(0),
-    results: array({
-      errorCode: int16(),
-      logDir: string(),
-      topics: array({
-        name: string(),
-        partitions: array({
-          partitionIndex: int32(),
-          partitionSize: int64(),
-          offsetLag: int64(),
-          isFutureKey: bool(),
-        }),
-      }),
-      totalBytes: int64('4+').or(-1),
-      usableBytes: int64('4+').or(-1),
-    }),
-  },
   async handle({ topics }, { broker }) {
     const wanted = topics && partitionsOf(topics);
     const { totalBytes, usableBytes } = await diskSpaceOf(broker.settings.dataDir);

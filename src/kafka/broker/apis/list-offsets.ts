@@ -6,43 +6,15 @@ import type { PartitionLog } from '../storage/partition-log.js';
 import { errorCodeOf } from './error-code-of.js';
 import { repeated } from './duplicates.js';
 import { periodicYield } from '../concurrency/periodic-yield.js';
-import { array, int16, int32, int64, int8, string } from '../../wire/grammar/types.js';
+import { listOffsetsApi } from '../../wire/messages/list-offsets.js';
 
 /**
  * ListOffsets: the offset for a timestamp or for a special one: -1 (end), -2 (start), -3 (the
  * record with the largest timestamp), -4 (start of the local log), -5 and -6 (tiered storage).
  */
 export const listOffsets = api({
-  key: 2,
-  name: 'ListOffsets',
+  ...listOffsetsApi,
   versions: '1-11',
-  flexibleFrom: 6,
-  request: {
-    replicaId: int32(),
-    isolationLevel: int8('2+'),
-    topics: array({
-      name: string(),
-      partitions: array({
-        partitionIndex: int32(),
-        currentLeaderEpoch: int32('4+').or(-1),
-        timestamp: int64(),
-      }),
-    }),
-    timeoutMs: int32('10+').or(0),
-  },
-  response: {
-    throttleTimeMs: int32('2+').or(0),
-    topics: array({
-      name: string(),
-      partitions: array({
-        partitionIndex: int32(),
-        errorCode: int16(),
-        timestamp: int64().or(-1),
-        offset: int64().or(-1),
-        leaderEpoch: int32('4+').or(-1),
-      }),
-    }),
-  },
   async handle({ topics, isolationLevel }, { broker, version }) {
     const committedOnly = isolationLevel === Isolation.READ_COMMITTED;
     const duplicates = repeated(

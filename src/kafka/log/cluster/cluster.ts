@@ -17,9 +17,11 @@ import { topicsOfMetadata } from './topics-of-metadata.js';
 /**
  * The purpose of a connection. A broker answers the requests of one connection in order. So slow
  * requests must not share a connection with urgent ones: long polls (tail, join), large reads
- * (catch-up), commits, which wait for the disk, and heartbeats (group) are separate.
+ * (catch-up), commits, which wait for the disk, heartbeats (group), and questions about the quorum
+ * and the disks are separate.
  */
-export type Purpose = 'ask' | 'produce' | 'tail' | 'join' | 'catch-up' | 'group' | 'commit';
+export type Purpose =
+  'ask' | 'produce' | 'tail' | 'join' | 'catch-up' | 'group' | 'commit' | 'quorum' | 'disks';
 
 const FETCH_KEY = 1;
 
@@ -32,6 +34,7 @@ export class Cluster {
   private readonly connections = new Map<string, BrokerConnection>();
   private readonly fetchVersions = new Map<string, Promise<number>>();
   private preferred = 0;
+  private closed = false;
   readonly isolation: Isolation;
 
   constructor(options: ClusterOptions) {
@@ -105,6 +108,7 @@ export class Cluster {
   }
 
   close(): void {
+    this.closed = true;
     for (const connection of this.connections.values()) connection.close();
   }
 
@@ -148,6 +152,8 @@ export class Cluster {
     const known = this.connections.get(name);
     if (known !== undefined) return known;
     const connection = new BrokerConnection(address, CLIENT_ID, this.options);
+    // A request that fails because of `close` tries the next broker.
+    if (this.closed) connection.close();
     this.connections.set(name, connection);
     return connection;
   }

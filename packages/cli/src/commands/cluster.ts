@@ -1,0 +1,151 @@
+import type { ResponseOf } from '@millrace/client';
+import type { Command } from 'commander';
+
+import type { Session } from '../session.js';
+import { examples, facts, printable, size, table } from '../text.js';
+import { atLeast } from '../values.js';
+
+type Cluster = ResponseOf<'GET', '/v1/cluster'>;
+
+const GROUP = '/v1/cluster/groups/{group}';
+const STATES = 'healthy, under-replicated, below-minimum or offline';
+
+/** Adds `millrace cluster`. The options of its lists are the parameters of their routes. */
+export function addCluster(program: Command, session: () => Session): void {
+  const cluster = program
+    .command('cluster')
+    .summary("show Kafka's brokers, quorum, partitions and groups")
+    .description(
+      'Brokers store the partitions. One broker leads each partition, and followers copy it. The quorum of controllers chooses the leaders. These commands need a key with the scope admin.',
+    )
+    .addHelpText(
+      'after',
+      examples('cluster', 'cluster partitions orders', 'cluster groups --sort lag --order desc'),
+    );
+  const sorted = (name: string, description: string, columns: string) =>
+    cluster
+      .command(name)
+      .description(description)
+      .option('--sort <field>', columns)
+      .option('--order <direction>', 'asc or desc');
+  cluster
+    .command('show', { isDefault: true })
+    .description('show the brokers, their disks, and the quorum')
+    .action(() => show(session()));
+  sorted('topics', "list all of Kafka's topics", 'such as state, replicationFactor or sizeBytes')
+    .option('--owner <owner>', 'catalog, millrace, kafka or other')
+    .option('--state <state>', STATES)
+    .action((options) => topics(session(), options));
+  sorted('partitions [topic]', 'list leaders and followers', 'such as state, leader or sizeBytes')
+    .option('--state <state>', STATES)
+    .option('--broker <id>', 'only partitions of which this broker has a copy', atLeast(0))
+    .action((topic, options) => partitions(session(), { topic, ...options }));
+  sorted('groups', 'list the consumer groups', 'such as lag, state or memberCount')
+    .option('--owner <owner>', 'millrace or other')
+    .action((options) => groups(session(), options));
+  sorted('group <group>', "show a group's members, and its lag per partition", 'topic, member or lag')
+    .action((id, options) => showGroup(session(), id, options));
+}
+
+/** Returns a function that passes responses on, and reports each of their omissions once. */
+function omissionReporter(session: Session) {
+  const reported = new Set<string>();
+  return <Body extends Pick<Cluster, 'omissions'>>(body: Body): Body => {
+    for (const { detail } of body.omissions) {
+      if (!reported.has(detail)) session.note(`note: ${printable(detail)}`);
+      reported.add(detail);
+    }
+    return body;
+  };
+}
+
+const brokerRow = ({ id, disks, ...broker }: Cluster['brokers'][number]) => ({
+  broker: id,
+  ...broker,
+  used: disks?.map((disk) => (disk.isOnline ? size(disk.usedBytes) : 'failed')).join(', '),
+  free: disks?.map(({ freeBytes }) => size(freeBytes)).join(', '),
+});
+
+async function show(session: Session) {
+  const cluster = await session.request('GET', '/v1/cluster');
+  const { healthy, underReplicated, belowMinimum, offline } = cluster.partitions;
+  const summary = {
+    cluster: cluster.id,
+    topics: cluster.topicCount,
+    partitions: `${healthy} healthy, ${underReplicated} under-replicated, ${belowMinimum} below minimum, ${offline} offline`,
+  };
+  const nodes = cluster.quorum?.nodes.map(({ id, role, lag, isBehind }) => ({
+    quorumNode: id,
+    role,
+    lag,
+    state: isBehind ? 'behind' : 'current',
+  }));
+  const blocks = [facts(summary, cluster.brokers.map(brokerRow)), ...(nodes ? [table(nodes)] : [])];
+  await session.show(cluster, blocks.join('\n\n'));
+  for (const warning of cluster.warnings) session.note(`warning: ${warning}`);
+  omissionReporter(session)(cluster);
+}
+
+function topics(session: Session, options: object) {
+  const report = omissionReporter(session);
+  return session.list(
+    async (page) => report(await session.request('GET', '/v1/cluster/topics', { query: { ...options, ...page } })),
+    (topic) => ({
+      name: topic.name,
+      owner: topic.owner,
+      state: topic.state,
+      partitions: topic.partitionCount,
+      replicas: topic.replicationFactor,
+      minInSync: topic.minInSyncReplicas,
+      size: size(topic.sizeBytes),
+    }),
+  );
+}
+
+function partitions(session: Session, options: object) {
+  const report = omissionReporter(session);
+  return session.list(
+    async (page) => report(await session.request('GET', '/v1/cluster/partitions', { query: { ...options, ...page } })),
+    ({ topic, partition, state, leader, followers, inSyncReplicas, sizeBytes }) => ({
+      topic,
+      partition,
+      state,
+      leader,
+      followers: followers.join() || null,
+      inSync: inSyncReplicas.join() || null,
+      size: size(sizeBytes),
+    }),
+  );
+}
+
+const groupRow = (group: ResponseOf<'GET', '/v1/cluster/groups'>['data'][number]) => ({
+  group: group.id,
+  type: group.type,
+  protocol: group.protocol || null,
+  state: group.state,
+  members: group.memberCount,
+  lag: group.isLagComplete || group.lag === null ? group.lag : `at least ${group.lag}`,
+});
+
+function groups(session: Session, options: object) {
+  const report = omissionReporter(session);
+  return session.list(
+    async (page) => report(await session.request('GET', '/v1/cluster/groups', { query: { ...options, ...page } })),
+    groupRow,
+  );
+}
+
+async function showGroup(session: Session, group: string, options: object) {
+  const report = omissionReporter(session);
+  const params = { group };
+  const found = report(await session.request('GET', GROUP, { params }));
+  await session.show(found, `${facts(groupRow(found), found.members ?? [])}\n`);
+  if (found.partitionCount === 0) return;
+  await session.list(
+    async (page) => {
+      const query = { ...options, ...page };
+      return report(await session.request('GET', `${GROUP}/partitions`, { params, query }));
+    },
+    ({ member, ...position }) => ({ ...position, member }),
+  );
+}

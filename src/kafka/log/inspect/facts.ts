@@ -1,0 +1,134 @@
+import type { TopicPartition } from '../event-log.js';
+
+/** The parts of a cluster's description that can be missing while the others are known. */
+export const clusterParts = [
+  'brokers',
+  'configs',
+  'quorum',
+  'disks',
+  'groups',
+  'members',
+  'lag',
+] as const;
+
+/** Why a part is missing. Only `unavailable` passes by itself. */
+export const omissionReasons = ['unavailable', 'unsupported', 'forbidden'] as const;
+
+/** Facts that Kafka did not return. */
+export interface Omission {
+  readonly part: (typeof clusterParts)[number];
+  readonly reason: (typeof omissionReasons)[number];
+  readonly detail: string;
+}
+
+/** A result that names what it lacks. */
+export interface Observed {
+  readonly observedAt: string;
+  readonly omissions: readonly Omission[];
+}
+
+/** `unreachable`: Kafka lists the broker as running, but it does not respond to this process. */
+export const brokerStates = ['up', 'unreachable', 'down'] as const;
+
+/** A broker. Kafka before 4.0 does not return the address of one that is down. */
+export interface BrokerFacts {
+  readonly id: number;
+  readonly state: (typeof brokerStates)[number];
+  readonly address: string | null;
+  readonly rack: string | null;
+}
+
+/** The brokers that have a partition. */
+export interface PartitionFacts extends TopicPartition {
+  readonly leader: number | null;
+  readonly leaderEpoch: number;
+  readonly replicas: readonly number[];
+  readonly inSyncReplicas: readonly number[];
+  readonly offlineReplicas: readonly number[];
+}
+
+/** A topic of Kafka, whether the catalog has it or not. */
+export interface TopicFacts {
+  readonly name: string;
+  /** Kafka's own, such as `__consumer_offsets`. */
+  readonly isInternal: boolean;
+  readonly minInSyncReplicas: number | null;
+  readonly partitions: readonly PartitionFacts[];
+}
+
+/** Brokers and topics. The other questions build on it. */
+export interface Layout extends Observed {
+  readonly id: string | null;
+  readonly brokers: readonly BrokerFacts[];
+  readonly topics: readonly TopicFacts[];
+}
+
+/** A node that copies the metadata log. Null: it has not fetched from this leader. */
+export interface QuorumReplica {
+  readonly id: number;
+  readonly isVoter: boolean;
+  readonly endOffset: number | null;
+  /** In ms since 1970, by the leader's clock. */
+  readonly caughtUpAt: number | null;
+}
+
+/** The controllers, as their leader sees them. */
+export interface QuorumFacts extends Observed {
+  readonly quorum: {
+    readonly leader: number;
+    readonly epoch: number;
+    readonly highWatermark: number;
+    readonly replicas: readonly QuorumReplica[];
+  } | null;
+}
+
+/** A data directory. Total and free bytes are those of its volume. */
+export interface Disk {
+  readonly path: string;
+  readonly isOnline: boolean;
+  readonly usedBytes: number;
+  readonly totalBytes: number | null;
+  readonly freeBytes: number | null;
+}
+
+/** The disks of the brokers that responded. */
+export interface DiskFacts extends Observed {
+  readonly byBroker: ReadonlyMap<number, readonly Disk[]>;
+  /** The size of the largest replica, by `partitionName`. */
+  readonly partitionBytes: ReadonlyMap<string, number>;
+}
+
+/** A member of a group. */
+export interface MemberFacts {
+  readonly id: string;
+  readonly instanceId: string | null;
+  readonly clientId: string;
+  readonly host: string;
+  /** Null if its assignment is not in the format of consumers. */
+  readonly assigned: readonly TopicPartition[] | null;
+}
+
+/** A group. Null stands for facts that Kafka did not return. */
+export interface GroupFacts {
+  readonly id: string;
+  readonly type: string;
+  readonly protocol: string;
+  readonly state: string;
+  readonly coordinator: number;
+  readonly members: readonly MemberFacts[] | null;
+  readonly commits: readonly (TopicPartition & { readonly offset: number })[] | null;
+}
+
+/** The groups of the brokers that responded. */
+export interface GroupsFacts extends Observed {
+  readonly groups: readonly GroupFacts[];
+  /** The high watermarks of their partitions, by `partitionName`. */
+  readonly ends: ReadonlyMap<string, number>;
+}
+
+/** Identifies a partition in a map. */
+export const partitionName = ({ topic, partition }: TopicPartition): string =>
+  `${topic}/${partition}`;
+
+/** Kafka returns -1 for a number that it does not know. */
+export const ifKnown = (value: number): number | null => (value < 0 ? null : value);

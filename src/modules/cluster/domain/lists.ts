@@ -1,0 +1,65 @@
+import type { TopicPartition } from '../../../kafka/log/event-log.js';
+import type { GroupPartition, GroupSummary } from './groups.js';
+import type { Sorting } from './sorted-page.js';
+import { partitionStates, type Partition, type Topic } from './topics.js';
+
+/** The values of a list's parameter `sort`. */
+export type ColumnOf<List extends { columns: object }> = keyof List['columns'] & string;
+
+/** Whether a name contains the text of a search, in any case. */
+export const contains = (name: string, text = ''): boolean =>
+  name.toLowerCase().includes(text.toLowerCase());
+
+/** Whether a value passes an optional filter. */
+export const passes = <T>(value: T, wanted?: T): boolean => wanted === undefined || value === wanted;
+
+const worstFirst = ({ state }: Pick<Topic, 'state'>) => partitionStates.indexOf(state);
+const address = ({ topic, partition }: TopicPartition) => [topic, partition] as const;
+
+/** How topics can be sorted. */
+export const topicList = {
+  identity: ({ name }) => [name, 0],
+  columns: {
+    name: (row) => row.name,
+    owner: (row) => row.owner,
+    state: worstFirst,
+    partitionCount: (row) => row.partitions.length,
+    replicationFactor: (row) => row.replicationFactor,
+    minInSyncReplicas: (row) => row.minInSyncReplicas,
+    sizeBytes: (row) => row.sizeBytes,
+  },
+} satisfies Sorting<Topic, string>;
+
+/** How partitions can be sorted. */
+export const partitionList = {
+  identity: address,
+  columns: {
+    topic: (row) => row.topic,
+    state: worstFirst,
+    leader: (row) => row.leader,
+    inSyncReplicas: (row) => row.inSyncReplicas.length,
+    sizeBytes: (row) => row.sizeBytes,
+  },
+} satisfies Sorting<Partition, string>;
+
+/** How groups can be sorted. */
+export const groupList = {
+  identity: ({ id }) => [id, 0],
+  columns: {
+    id: (row) => row.id,
+    state: (row) => row.state,
+    memberCount: (row) => row.memberCount,
+    partitionCount: (row) => row.partitionCount,
+    lag: (row) => row.lag,
+  },
+} satisfies Sorting<GroupSummary, string>;
+
+/** How the partitions of a group can be sorted. */
+export const positionList = {
+  identity: address,
+  columns: {
+    topic: (row) => row.topic,
+    member: (row) => row.member ?? '',
+    lag: (row) => row.lag,
+  },
+} satisfies Sorting<GroupPartition, string>;

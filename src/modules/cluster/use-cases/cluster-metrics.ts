@@ -1,0 +1,93 @@
+import { Injectable } from '@nestjs/common';
+import { Gauge } from 'prom-client';
+
+import { groupBy } from '../../../common/group-by.js';
+import { MetricsRegistry } from '../../../common/metrics/metrics-registry.js';
+import { brokerStates, type Disk } from '../../../kafka/log/inspect/facts.js';
+import type { GroupSummary } from '../domain/groups.js';
+import { sumOfKnown } from '../domain/numbers.js';
+import { quorumOf } from '../domain/quorum.js';
+import { countIn, partitionStates } from '../domain/topics.js';
+import { ClusterReadings } from './cluster-readings.js';
+import type { SharedReading } from './shared-reading.js';
+
+/** An unknown value has no series. */
+type Series = readonly [label: string | number, value: number | null];
+
+const MAX_AGE_MS = 10_000;
+const WAIT_MS = 500;
+const MAX_NAMED_GROUPS = 50;
+
+function leastFreeBytes(disks: readonly Disk[]): number | null {
+  const known = disks.flatMap(({ freeBytes }) => freeBytes ?? []);
+  return known.length === 0 ? null : Math.min(...known);
+}
+
+function lagByName(groups: readonly GroupSummary[]): Series[] {
+  const own = groups.filter(({ owner }) => owner === 'millrace').map(({ id }) => id);
+  const named = new Set(own.sort().slice(0, MAX_NAMED_GROUPS));
+  const byName = groupBy(groups, ({ id }) => (named.has(id) ? id : 'other'));
+  return Array.from(byName, ([name, some]) => [name, sumOfKnown(some.map(({ lag }) => lag))]);
+}
+
+/** The cluster's metrics. Every key may read them, so they name no topic and no foreign group. */
+@Injectable()
+export class ClusterMetrics {
+  constructor(
+    private readonly registry: MetricsRegistry,
+    private readonly readings: ClusterReadings,
+  ) {
+    this.showLayout();
+    this.showQuorum();
+    this.showDisks();
+    const show = this.gaugesOf(readings.groups, 'group');
+    show('millrace_cluster_group_lag', 'Offsets from commits to the ends.', ({ groups }) =>
+      lagByName(groups.map(({ summary }) => summary)),
+    );
+  }
+
+  private showLayout(): void {
+    const show = this.gaugesOf(this.readings.layout, 'state');
+    show('millrace_cluster_brokers', "Kafka's brokers.", ({ brokers }) =>
+      brokerStates.map((state) => [state, brokers.filter((one) => one.state === state).length]),
+    );
+    show('millrace_cluster_partitions', "Kafka's partitions.", (layout) => {
+      const topics = this.readings.topicsOf(layout);
+      return partitionStates.map((state) => [state, countIn(topics, state)]);
+    });
+  }
+
+  private showQuorum(): void {
+    const show = this.gaugesOf(this.readings.quorum, 'node');
+    show('millrace_cluster_quorum_lag', 'Records of the metadata log that a node lacks.', (facts) =>
+      (quorumOf(facts)?.nodes ?? []).map(({ id, lag }) => [id, lag]),
+    );
+    show('millrace_cluster_quorum_behind', '1 if a node has not caught up for 5 s.', (facts) =>
+      (quorumOf(facts)?.nodes ?? []).map(({ id, isBehind }) => [id, Number(isBehind)]),
+    );
+  }
+
+  private showDisks(): void {
+    const show = this.gaugesOf(this.readings.disks, 'broker');
+    show('millrace_cluster_disk_used_bytes', "Size of a broker's replicas.", ({ byBroker }) =>
+      [...byBroker].map(([id, disks]) => [id, sumOfKnown(disks.map((one) => one.usedBytes))]),
+    );
+    show('millrace_cluster_disk_free_bytes', "Least free space of a broker's disks.", (facts) =>
+      [...facts.byBroker].map(([id, disks]) => [id, leastFreeBytes(disks)]),
+    );
+  }
+
+  /** Returns a function that adds a gauge of this reading. */
+  private gaugesOf<T>(reading: SharedReading<T>, label: string) {
+    return (name: string, help: string, seriesOf: (facts: T) => readonly Series[]): void => {
+      const collect = async (): Promise<void> => {
+        const facts = await reading.peek(MAX_AGE_MS, WAIT_MS);
+        gauge.reset();
+        for (const [key, value] of facts === undefined ? [] : seriesOf(facts))
+          if (value !== null) gauge.set({ [label]: key }, value);
+      };
+      const registers = [this.registry];
+      const gauge: Gauge = new Gauge({ name, help, labelNames: [label], registers, collect });
+    };
+  }
+}

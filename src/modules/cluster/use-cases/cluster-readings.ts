@@ -1,0 +1,61 @@
+import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+
+import { SETTINGS, type Settings } from '../../../config/settings.js';
+import { topicsState, type TopicState } from '../../../kafka/contracts/catalog.contracts.js';
+import { ClusterInspector } from '../../../kafka/log/inspect/cluster-inspector.js';
+import type { DiskFacts, Layout, Observed, TopicFacts } from '../../../kafka/log/inspect/facts.js';
+import { InjectStateTable } from '../../../kafka/transport/state/inject-state-table.decorator.js';
+import type { StateTable } from '../../../kafka/transport/state/state-table.js';
+import { positionsOf, summaryOf } from '../domain/groups.js';
+import { topicOf, type Topic } from '../domain/topics.js';
+import { SharedReading } from './shared-reading.js';
+
+/** The time of the first reading, and the omissions of all. */
+export const observedOf = (first: Observed, ...others: readonly Observed[]): Observed => ({
+  observedAt: first.observedAt,
+  omissions: [first, ...others].flatMap(({ omissions }) => omissions),
+});
+
+/** The four readings that routes, metrics and the health check share. */
+@Injectable()
+export class ClusterReadings implements OnModuleDestroy {
+  readonly layout = new SharedReading(() => this.inspector.layout());
+  readonly quorum = new SharedReading(async () => this.inspector.quorum(await this.layout.get()));
+  readonly disks = new SharedReading(async () => this.inspector.disks(await this.layout.get()));
+  readonly groups = new SharedReading(() => this.readGroups());
+  private readonly inspector: ClusterInspector;
+  private readonly prefix: string;
+
+  constructor(
+    @Inject(SETTINGS) { kafka }: Settings,
+    @InjectStateTable(topicsState) private readonly catalog: StateTable<TopicState>,
+  ) {
+    this.inspector = new ClusterInspector(kafka);
+    this.prefix = kafka.prefix;
+  }
+
+  /** The topics of a layout, with their owners and states. */
+  topicsOf({ topics }: Layout, disks?: DiskFacts): Topic[] {
+    return topics.map((topic) => topicOf(topic, this.ownerOf(topic), disks?.partitionBytes));
+  }
+
+  /** Closes early, so that the shutdown does not wait for a request to a frozen broker. */
+  onModuleDestroy(): void {
+    this.inspector.close();
+  }
+
+  private ownerOf({ name, isInternal }: TopicFacts): Topic['owner'] {
+    if (isInternal) return 'kafka';
+    if (this.catalog.get(name) !== undefined) return 'catalog';
+    return name.startsWith(this.prefix) ? 'millrace' : 'other';
+  }
+
+  private async readGroups() {
+    const { groups, ends, ...observed } = await this.inspector.groups(await this.layout.get());
+    const described = groups.map((facts) => {
+      const positions = positionsOf(facts, ends);
+      return { facts, positions, summary: summaryOf(facts, positions, this.prefix) };
+    });
+    return { groups: described, ...observed };
+  }
+}

@@ -1,0 +1,36 @@
+import { Injectable } from '@nestjs/common';
+
+import { LogUnavailable } from '../../../kafka/log/log.errors.js';
+import { GroupNotFound } from '../domain/cluster.errors.js';
+import { membersOf } from '../domain/groups.js';
+import { positionList, type ColumnOf } from '../domain/lists.js';
+import { sortedPage, type PageRequest } from '../domain/sorted-page.js';
+import { ClusterReadings } from './cluster-readings.js';
+
+/** Describes one group. */
+@Injectable()
+export class DescribeGroup {
+  constructor(private readonly readings: ClusterReadings) {}
+
+  /** Its state and members. @throws GroupNotFound, LogUnavailable */
+  async execute(id: string) {
+    const { summary, facts, observed } = await this.find(id);
+    return { ...summary, members: membersOf(facts), ...observed };
+  }
+
+  /** A page of its partitions. @throws GroupNotFound, LogUnavailable, PageCursorInvalid */
+  async partitions(id: string, query: PageRequest<ColumnOf<typeof positionList>>) {
+    const { positions, observed } = await this.find(id);
+    return { ...sortedPage(positions, positionList, query), ...observed };
+  }
+
+  private async find(id: string) {
+    const { groups, ...observed } = await this.readings.groups.get();
+    const group = groups.find(({ facts }) => facts.id === id);
+    if (group !== undefined) return { ...group, observed };
+    const doubt = observed.omissions.find(
+      ({ part, reason }) => part === 'groups' && reason === 'unavailable',
+    );
+    throw doubt === undefined ? new GroupNotFound(id) : new LogUnavailable(doubt.detail);
+  }
+}

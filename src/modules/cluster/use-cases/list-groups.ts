@@ -1,0 +1,25 @@
+import { Injectable } from '@nestjs/common';
+
+import { contains, groupList, passes, type ColumnOf } from '../domain/lists.js';
+import { sortedPage, type PageRequest } from '../domain/sorted-page.js';
+import { ClusterReadings } from './cluster-readings.js';
+
+interface GroupFilter {
+  readonly q?: string;
+  readonly owner?: string;
+}
+
+/** Lists the groups of Millrace and of other programs. */
+@Injectable()
+export class ListGroups {
+  constructor(private readonly readings: ClusterReadings) {}
+
+  /** @throws LogUnavailable, PageCursorInvalid */
+  async execute(query: GroupFilter & PageRequest<ColumnOf<typeof groupList>>) {
+    const { groups, ...observed } = await this.readings.groups.get();
+    const rows = groups
+      .map(({ summary }) => summary)
+      .filter(({ id, owner }) => contains(id, query.q) && passes(owner, query.owner));
+    return { ...sortedPage(rows, groupList, query), ...observed };
+  }
+}
