@@ -2,6 +2,7 @@ import type { OpenAPIObject } from '@nestjs/swagger';
 
 import type { OpenApiOperation } from '../common/openapi/openapi-registry.js';
 import { administration } from './operations/administration.js';
+import { cluster } from './operations/cluster.js';
 import { deliveries } from './operations/deliveries.js';
 import { jobs } from './operations/jobs.js';
 import { queues } from './operations/queues.js';
@@ -14,6 +15,7 @@ import { pathValues } from './operations/samples.js';
 /** The explanation of every REST operation. */
 export const explanations: Explanations = {
   ...administration,
+  ...cluster,
   ...deliveries,
   ...jobs,
   ...queues,

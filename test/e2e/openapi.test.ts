@@ -64,6 +64,9 @@ const ROUTES = [
   'POST /v1/queues/{id}/purge',
   'GET /v1/queues/{id}/peek',
   'GET /v1/queues/{id}/stats',
+  ...['', '/topics', '/partitions', '/groups', '/groups/{group}', '/groups/{group}/partitions'].map(
+    (part) => `GET /v1/cluster${part}`,
+  ),
   'POST GET /v1/batch-jobs',
   'GET DELETE /v1/batch-jobs/{id}',
   ...['slices', 'files', 'events'].map((list) => `GET /v1/batch-jobs/{id}/${list}`),

@@ -163,6 +163,13 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/queues/{id}/peek': { scope: consume, limit: 'subscription' },
   'GET /v1/queues/{id}/stats': { scope: consume, limit: 'subscription' },
 
+  'GET /v1/cluster': { scope: admin, limit: 'none' },
+  'GET /v1/cluster/topics': { scope: admin, limit: 'none' },
+  'GET /v1/cluster/partitions': { scope: admin, limit: 'none' },
+  'GET /v1/cluster/groups': { scope: admin, limit: 'none' },
+  'GET /v1/cluster/groups/{group}': { scope: admin, limit: 'none' },
+  'GET /v1/cluster/groups/{group}/partitions': { scope: admin, limit: 'none' },
+
   'GET /v1/batch-jobs': { scope: manage, limit: 'list' },
   'POST /v1/batch-jobs': {
     scope: manage,

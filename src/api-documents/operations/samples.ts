@@ -44,6 +44,7 @@ export const pathValues: Readonly<Record<string, string | number>> = {
   '{topic}': 'orders',
   '{type}': event.type,
   '{version}': 1,
+  '{group}': 'billing',
   '{partition}': place.partition,
   '{offset}': place.offset,
   '{deadLetterId}': '7',

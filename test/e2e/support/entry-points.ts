@@ -32,7 +32,7 @@ function pathOf(method: string, template: string, target: Target): string {
     'batch-jobs': method === 'DELETE' ? spareJob : job,
   };
   const id = ids[template.split('/')[2]!] ?? webhook;
-  const parts: Readonly<Record<string, string>> = { ...EXAMPLES, topic, id, module: 'access' };
+  const parts: Readonly<Record<string, string>> = { ...EXAMPLES, topic, id, group: id, module: 'access' };
   return template.replaceAll(/\{(\w+)\}/g, (_, part: string) => parts[part]!);
 }
 

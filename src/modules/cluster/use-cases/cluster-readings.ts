@@ -5,7 +5,7 @@ import { topicsState, type TopicState } from '../../../kafka/contracts/catalog.c
 import { ClusterInspector } from '../../../kafka/log/inspect/cluster-inspector.js';
 import type { DiskFacts, Layout, Observed, TopicFacts } from '../../../kafka/log/inspect/facts.js';
 import { InjectStateTable } from '../../../kafka/transport/state/inject-state-table.decorator.js';
-import type { StateTable } from '../../../kafka/transport/state/state-table.js';
+import type { StateIndex, StateTable } from '../../../kafka/transport/state/state-table.js';
 import { positionsOf, summaryOf } from '../domain/groups.js';
 import { topicOf, type Topic } from '../domain/topics.js';
 import { SharedReading } from './shared-reading.js';
@@ -25,13 +25,15 @@ export class ClusterReadings implements OnModuleDestroy {
   readonly groups = new SharedReading(() => this.readGroups());
   private readonly inspector: ClusterInspector;
   private readonly prefix: string;
+  private readonly catalog: StateIndex<TopicState>;
 
   constructor(
     @Inject(SETTINGS) { kafka }: Settings,
-    @InjectStateTable(topicsState) private readonly catalog: StateTable<TopicState>,
+    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
   ) {
     this.inspector = new ClusterInspector(kafka);
     this.prefix = kafka.prefix;
+    this.catalog = topics.indexBy(({ name }) => name);
   }
 
   /** The topics of a layout, with their owners and states. */
