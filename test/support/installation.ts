@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { moduleNames } from '../../src/kafka/contracts/module-names.js';
+import type { Upstream } from '../../src/platform/gateway/upstreams.js';
 import { freshDatabase } from './fresh-database.js';
 import { OpenApiContract, type Exchange } from './openapi-contract.js';
 import { openApiOf, routesOf, type Route } from './routes-of.js';
@@ -35,6 +36,14 @@ export interface Installation {
   /** What an exchange does that OpenAPI does not say; only where there is a document. */
   faults?(exchange: Exchange): readonly string[];
   stop(): Promise<void>;
+}
+
+/** An installation whose processes a test can reach one by one. */
+export interface StartedInstallation extends Installation {
+  /** For `startGateway`, in the layout `split`. */
+  readonly upstreams: readonly Upstream[];
+  /** Drains the process of one module, in the layout `split`. */
+  stopModule(module: string): Promise<void>;
 }
 
 interface Process {
@@ -75,12 +84,12 @@ async function stopProcess({ child }: Process): Promise<void> {
 export async function startInstallation(
   layout: Layout,
   { webhookAllowCidrs = '127.0.0.0/8', allowOrigins = '' }: InstallationOptions = {},
-): Promise<Installation> {
+): Promise<StartedInstallation> {
   const database = await freshDatabase();
   const dataDir = await mkdtemp(join(tmpdir(), 'millrace-test-'));
   const prefix = `millrace.${database.name}.`;
   const broker = process.env['MILLRACE_TEST_KAFKA']!;
-  const sets = layout === 'together' ? ['all'] : moduleNames;
+  const sets: readonly string[] = layout === 'together' ? ['all'] : moduleNames;
   const processes = await Promise.all(
     sets.map((modules) =>
       startProcess({
@@ -109,6 +118,8 @@ export async function startInstallation(
     databaseUrl: database.url,
     url: (method, path) => ownerOf(method, path).url + path,
     faults: (exchange) => ownerOf(exchange.method, exchange.path).contract.faults(exchange),
+    upstreams: processes.map(({ url }, index) => ({ module: sets[index]!, url })),
+    stopModule: (module) => stopProcess(processes[sets.indexOf(module)]!),
     stop: async () => {
       await Promise.all(processes.map(stopProcess));
       await Promise.all([database.drop(), rm(dataDir, { recursive: true, force: true })]);

@@ -13,6 +13,7 @@ import { keysStory } from './keys.js';
 import { publishingStory } from './publishing.js';
 import { queueSettingsStory } from './queues-settings.js';
 import { queuesStory } from './queues.js';
+import { sessionsStory } from './sessions.js';
 import { streamsStory } from './streams.js';
 import { topicsStory } from './topics.js';
 import { webhookAddressesStory } from './webhooks-addresses.js';
@@ -43,6 +44,7 @@ export const storiesBetweenModules: readonly Story[] = [
   commandsStory,
   // Each process checks keys by the states that `access` publishes.
   keysStory,
+  sessionsStory,
   // `catalog` asks `subscriptions` before it deletes a topic, and `ingest` follows `catalog`.
   topicsStory,
   // `streams`, `queues`, `webhooks` and `batches` follow `subscriptions`.

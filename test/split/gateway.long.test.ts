@@ -1,0 +1,81 @@
+import { problemOf } from '../../src/common/http/problem.js';
+import { ModuleAway } from '../../src/platform/gateway/gateway.errors.js';
+import { startGateway, type Gateway } from '../../src/platform/gateway/gateway.js';
+import { routerFor, routesOfProcess } from '../../src/platform/gateway/upstreams.js';
+import { sessionsStory } from '../e2e/stories/sessions.js';
+import { MillraceClient } from '../support/client.js';
+import { eventually } from '../support/eventually.js';
+import { startInstallation, type StartedInstallation } from '../support/installation.js';
+import { SseConnection } from '../support/sse.js';
+import { hasNginx, moduleInConfig, startNginx } from './support/nginx.js';
+
+const kinds = [
+  { name: 'the gateway of start:split', start: startGateway },
+  ...(hasNginx ? [{ name: 'nginx', start: startNginx }] : []),
+];
+
+describe('A process per module', () => {
+  let installation: StartedInstallation;
+  const gateways = new Map<string, Gateway>();
+  const behind = (name: string) =>
+    new MillraceClient({ ...installation, url: (_, path) => gateways.get(name)!.url + path });
+
+  beforeAll(async () => {
+    installation = await startInstallation('split');
+    for (const { name, start } of kinds) gateways.set(name, await start(installation.upstreams));
+  });
+  afterAll(async () => {
+    for (const gateway of gateways.values()) await gateway.stop();
+    await installation.stop();
+  });
+
+  it('has all its routes in deploy/gateway.conf, whatever a topic or subscription is named', async () => {
+    const route = await routerFor(installation.upstreams);
+    const routes = (await Promise.all(installation.upstreams.map(routesOfProcess))).flat();
+    expect(routes).toContainEqual({ method: 'POST', path: '/v1/topics/:topic/events' });
+    const misrouted = ['a.b', 'events', 'attempts', 'fate', 'console', 'a%2Fevents']
+      .flatMap((name) => routes.map(({ method, path }) => [method, `${path.replaceAll(/:\w+|\*/g, name)}?q=/events`] as const))
+      .filter(([method, url]) => !route(method, url).some(({ module }) => module === moduleInConfig(`${method} ${url}`)));
+    expect(misrouted).toEqual([]);
+  });
+
+  describe.each(kinds)('behind $name', ({ name }) => {
+    sessionsStory(() => behind(name));
+
+    it('streams events at once, and frees the partitions of a reader that hangs up', async () => {
+      const millrace = behind(name);
+      const topic = await millrace.createTopic({ partitions: 1 });
+      const stream = await millrace.createStream(topic);
+      const reader = await SseConnection.open(millrace, stream);
+      const { messageId } = await millrace.publish(topic, 'live');
+      expect((await reader.events(1))[0]!.data).toContain(messageId);
+      reader.close();
+      const next = await SseConnection.open(millrace, stream);
+      expect((await next.events(1))[0]!.data).toContain(messageId);
+      next.close();
+    });
+
+    it.each([
+      ['GET', '/console/topics/a.b', 200],
+      ['GET', '/v1/transport/queues/dead-letters', 200],
+      ['GET', '/v1/nothing', 404],
+      ['DELETE', '/v1/topics', 405],
+    ])('responds to %s %s with %i', async (method, path, status) => {
+      const headers = { authorization: `Bearer ${installation.adminKey}` };
+      expect((await fetch(gateways.get(name)!.url + path, { method, headers })).status).toBe(status);
+    });
+  });
+
+  describe('without the process of access', () => {
+    beforeAll(() => installation.stopModule('access'));
+
+    it.each(kinds)('$name names the module, and serves the others', async ({ name }) => {
+      const millrace = behind(name);
+      const { status, headers, body } = await millrace.call('POST', '/v1/keys', { json: { scopes: ['admin'] } });
+      expect({ status, body, headers: Object.fromEntries(headers) }).toMatchObject({ ...problemOf(new ModuleAway('access')) });
+      await millrace.must('GET', '/v1/topics');
+      // A gateway may not have noticed yet that an idle connection is closed.
+      await eventually(() => millrace.call('POST', '/v1/session', { json: {} }), (answer) => answer.status === 201);
+    });
+  });
+});
