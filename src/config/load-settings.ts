@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import { apiKeyPattern, parseEncryptionKey } from './key-format.js';
 import { loadKafkaSettings } from './load-kafka-settings.js';
-import { logLevels, type RequestedSettings } from './settings.js';
+import { attemptSettingsOf, logLevels, type AttemptSettings, type RequestedSettings } from './settings.js';
 import { SettingInvalid } from './start-refused.js';
 import { warnOfUnknownVariables } from './unknown-variables.js';
 import { Variables, type Environment } from './variables.js';
@@ -17,6 +17,9 @@ const knownVariables = [
   'MILLRACE_ADMIN_KEY',
   'MILLRACE_ENCRYPTION_KEY',
   'MILLRACE_LOG_LEVEL',
+  'MILLRACE_ATTEMPTS',
+  'MILLRACE_ATTEMPTS_SECONDS',
+  'MILLRACE_ATTEMPTS_BYTES',
   'MILLRACE_WEBHOOK_ALLOW_CIDRS',
   'MILLRACE_FILES_DIR',
   'MILLRACE_FILES_ALLOW_CIDRS',
@@ -66,6 +69,15 @@ function loadEncryptionKey(variables: Variables): Buffer | undefined {
     'MILLRACE_ENCRYPTION_KEY',
     'must be 32 bytes, as 64 hexadecimal digits or in base64',
   );
+}
+
+function loadAttempts(variables: Variables): AttemptSettings {
+  const { enabled, retentionSeconds, maxBytes } = attemptSettingsOf({});
+  return {
+    enabled: variables.flag('MILLRACE_ATTEMPTS', enabled),
+    retentionSeconds: variables.integer('MILLRACE_ATTEMPTS_SECONDS', 3_600) ?? retentionSeconds,
+    maxBytes: variables.integer('MILLRACE_ATTEMPTS_BYTES', 10_000_000) ?? maxBytes,
+  };
 }
 
 function isCidr(block: string): boolean {
@@ -136,6 +148,7 @@ export function loadSettings(
     encryptionKey: loadEncryptionKey(variables),
     databaseUrl: loadDatabaseUrl(variables),
     kafka: loadKafkaSettings(variables),
+    attempts: loadAttempts(variables),
     webhookAllowCidrs: loadAllowedCidrs(variables, 'MILLRACE_WEBHOOK_ALLOW_CIDRS'),
     filesDir: filesDir && resolve(filesDir),
     filesAllowCidrs: loadAllowedCidrs(variables, 'MILLRACE_FILES_ALLOW_CIDRS'),

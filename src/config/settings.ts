@@ -23,6 +23,19 @@ export interface KafkaSettings {
   readonly prefix: string;
 }
 
+/** What the attempt log keeps. */
+export interface AttemptSettings {
+  /** Whether the process reports attempts and counts. */
+  readonly enabled: boolean;
+  readonly retentionSeconds: number;
+  /** In Postgres, with indexes. */
+  readonly maxBytes: number;
+}
+
+/** The settings of the attempt log, or their defaults. */
+export const attemptSettingsOf = ({ attempts }: Pick<Settings, 'attempts'>): AttemptSettings =>
+  attempts ?? { enabled: true, retentionSeconds: 7 * 86_400, maxBytes: 2_000_000_000 };
+
 /** The validated settings of the process. No other code reads the environment. */
 export interface Settings {
   readonly http: {
@@ -42,6 +55,7 @@ export interface Settings {
   readonly encryptionKey: Buffer;
   readonly databaseUrl: string;
   readonly kafka: KafkaSettings;
+  readonly attempts?: AttemptSettings;
   /** Private networks that webhooks may connect to, as CIDR blocks. */
   readonly webhookAllowCidrs?: readonly string[];
   /** The absolute path below which `file:` destinations lie; undefined: they are refused. */

@@ -30,10 +30,19 @@ export class Variables {
     throw new SettingInvalid(name, `must be a port from 0 to 65535, not "${value}"`);
   }
 
+  /** A whole number of at least `minimum`; undefined if it is not set. */
+  integer(name: string, minimum: number): number | undefined {
+    const value = this.optional(name);
+    if (value === undefined) return undefined;
+    if (/^\d{1,15}$/.test(value) && Number(value) >= minimum) return Number(value);
+    throw new SettingInvalid(name, `must be a whole number of at least ${minimum}, not "${value}"`);
+  }
+
   /** `true` or `false` (also 1 and 0). */
-  flag(name: string): boolean {
+  flag(name: string, fallback = false): boolean {
     const value = this.optional(name)?.toLowerCase();
-    if (value === undefined || value === 'false' || value === '0') return false;
+    if (value === undefined) return fallback;
+    if (value === 'false' || value === '0') return false;
     if (value === 'true' || value === '1') return true;
     throw new SettingInvalid(name, `must be true or false, not "${value}"`);
   }

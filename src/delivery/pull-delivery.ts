@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Counter } from 'prom-client';
 import { MetricsRegistry } from '../common/metrics/metrics-registry.js';
+import { Reporter } from '../reports/reporter.js';
 import { defaultLaneLimits } from './core/lane.js';
 import { DELIVERY_POLICIES, type DeliveryMode } from './delivery-module.options.js';
 import { BulkPace } from './engine/bulk-pace.js';
@@ -42,6 +43,7 @@ export class PullDelivery implements DeliveryMode {
   constructor(
     @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies<PullPolicy>,
     private readonly store: DeadLetterStore,
+    private readonly reporter: Reporter,
     registry: MetricsRegistry,
   ) {
     this.deadLetters = new Counter({
@@ -54,7 +56,8 @@ export class PullDelivery implements DeliveryMode {
   readonly createSubscriber: CreateSubscriber = (state, services) => {
     const { policies, bulk, store: deadLetters } = this;
     const deadLettered = (): void => this.deadLetters.inc();
-    return new PullSubscriber(state, { ...services, policies, bulk, deadLetters, deadLettered });
+    const own = { policies, bulk, deadLetters, deadLettered, recorder: this.reporter.recorder };
+    return new PullSubscriber(state, { ...services, ...own });
   };
 
   watch(engine: DeliveryEngine): void {

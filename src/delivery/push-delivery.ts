@@ -1,4 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { Reporter } from '../reports/reporter.js';
 import { ExtraAttempts } from './core/extra-attempts.js';
 import {
   DELIVERY_POLICIES,
@@ -24,12 +25,14 @@ export class PushDelivery implements DeliveryMode {
   constructor(
     @Inject(DELIVERY_POLICIES) private readonly targets: DeliveryTargets,
     @Inject(DELIVERY_REPORTER) private readonly listener: DeliveryReporter,
+    private readonly reporter: Reporter,
   ) {}
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
     const { targets, listener, extraAttempts, replays } = this;
     return new BatchingSubscriber(state, {
       ...services,
+      recorder: this.reporter.recorder,
       targets,
       listener,
       extraAttempts,

@@ -6,7 +6,7 @@ import { Counter } from 'prom-client';
 import { CLOCK, type Clock } from '../common/clock.js';
 import { messageOf } from '../common/errors/message-of.js';
 import { MetricsRegistry } from '../common/metrics/metrics-registry.js';
-import { SETTINGS, type Settings } from '../config/settings.js';
+import { attemptSettingsOf, SETTINGS, type Settings } from '../config/settings.js';
 import type { AttemptFacts } from '../kafka/contracts/activity.contracts.js';
 import { TransportUnavailable } from '../kafka/transport/transport.errors.js';
 import { within } from '../kafka/transport/within.js';
@@ -54,7 +54,7 @@ export class Reporter implements AttemptRecorder, BeforeApplicationShutdown {
     topic: ReportTopic,
     registry: MetricsRegistry,
   ) {
-    this.enabled = settings.attempts.enabled;
+    this.enabled = attemptSettingsOf(settings).enabled;
     const dropped = new Counter({
       name: 'millrace_reports_dropped_total',
       help: 'Reports of attempts that were dropped because Kafka did not take them in time.',
@@ -68,6 +68,11 @@ export class Reporter implements AttemptRecorder, BeforeApplicationShutdown {
       onDropped: () => dropped.inc(),
       warn: (message) => this.logger.warn(message),
     });
+  }
+
+  /** For code that saves the work of describing attempts if nothing is reported. */
+  get recorder(): AttemptRecorder | undefined {
+    return this.enabled ? this : undefined;
   }
 
   record(subscription: ReportedSubscription, facts: AttemptFacts, range: AttemptRange): void {

@@ -43,6 +43,7 @@ const ROUTES = [
   'POST /v1/subscriptions/{id}/secret/rotate',
   'POST /v1/subscriptions/{id}/seek',
   'GET /v1/subscriptions/{id}/stats',
+  'GET /v1/subscriptions/{id}/attempts',
   'GET /v1/subscriptions/{id}/gaps',
   'GET /v1/subscriptions/{id}/waiting',
   'POST /v1/subscriptions/{id}/retry-now',

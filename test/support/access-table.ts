@@ -111,6 +111,7 @@ export const routes: Readonly<Record<string, Route>> = {
     request: json({ to: 'latest', dryRun: true }),
   },
   'GET /v1/subscriptions/{id}/stats': { scope: manage, limit: 'subscription' },
+  'GET /v1/subscriptions/{id}/attempts': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/gaps': { scope: manage, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/files': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/flush': { scope: manage, limit: 'subscription' },

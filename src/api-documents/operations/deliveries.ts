@@ -21,6 +21,27 @@ const secret = { secret: 'whsec_…', expiresAt: null };
 
 /** Waiting events, dead letters, secrets and files of subscriptions. */
 export const deliveries: Explanations = {
+  'GET /v1/subscriptions/{id}/attempts': {
+    summary: 'List attempts',
+    description:
+      'Returns the attempts of a webhook, a queue or a batch subscription, newest first: one item per event and attempt. An attempt appears some seconds after its end. A stream has none.',
+    response: {
+      ...page({
+        at,
+        partition: 0,
+        offset: 41,
+        status: 'failed',
+        trigger: 'schedule',
+        number: 3,
+        durationMs: 15_002,
+        responseStatus: null,
+        error,
+        messageId,
+        file: null,
+      }),
+      completeSince: at,
+    },
+  },
   'GET /v1/subscriptions/{id}/waiting': {
     summary: 'List waiting events',
     description:

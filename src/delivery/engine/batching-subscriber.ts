@@ -74,6 +74,10 @@ export class BatchingSubscriber extends PushSubscriber {
     request.putBack(due);
   }
 
+  protected override membersOf(first: Delivery): readonly Delivery[] {
+    return this.requests?.get(first)?.members ?? super.membersOf(first);
+  }
+
   protected override judge(owned: SubscriberLane, first: Delivery, outcome: AttemptOutcome): void {
     const request = this.requests?.get(first);
     if (request === undefined) return super.judge(owned, first, outcome);

@@ -1,8 +1,10 @@
 import type { AttemptFault } from '../../kafka/contracts/delivery-shapes.js';
 import type { LeaseName, LeaseReport, ReportResult } from '../../kafka/contracts/lease-shapes.js';
+import type { ReportedSubscription } from '../../reports/ports.js';
 import type { LeaseId } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import { LeasingLane } from '../core/leasing-lane.js';
+import { AttemptNote } from './attempt-notes.js';
 import type { DeliverableEvent, PullPolicy } from './ports.js';
 import { RecordMissing } from './record-loader.js';
 import type { SubscriberLane, SubscriberServices } from './subscriber.js';
@@ -50,6 +52,7 @@ export class LaneLeases {
     readonly owned: SubscriberLane,
     private readonly services: SubscriberServices & { readonly deadLettered: () => void },
     private readonly policy: () => PullPolicy,
+    private readonly subscription: ReportedSubscription,
   ) {
     if (!(owned.lane instanceof LeasingLane)) throw new TypeError('The lane has no leases.');
     this.lane = owned.lane;
@@ -96,7 +99,7 @@ export class LaneLeases {
       // A worker that could not report must not cost its message a delivery.
       const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
       if (wasOwned && this.services.saves()) void this.fail(ended, EXPIRED, null);
-      else this.lane.putBack(ended, now);
+      else this.release(ended, now);
       this.owned.deliveryEnded();
     }
   }
@@ -130,9 +133,10 @@ export class LaneLeases {
         this.lane.lease(delivery, id, this.now + (report.leaseMs ?? this.policy().leaseMs));
         return 'done';
       case 'release':
-        this.lane.putBack(delivery, this.now);
+        this.release(delivery, this.now);
         return 'done';
       case 'ack':
+        this.note(delivery)?.record();
         this.lane.delivered(delivery);
         return 'done';
     }
@@ -157,11 +161,13 @@ export class LaneLeases {
       if (name.topicId !== topicId || this.lane.isSettled(name.offset, liveOffset))
         return 'settled';
       this.lane.settleUnread(name.offset);
+      this.note(this.lane.find(name)!)?.record();
       return 'done';
     }
     if (delivery.state === 'settling') return 'done';
     if (delivery.state === 'dying' || this.doomed.has(delivery)) return 'dead';
     if (delivery.lastLease && compare(delivery.lastLease, name) > 0) return 'leased-again';
+    this.note(delivery)?.record();
     this.lane.seize(delivery);
     this.lane.delivered(delivery);
     return 'done';
@@ -175,6 +181,7 @@ export class LaneLeases {
   ): Promise<Verdict> {
     const pauseMs = this.policy().schedule.pausesMs[delivery.attempts];
     if (pauseMs === undefined) return this.bury(delivery, error);
+    this.note(delivery, error)?.record();
     this.lane.retryAfter(delivery, delayMs ?? pauseMs, this.now, error);
     return 'done';
   }
@@ -184,11 +191,29 @@ export class LaneLeases {
     this.doomed.add(delivery);
     const isLoaded = delivery.record !== undefined || (await this.load(delivery));
     this.doomed.delete(delivery);
+    const note = this.note(delivery, error);
     if (isLoaded) this.lane.die(delivery, error);
     else this.lane.putBack(delivery, this.now);
+    note?.record();
     if (delivery.state === 'dying') this.services.deadLettered();
     this.owned.deliveryEnded();
     return isLoaded ? 'done' : 'not-saved';
+  }
+
+  /** Ends a lease without counting a delivery. */
+  private release(delivery: Delivery, now: number): void {
+    this.note(delivery)?.record('released');
+    this.lane.putBack(delivery, now);
+  }
+
+  /** The end of a lease for the attempt log. A former owner's lease has no known duration. */
+  private note(delivery: Delivery, error?: AttemptFault): AttemptNote | undefined {
+    const { recorder, clock } = this.services;
+    if (recorder === undefined) return undefined;
+    const { subscription, owned, now: at } = this;
+    const tookMs = clock.monotonicMs() - delivery.startedAt;
+    const end = { recorder, subscription, owned, at, tookMs, isProbe: false };
+    return new AttemptNote(end, delivery, error);
   }
 
   private inTurn<Result>(load: () => Promise<Result>): Promise<Result> {

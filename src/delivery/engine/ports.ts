@@ -54,7 +54,7 @@ export interface DeliverableEvent {
  * attempts are pointless, so the event becomes a dead letter.
  */
 export type AttemptOutcome =
-  | { readonly outcome: 'delivered'; readonly rejected?: RejectedEvents }
+  | { readonly outcome: 'delivered'; readonly status?: number; readonly rejected?: RejectedEvents }
   | {
       readonly outcome: 'failed';
       readonly error: AttemptFault;

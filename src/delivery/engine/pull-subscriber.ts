@@ -111,7 +111,7 @@ export class PullSubscriber extends Subscriber {
 
   override attach(owned: SubscriberLane): void {
     super.attach(owned);
-    const leases = new LaneLeases(owned, this.services, () => this.policy);
+    const leases = new LaneLeases(owned, this.services, () => this.policy, this.state);
     this.partitions.set(owned.owner.name.partition, leases);
   }
 

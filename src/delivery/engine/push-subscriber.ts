@@ -10,6 +10,7 @@ import type { EndedAttempt } from '../core/limit-search.js';
 import type { ExtraAttempts } from '../core/extra-attempts.js';
 import { ProbeSearch } from '../core/probe-search.js';
 import { notBeforeOf, pauseAfter } from '../core/retry-schedule.js';
+import { notesOfRequest } from './attempt-notes.js';
 import type {
   AttemptOutcome,
   DeliveryListener,
@@ -206,7 +207,7 @@ export class PushSubscriber extends Subscriber {
       const tookMs = this.services.clock.monotonicMs() - startedAt;
       ended = { delivered: outcome.outcome === 'delivered', tookMs };
       this.services.listener.attempted(this.state, outcome);
-      this.judge(owned, delivery, outcome);
+      this.judgeAndRecord(owned, delivery, outcome, tookMs);
     } catch (error) {
       this.abandon(delivery);
       this.giveBack(owned, delivery, error);
@@ -261,6 +262,27 @@ export class PushSubscriber extends Subscriber {
   private takeBack(owned: SubscriberLane, delivery: Delivery): void {
     this.abandon(delivery);
     this.putBack(owned, delivery, delivery.due ?? this.services.clock.now().getTime());
+  }
+
+  private judgeAndRecord(
+    owned: SubscriberLane,
+    delivery: Delivery,
+    outcome: AttemptOutcome,
+    tookMs: number,
+  ): void {
+    const { recorder, clock } = this.services;
+    if (recorder === undefined) return this.judge(owned, delivery, outcome);
+    const at = clock.now().getTime();
+    const isProbe = delivery === this.probe;
+    const end = { recorder, subscription: this.state, owned, at, tookMs, isProbe };
+    const notes = notesOfRequest(end, this.membersOf(delivery), outcome);
+    this.judge(owned, delivery, outcome);
+    for (const note of notes) note.record();
+  }
+
+  /** The deliveries that the request of a taken delivery contains. */
+  protected membersOf(delivery: Delivery): readonly Delivery[] {
+    return [delivery];
   }
 
   protected judge(owned: SubscriberLane, delivery: Delivery, outcome: AttemptOutcome): void {

@@ -1,6 +1,7 @@
 import type { Clock } from '../../common/clock.js';
 import type { BehindReason } from '../../kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '../../kafka/contracts/subscriptions.contracts.js';
+import type { AttemptRecorder } from '../../reports/ports.js';
 import type { Delivery } from '../core/delivery.js';
 import { ExceptionBudget } from '../core/exception-budget.js';
 import { Lane, type LaneOptions } from '../core/lane.js';
@@ -16,6 +17,8 @@ export interface SubscriberServices {
   readonly clock: Clock;
   readonly records: RecordLoader;
   readonly log: DeliveryLog;
+  /** Undefined: the attempt log is switched off. */
+  readonly recorder?: AttemptRecorder | undefined;
   /** How many partitions a topic has; undefined: not known at present. */
   readonly partitionCount: (topic: string) => number | undefined;
   readonly maxExceptions: number;

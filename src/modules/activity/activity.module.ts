@@ -3,6 +3,7 @@ import { Module } from '@nestjs/common';
 import { DatabaseModule } from '../../database/database.module.js';
 import { transportMigrations } from '../../kafka/transport/persistence/transport-migrations.js';
 import { TransportModule } from '../../kafka/transport/transport.module.js';
+import { attemptControllers, attemptMigrations, attemptProviders } from './attempts/attempts.parts.js';
 import { ConsoleModule } from './console/console.module.js';
 
 /** Shows what became of events: attempts, an event's fate, counters, and notifications. */
@@ -12,11 +13,11 @@ import { ConsoleModule } from './console/console.module.js';
     DatabaseModule.forModule({
       module: 'activity',
       entities: [],
-      migrations: [...transportMigrations],
+      migrations: [...transportMigrations, ...attemptMigrations],
     }),
     TransportModule.forModule({ module: 'activity' }),
   ],
-  controllers: [],
-  providers: [],
+  controllers: [...attemptControllers, ],
+  providers: [...attemptProviders, ],
 })
 export class ActivityModule {}

@@ -1,11 +1,11 @@
 /**
  * Settings of the embedded Postgres: durable, with little memory and without parallel or
- * replication workers. Five modules use about 25 connections.
+ * replication workers. Each module with a schema uses up to 5 connections, and 1 while it migrates.
  */
 const parameters = {
   listen_addresses: '127.0.0.1',
   unix_socket_directories: '',
-  max_connections: '60',
+  max_connections: '80',
   shared_buffers: '48MB',
   work_mem: '4MB',
   maintenance_work_mem: '32MB',

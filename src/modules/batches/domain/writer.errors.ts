@@ -1,10 +1,17 @@
-import { errorClass } from '../../../common/errors/millrace-error.js';
+import { errorClass, MillraceError } from '../../../common/errors/millrace-error.js';
+import type { AttemptFault } from '../../../kafka/contracts/delivery-shapes.js';
 
 /** Writing has failed for a reason that only the operator may see. */
 export class FilesNotWritten extends errorClass('BATCHES.FILES_NOT_WRITTEN', 'unavailable') {
   constructor() {
     super('Millrace cannot write files now. Its log has the reason.');
   }
+}
+
+/** A failure of writing, as the subscription's owner may see it. */
+export function faultOf(error: unknown): AttemptFault {
+  const { code, message } = error instanceof MillraceError ? error : new FilesNotWritten();
+  return { code, message };
 }
 
 /** No batch subscription has this uid. */

@@ -2,12 +2,12 @@ import { SubscriptionMatcher } from '../../../delivery/subscription-matcher.js';
 import type { LogRecord, LogSlice } from '../../../kafka/log/event-log.js';
 import { hourOf } from '../domain/layout.js';
 import type { Place, Progress } from '../domain/progress.js';
+import { FileOffsets } from './file-attempt.js';
 import { matchingEvents } from './matching-events.js';
 import type { OwnedPartition } from './owned-partition.js';
 import { writeBatch, type Batch } from './sealed-files.js';
 
 interface OpenBatch extends Batch {
-  events: number;
   /** On the monotonic clock. */
   dueAt: number;
   /** Unix milliseconds. */
@@ -61,12 +61,12 @@ export class BatchBuilder {
     let left = matchingEvents(records, this.matcher, nameOf);
     while (left.length > 0) {
       const batch = (this.batch ??= this.open(left[0]!.record));
-      const taken = await batch.draft.append(left.slice(0, maxEvents - batch.events));
+      const taken = await batch.draft.append(left.slice(0, maxEvents - batch.offsets.count));
       const last = left[taken - 1]?.record;
       if (last !== undefined) this.moveTo(last.offset + 1, last.leaderEpoch);
-      batch.events += taken;
+      batch.offsets.add(left.slice(0, taken));
       left = left.slice(taken);
-      if (left.length > 0 || batch.events === maxEvents) await this.close();
+      if (left.length > 0 || batch.offsets.count === maxEvents) await this.close();
     }
     if (nextOffset > this.read.offset) this.moveTo(nextOffset, leaderEpoch);
   }
@@ -103,7 +103,7 @@ export class BatchBuilder {
       draft: spool.open({ owner, format, compression, recordHeaders, signal, limit }),
       firstOffset: offset,
       hour: hourOf(timestamp, now, progress.hour),
-      events: 0,
+      offsets: new FileOffsets(),
       dueAt: clock.monotonicMs() + settings.maxSeconds * 1000,
       openedAt: now,
     };

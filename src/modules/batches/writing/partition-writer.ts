@@ -1,10 +1,9 @@
 import { once } from 'node:events';
 
 import { messageOf } from '../../../common/errors/message-of.js';
-import { MillraceError } from '../../../common/errors/millrace-error.js';
 import { LogError } from '../../../kafka/log/log.errors.js';
 import { sleep, unlessAborted } from '../../../kafka/log/waiting.js';
-import { FilesNotWritten } from '../domain/writer.errors.js';
+import { faultOf } from '../domain/writer.errors.js';
 import { floorOf } from '../domain/progress.js';
 import { SpoolFailed } from '../spool/spool.errors.js';
 import { checkPlace, rejudged, requirePartition } from './check-place.js';
@@ -120,9 +119,8 @@ export class PartitionWriter {
     this.doubtsSpool ||= error instanceof SpoolFailed;
     services.warn(`Writing files will be retried: ${messageOf(error)}`);
     if (!owned?.canSave || error instanceof LogError) return;
-    const { code, message } = error instanceof MillraceError ? error : new FilesNotWritten();
     try {
-      await owned.save({}, { health: { error: { code, message } } });
+      await owned.save({}, { health: { error: faultOf(error) } });
     } catch (cause) {
       if (!(cause instanceof Fenced)) services.warn(`A failure was not saved: ${messageOf(cause)}`);
     }

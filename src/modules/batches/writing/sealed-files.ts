@@ -6,7 +6,9 @@ import type { Gap } from '../../../kafka/log/position.js';
 import { fileNameOf, folderOf } from '../domain/layout.js';
 import type { Draft, LocalFile } from '../domain/ports.js';
 import { contentOf, withContent, type Place, type Seal } from '../domain/progress.js';
+import { faultOf } from '../domain/writer.errors.js';
 import { readRange } from '../reading/read-range.js';
+import { FileOffsets, startFileAttempt } from './file-attempt.js';
 import { matchingEvents } from './matching-events.js';
 import type { OwnedPartition } from './owned-partition.js';
 
@@ -19,7 +21,7 @@ export interface Batch {
   readonly firstOffset: number;
   /** Unix milliseconds. */
   readonly hour: number;
-  readonly events: number;
+  readonly offsets: FileOffsets;
 }
 
 /**
@@ -43,7 +45,7 @@ export async function writeBatch(owned: OwnedPartition, batch: Batch, end: Place
     compression,
     filters: filters.map((each) => ({ ...each, from: { [partition]: each.from[partition] ?? 0 } })),
     recordHeaders,
-    contents: [{ events: batch.events, bytes: file.bytes, gaps: [] }],
+    contents: [{ events: batch.offsets.count, bytes: file.bytes, gaps: [] }],
   };
   await owned.advance({
     place: end,
@@ -52,7 +54,7 @@ export async function writeBatch(owned: OwnedPartition, batch: Batch, end: Place
     openedAt: null,
     seal,
   });
-  await writeAndCommit(owned, seal, file);
+  await writeAndCommit(owned, seal, file, batch.offsets);
 }
 
 /**
@@ -72,12 +74,12 @@ export async function writeAgain(owned: OwnedPartition, sealed: Seal): Promise<v
     signal: owned.stopped,
   });
   try {
-    const { events, gaps } = await readAgain(owned, sealed, draft);
+    const { offsets, gaps } = await readAgain(owned, sealed, draft);
     const file = await draft.finish();
     turn?.end();
-    const seal = withContent(sealed, { events, gaps, bytes: file.bytes });
+    const seal = withContent(sealed, { events: offsets.count, gaps, bytes: file.bytes });
     await owned.save({ seal });
-    await writeAndCommit(owned, seal, file);
+    await writeAndCommit(owned, seal, file, offsets);
   } finally {
     turn?.end();
     await draft.discard();
@@ -88,26 +90,34 @@ async function readAgain(
   { services, partition, stopped }: OwnedPartition,
   { readFrom: from, end, filters }: Seal,
   draft: Draft,
-): Promise<{ readonly events: number; readonly gaps: readonly Gap[] }> {
+): Promise<{ readonly offsets: FileOffsets; readonly gaps: readonly Gap[] }> {
   const { subscription, eventLog, nameOf } = services;
   const matcher = new SubscriptionMatcher({ ...subscription, filters });
   const range = { ...end, topic: subscription.topic, partition, from, to: end.offset };
   const gaps: Gap[] = [];
-  let events = 0;
+  const offsets = new FileOffsets();
   for await (const { records, gap } of readRange(eventLog, range, stopped)) {
     if (gap !== undefined) gaps.push(gap);
-    events += await draft.append(matchingEvents(records, matcher, nameOf));
+    const events = matchingEvents(records, matcher, nameOf);
+    offsets.add(events.slice(0, await draft.append(events)));
   }
-  return { events, gaps };
+  return { offsets, gaps };
 }
 
-async function writeAndCommit(owned: OwnedPartition, seal: Seal, local: LocalFile): Promise<void> {
+async function writeAndCommit(owned: OwnedPartition, seal: Seal, local: LocalFile, offsets: FileOffsets): Promise<void> {
   const { destination } = owned.services;
   const { folder, from: fromOffset, end } = seal;
   const name = folder.path + seal.name;
-  const size = await destination.write(name, local, owned.abandoned);
+  const url = destination.urlOf(name);
+  const recordAttempt = startFileAttempt(owned, { topicId: end.topicId, file: url }, offsets);
+  const size = await destination.write(name, local, owned.abandoned).catch((error: unknown) => {
+    if (!owned.abandoned.aborted) recordAttempt(faultOf(error));
+    throw error;
+  });
   const { events, bytes, gaps } = contentOf(seal, size);
   const range = { partition: owned.partition, fromOffset, toOffset: end.offset };
-  const file = { url: destination.urlOf(name), ...range, events, sizeBytes: size ?? bytes, folder };
+  const file = { url, ...range, events, sizeBytes: size ?? bytes, folder };
   await owned.save({ seal: null }, { file, gaps });
+  // The destination may have an earlier version of the file, which lacks some of these events.
+  if (events >= offsets.count) recordAttempt();
 }

@@ -5,6 +5,7 @@ import type { AttemptFault } from '../../../kafka/contracts/delivery-shapes.js';
 import type { SubscriptionOf } from '../../../kafka/contracts/subscriptions.contracts.js';
 import type { EventLog, LogAdmin } from '../../../kafka/log/event-log.js';
 import type { Gap } from '../../../kafka/log/position.js';
+import type { AttemptRecorder } from '../../../reports/ports.js';
 import type { Folder } from '../domain/layout.js';
 import type { Destination, Spool } from '../domain/ports.js';
 import type { Progress } from '../domain/progress.js';
@@ -65,6 +66,8 @@ export interface WriterServices {
     readonly admin: Pick<LogAdmin, 'epochEnd' | 'describeTopic' | 'knownOffsets'>;
   };
   readonly clock: Clock;
+  /** Undefined: the attempt log is switched off. */
+  readonly recorder?: AttemptRecorder | undefined;
   readonly times: WriterTimes;
   readonly nameOf: NamePlace;
   /** Whether the group still counts this process as a member. */

@@ -14,6 +14,7 @@ import { SETTINGS, type Settings } from '../../../config/settings.js';
 import { PlaceNames } from '../../../delivery/place-names.js';
 import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
 import { StateTables } from '../../../kafka/transport/state/state-tables.js';
+import { Reporter } from '../../../reports/reporter.js';
 import { BatchDirectory } from '../batch-directory.js';
 import { DESTINATIONS, SPOOL, type Destinations, type Spool } from '../domain/ports.js';
 import { FileStore } from '../persistence/file.store.js';
@@ -46,6 +47,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     @Inject(DESTINATIONS) destinations: Destinations,
     store: PostgresProgressStore,
     { nameOf }: PlaceNames,
+    { recorder }: Reporter,
     private readonly directory: BatchDirectory,
     private readonly requests: RequestStore,
     private readonly files: FileStore,
@@ -61,6 +63,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
       destinations,
       store,
       nameOf,
+      recorder,
       times,
       awaitChanges: () => directory.caughtUp(),
       warn: (message) => this.logger.warn(message),

@@ -1,0 +1,89 @@
+import type { AttemptFacts } from '../../../../kafka/contracts/activity.contracts.js';
+import { unpackRanges, type AttemptRange } from '../../../../reports/attempt-ranges.js';
+import type { Attempt } from './attempt.js';
+
+/** A row of the attempt log: attempts of one subscription in one partition with the same result. */
+export interface AttemptPack {
+  readonly id: number;
+  readonly subscriptionUid: string;
+  readonly facts: Omit<AttemptFacts, 'topicId'>;
+  /** The time of its newest attempt, in Unix milliseconds. */
+  readonly lastAt: number;
+  readonly ranges: Uint8Array;
+}
+
+/** Orders all attempts: by time, by pack, and by the position in the pack. */
+export type AttemptKey = readonly [at: number, pack: number, position: number];
+
+/** A key after those of all attempts. */
+export const LAST_KEY: AttemptKey = [8e15, 0, 0];
+
+/** Which attempts of packs to return. */
+export interface Selection {
+  readonly before: AttemptKey;
+  /** Unix milliseconds, inclusive. */
+  readonly since: number;
+  readonly offset?: number | undefined;
+  readonly limit: number;
+}
+
+/** An attempt in its pack. */
+export interface FoundAttempt {
+  readonly key: AttemptKey;
+  readonly pack: AttemptPack;
+  readonly range: AttemptRange;
+  readonly offset: number;
+}
+
+/** Below 0: the first key is the older one. */
+export const compareKeys = (one: AttemptKey, other: AttemptKey): number =>
+  one[0] - other[0] || one[1] - other[1] || one[2] - other[2];
+
+function* selectedIn(pack: AttemptPack, selection: Selection): Iterable<FoundAttempt> {
+  const { before, since, offset, limit } = selection;
+  let position = 0;
+  for (const range of unpackRanges(pack.ranges)) {
+    const first = position;
+    position += range.count;
+    const order = range.at - before[0] || pack.id - before[1];
+    if (order > 0 || range.at < since) continue;
+    const wanted = offset === undefined ? undefined : offset - range.offset;
+    const end = Math.min(range.count, order === 0 ? before[2] - first : Infinity);
+    const last = Math.min(end - 1, wanted ?? Infinity);
+    for (let index = Math.max(0, wanted ?? end - limit); index <= last; index += 1) {
+      yield { key: [range.at, pack.id, first + index], pack, range, offset: range.offset + index };
+    }
+  }
+}
+
+/** The newest selected attempts, newest first. It unpacks only the packs that may have one. */
+export function newestAttempts(
+  packs: readonly AttemptPack[],
+  selection: Selection,
+): readonly FoundAttempt[] {
+  let found: FoundAttempt[] = [];
+  const newestFirst = packs.toSorted((one, other) => other.lastAt - one.lastAt || other.id - one.id);
+  for (const pack of newestFirst) {
+    const oldest = found[selection.limit - 1];
+    if (oldest && compareKeys([pack.lastAt, pack.id, 0], oldest.key) < 0) break;
+    found = [...found, ...selectedIn(pack, selection)]
+      .sort((one, other) => compareKeys(other.key, one.key))
+      .slice(0, selection.limit);
+  }
+  return found;
+}
+
+/** An attempt as users see it. */
+export const attemptOf = ({ pack: { facts }, range, offset }: FoundAttempt): Attempt => ({
+  at: new Date(range.at).toISOString(),
+  partition: facts.partition,
+  offset,
+  status: facts.status,
+  trigger: facts.trigger,
+  number: facts.number ?? null,
+  durationMs: range.durationMs < 0 ? null : range.durationMs,
+  responseStatus: facts.responseStatus ?? null,
+  error: facts.error ?? null,
+  messageId: facts.messageId ?? null,
+  file: facts.file ?? null,
+});

@@ -1,0 +1,50 @@
+import type { EntityManager } from 'typeorm';
+
+import { columnsOf } from '../../../../database/columns-of.js';
+import type { AttemptGroup } from '../../../../kafka/contracts/activity.contracts.js';
+import { PACK_LIMITS, unpackRanges } from '../../../../reports/attempt-ranges.js';
+
+/**
+ * A row's width is the smallest of these that spans its offsets. A search for an offset looks back
+ * by each width among the rows of that width, so wide rows do not make it scan many narrow ones.
+ */
+export const WIDTHS: readonly number[] = [1, 16, 256, 4_096, PACK_LIMITS.offsets];
+
+function rowOf(group: AttemptGroup) {
+  const { subscriptionUid: uid, topicId, partition, status, ranges } = group;
+  const { trigger, number, responseStatus, error, messageId, file } = group;
+  const facts = JSON.stringify({ trigger, number, responseStatus, error, messageId, file });
+  let [first, last, firstAt, lastAt] = [Infinity, -Infinity, Infinity, -Infinity];
+  for (const { offset, count, at } of unpackRanges(Buffer.from(ranges, 'base64'))) {
+    first = Math.min(first, offset);
+    last = Math.max(last, offset + count - 1);
+    firstAt = Math.min(firstAt, at);
+    lastAt = Math.max(lastAt, at);
+  }
+  const width = WIDTHS.find((each) => last - first < each);
+  return { uid, topicId, partition, status, facts, ranges, first, last, firstAt, lastAt, width };
+}
+
+/** Adds rows to the newest period. Lock `attempt_log` first. @throws RangeError for a damaged pack */
+export async function insertAttempts(
+  manager: EntityManager,
+  groups: readonly AttemptGroup[],
+): Promise<void> {
+  if (groups.length === 0) return;
+  const rows = groups.map(rowOf);
+  await manager.query(
+    `WITH newest AS (
+       UPDATE attempt_periods SET written_at = now()
+       WHERE number = (SELECT max(number) FROM attempt_periods) RETURNING number)
+     INSERT INTO attempts (period, subscription_uid, topic_id, partition, status, facts, ranges,
+       first_offset, last_offset, first_at, last_at, width)
+     SELECT (SELECT number FROM newest), unnest($1::uuid[]), unnest($2::text[]), unnest($3::int[]),
+       unnest($4::text[]), unnest($5::text[]), decode(unnest($6::text[]), 'base64'),
+       unnest($7::bigint[]), unnest($8::bigint[]), unnest($9::bigint[]), unnest($10::bigint[]),
+       unnest($11::int[])`,
+    [
+      ...columnsOf(rows, 'uid', 'topicId', 'partition', 'status', 'facts', 'ranges'),
+      ...columnsOf(rows, 'first', 'last', 'firstAt', 'lastAt', 'width'),
+    ],
+  );
+}
