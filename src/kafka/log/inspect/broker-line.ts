@@ -1,6 +1,5 @@
 import { apiVersionsV3 } from '@platformatic/kafka';
 
-import { within } from '../../transport/within.js';
 import type { ApiGrammar } from '../../wire/grammar/api-grammar.js';
 import type { Decoded, Encodable, Fields } from '../../wire/grammar/field.js';
 import { CLIENT_ID } from '../client-id.js';
@@ -8,12 +7,8 @@ import type { Cluster, Purpose } from '../cluster/cluster.js';
 import { LogUnavailable } from '../log.errors.js';
 import type { ApiVersion } from '../network/broker-connection.js';
 
-/** How long a broker may take for one response. */
+/** How long a broker may take to accept a connection, and for one response. */
 export const RESPONSE_TIMEOUT_MS = 3_000;
-
-/** Includes the time to connect and to log in. */
-const inTime = <T>(response: Promise<T>): Promise<T> =>
-  within(RESPONSE_TIMEOUT_MS, response, () => new LogUnavailable('It did not respond in time.'));
 
 /** Sends requests to single brokers, and remembers which of them respond, and in which versions. */
 export class BrokerLine {
@@ -25,9 +20,7 @@ export class BrokerLine {
   async probe(broker: number): Promise<boolean> {
     try {
       const connection = this.cluster.connection(broker, 'ask');
-      const { apiKeys } = await inTime(
-        connection.call(apiVersionsV3.api, [CLIENT_ID, '1'], RESPONSE_TIMEOUT_MS),
-      );
+      const { apiKeys } = await connection.call(apiVersionsV3.api, [CLIENT_ID, '1'], RESPONSE_TIMEOUT_MS);
       this.versions.set(broker, new Map(apiKeys.map((api) => [api.apiKey, api.maxVersion])));
       return true;
     } catch (error) {
@@ -54,6 +47,6 @@ export class BrokerLine {
     api: ApiVersion<Req, Res>,
     request: Encodable<Req>,
   ): Promise<Decoded<Res>> {
-    return inTime(this.cluster.connection(broker, purpose).send(api, request, RESPONSE_TIMEOUT_MS));
+    return this.cluster.connection(broker, purpose).send(api, request, RESPONSE_TIMEOUT_MS);
   }
 }

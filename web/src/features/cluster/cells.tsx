@@ -1,0 +1,44 @@
+import { Badge, Notice, type Tone } from '../../components';
+import { formatBytes, formatCount } from '../../lib/format';
+import type { Cluster } from './queries';
+
+const TONES: Record<string, Tone> = {
+  up: 'good',
+  healthy: 'good',
+  current: 'good',
+  stable: 'good',
+  empty: 'neutral',
+  down: 'bad',
+  unreachable: 'bad',
+  offline: 'bad',
+  'below-minimum': 'bad',
+};
+
+/** Stands for a value that is unknown or does not apply. */
+export const none = <span className="muted">–</span>;
+
+/** A number that may be unknown. */
+export const count = (value: number | null) => (value === null ? none : formatCount(value));
+
+/** A size that may be unknown. */
+export const bytes = (value: number | null) => (value === null ? none : formatBytes(value));
+
+/** The state of a broker, a node, a partition or a group. */
+export function State({ state }: { state: string }) {
+  const words = state.replaceAll(/\B[A-Z]/g, ' $&').toLowerCase();
+  return <Badge tone={TONES[words] ?? 'warn'}>{words}</Badge>;
+}
+
+/** A group's lag, which may lack some partitions. */
+export const lagOf = ({ lag, isLagComplete }: { lag: number | null; isLagComplete: boolean }) =>
+  isLagComplete || lag === null ? count(lag) : `at least ${formatCount(lag)}`;
+
+/** Says which facts Kafka did not return, and why. */
+export function Omissions({ omissions }: Pick<Cluster, 'omissions'>) {
+  if (omissions.length === 0) return null;
+  return (
+    <Notice tone={omissions.some(({ reason }) => reason === 'unavailable') ? 'warn' : 'info'}>
+      {omissions.map(({ detail }) => <div key={detail}>{detail}</div>)}
+    </Notice>
+  );
+}

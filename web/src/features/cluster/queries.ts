@@ -1,0 +1,23 @@
+import { queryOptions } from '@tanstack/react-query';
+import { api, type ResponseOf } from '../../api/client';
+
+/** Brokers, quorum, and the numbers of partitions. */
+export type Cluster = ResponseOf<'GET', '/v1/cluster'>;
+
+/** How often the cluster's views refresh. */
+export const REFRESH_MS = 3000;
+
+/** The overview. */
+export const clusterQuery = queryOptions({
+  queryKey: ['cluster'],
+  queryFn: ({ signal }) => api('GET', '/v1/cluster', { signal }),
+  refetchInterval: REFRESH_MS,
+});
+
+/** A group with its members. */
+export const groupQuery = (group: string) =>
+  queryOptions({
+    queryKey: ['cluster', 'group', group],
+    queryFn: ({ signal }) => api('GET', '/v1/cluster/groups/{group}', { params: { group }, signal }),
+    refetchInterval: REFRESH_MS,
+  });
