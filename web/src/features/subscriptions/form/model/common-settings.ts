@@ -1,0 +1,25 @@
+import type { Setting } from './setting';
+
+/** The settings that no subscription can change. */
+export const IDENTITY: readonly Setting[] = [
+  { path: 'id', label: 'Id', hint: 'Its name in URLs, such as billing-orders.', required: true },
+  { path: 'topic', label: 'Topic', required: true },
+  { path: 'tenant', label: 'Tenant', hint: "Only this tenant's events. Empty: all events." },
+  { path: 'start', label: 'Start', choices: { latest: 'New events only', earliest: 'The oldest event', time: 'A time', offsets: 'Offsets' } },
+  { path: 'start.time', label: 'Start time', type: 'time', required: true, when: ({ start }) => start === 'time' },
+  { path: 'start.offsets', label: 'Offsets by partition', hint: 'Such as {"0": 41}. Other partitions start at their oldest event.', type: 'json', required: true, when: ({ start }) => start === 'offsets' },
+];
+
+/** The filter, which has its own panel. */
+export const FILTER: Setting = { path: 'filter', label: 'Filter', type: 'json' };
+
+/** The one delivery setting that all kinds have. */
+export const RECORD_HEADERS: Setting = {
+  path: 'recordHeaders',
+  label: 'Kafka headers to forward',
+  hint: 'Names of record headers, separated by commas.',
+  type: 'words',
+};
+
+/** The choices of `ordering`. */
+export const ORDERINGS = { none: 'Any order', key: 'In order for each key' };

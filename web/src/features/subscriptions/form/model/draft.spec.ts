@@ -1,0 +1,47 @@
+import type { Subscription } from '../../queries';
+import { bodyOf, newDraft, repeatedHeader } from './draft';
+import type { Texts } from './setting';
+
+const stored = {
+  filter: { exact: { type: 'a', source: 'b' } },
+  recordHeaders: [],
+  webhook: { url: 'https://example.com', timeoutSeconds: 15, retry: { scheduleSeconds: [5], jitter: 0.1 }, batch: { maxEvents: 10 }, headers: { kept: 'a', gone: 'b' } },
+} as unknown as Subscription;
+
+describe('the request of a draft', () => {
+  it.each<[Texts, object]>([
+    [{}, {}],
+    [{ filter: '{"exact":{"type":"a","source":"b"}}', 'webhook.timeoutSeconds': '15 ' }, {}],
+    [{ 'webhook.retry.jitter': '0' }, { webhook: { retry: { jitter: 0 } } }],
+    [{ 'webhook.timeoutSeconds': '' }, { webhook: { timeoutSeconds: null } }],
+    [{ 'webhook.timeoutSeconds': '5s' }, { webhook: { timeoutSeconds: '5s' } }],
+    [{ 'webhook.retry.scheduleSeconds': 'none' }, { webhook: { retry: { scheduleSeconds: [] } } }],
+    [{ 'webhook.batch': '', 'webhook.batch.maxEvents': '5' }, { webhook: { batch: null } }],
+    [{ filter: '' }, { filter: null }],
+    [{ filter: '{"exact":' }, { filter: '{"exact":' }],
+    [{ filter: '{"exact":{"type":"a"}}' }, { filter: { exact: { type: 'a', source: null } } }],
+    [{ filter: '{"data":{"exact":{"a":null}}}' }, { filter: { exact: null, all: [{ data: { exact: { a: null } } }] } }],
+  ])('for the edits %j is the patch %j', (edits, patch) => {
+    expect(bodyOf(newDraft('webhook', edits), stored)).toEqual(patch);
+  });
+
+  it('keeps a header whose field is empty, and detects one that is added again', () => {
+    const storedHeaders = new Map(Object.entries({ kept: '', gone: null }));
+    const draft = { ...newDraft('webhook'), storedHeaders };
+    expect(bodyOf(draft, stored)).toEqual({ webhook: { headers: { gone: null } } });
+    const adding = (name: string) => repeatedHeader({ ...draft, addedHeaders: [{ name, value: 'c' }] }, stored);
+    expect([adding('Kept'), adding('Gone')]).toEqual(['kept', undefined]);
+  });
+
+  it('leaves out input that no longer applies', () => {
+    const draft = newDraft('batch', {
+      start: 'offsets',
+      'start.time': '2026-01-01T00:00',
+      'start.offsets': '{"0":4}',
+      'webhook.url': 'https://example.com',
+      'batch.files.url': 'file:lake',
+      'batch.files.s3.accessKeyId': 'key',
+    });
+    expect(bodyOf(draft)).toEqual({ kind: 'batch', start: { offsets: { 0: 4 } }, batch: { files: { url: 'file:lake' } } });
+  });
+});

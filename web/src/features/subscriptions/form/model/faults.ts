@@ -1,0 +1,50 @@
+import { MillraceError } from '@millrace/client';
+import { RECORD_HEADERS } from './common-settings';
+import { valueOf, type Texts } from './setting';
+
+/** The setting that each error is about. A path with a final dot continues with the error's `field`. */
+const PATHS: Record<string, string> = {
+  'AUTH.SUBSCRIPTION_FORBIDDEN': 'id',
+  'AUTH.TOPIC_FORBIDDEN': 'topic',
+  'FILES.ADDRESS_FORBIDDEN': 'batch.files.s3.endpoint',
+  'FILES.COMPRESSION_UNSUPPORTED': 'batch.files.compression',
+  'FILES.CREDENTIALS_MISSING': 'batch.files.s3.secretAccessKey',
+  'FILES.FIELD_INVALID': 'batch.files.',
+  FILES: 'batch.files.url',
+  FILTER: 'filter',
+  'SUBSCRIPTIONS.BATCH_LIMIT_INVALID': 'batch.',
+  'SUBSCRIPTIONS.BATCH_MISSING': 'batch.files.url',
+  'SUBSCRIPTIONS.ID_TAKEN': 'id',
+  'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID': 'queue.backoffSeconds',
+  'SUBSCRIPTIONS.RECORD_HEADERS_FORBIDDEN': 'recordHeaders',
+  'SUBSCRIPTIONS.TOPIC_UNKNOWN': 'topic',
+  'SUBSCRIPTIONS.WEBHOOK_ADDRESS_FORBIDDEN': 'webhook.url',
+  'SUBSCRIPTIONS.WEBHOOK_BATCH_CONFLICT': 'webhook.batch',
+  'SUBSCRIPTIONS.WEBHOOK_BATCH_INVALID': 'webhook.batch.',
+  'SUBSCRIPTIONS.WEBHOOK_MISSING': 'webhook.url',
+  'SUBSCRIPTIONS.WEBHOOK_SCHEDULE_INVALID': 'webhook.retry.scheduleSeconds',
+  'SUBSCRIPTIONS.WEBHOOK_SECRET_INVALID': 'webhook.secret',
+  'SUBSCRIPTIONS.WEBHOOK_URL_INVALID': 'webhook.url',
+};
+
+function pathOf({ code, problem }: MillraceError, texts: Texts): string | undefined {
+  if (code === 'SUBSCRIPTIONS.START_INVALID') return `start.${texts['start']}`;
+  if (code === 'SUBSCRIPTIONS.WEBHOOK_HEADERS_INVALID') {
+    const forwarded = valueOf(RECORD_HEADERS, texts['recordHeaders']) as unknown[] | null;
+    return forwarded?.includes(problem['header']) ? 'recordHeaders' : 'webhook.headers';
+  }
+  const path = PATHS[code] ?? PATHS[code.split('.')[0]!];
+  return path?.endsWith('.') ? `${path}${problem['field']}` : path;
+}
+
+/** A message stands below its control, so it needs no name from the API as its subject. */
+const plain = (message: string): string =>
+  message.replaceAll('`', '').replace(/^[a-z][\w.]* (?=must|may)/, 'This ').replace(/\.?$/, '.');
+
+/** Millrace's objections by the path of their settings. Other errors have none. */
+export function faultsOf(error: unknown, texts: Texts): Texts {
+  if (!(error instanceof MillraceError)) return {};
+  const listed = error.problem['errors'] as { path: string; message: string }[] | undefined;
+  const faults = listed ?? [{ path: pathOf(error, texts), message: error.message }];
+  return Object.fromEntries(faults.flatMap(({ path, message }) => (path ? [[path, plain(message)]] : [])));
+}

@@ -1,0 +1,60 @@
+import { fromLocalInput } from '../../../../lib/format';
+import { readJson } from '../../../../lib/json';
+
+/** The content of the form's controls, by the path of each setting. Empty: the default. */
+export type Texts = Readonly<Record<string, string | undefined>>;
+
+/** A control of the form. It has no limits and no default, because Millrace knows those. */
+export interface Setting {
+  /** Its place in a request, such as `webhook.retry.jitter`. */
+  readonly path: string;
+  readonly label: string;
+  readonly hint?: string;
+  /** Default: `text`. */
+  readonly type?: keyof typeof READERS;
+  /** Labels by value. */
+  readonly choices?: Readonly<Record<string, string>>;
+  readonly required?: boolean;
+  /** Whether only a new subscription can set it. */
+  readonly fixed?: boolean;
+  /** Whether it applies, given the other settings. */
+  readonly when?: (texts: Texts) => boolean;
+}
+
+/** Settings that appear together. A group with a title is folded. */
+export interface Group {
+  readonly title?: string;
+  readonly settings: readonly Setting[];
+}
+
+const words = (text: string) => text.split(/[\s,]+/).filter(Boolean);
+/** JSON would turn NaN into null, which resets a setting. Millrace rejects the text instead. */
+const number = (text: string) => (Number.isFinite(Number(text)) ? Number(text) : text);
+
+const READERS = {
+  text: String,
+  secret: String,
+  number,
+  words,
+  numbers: (text: string) => (text === 'none' ? [] : words(text).map(number)),
+  boolean: (text: string) => text === 'true',
+  /** An object that is present or null. */
+  switch: () => ({}),
+  time: (text: string) => fromLocalInput(text) ?? text,
+  json: (text: string) => readJson(text).value ?? text,
+};
+
+/** The value that a control's text stands for; null: the default. */
+export const valueOf = ({ type = 'text' }: Setting, text = ''): unknown =>
+  text.trim() === '' ? null : READERS[type](text.trim());
+
+/** The text of a control for a subscription's value. */
+export function textOf({ path, type }: Setting, subscription: object | undefined): string {
+  let value: unknown = subscription;
+  for (const name of path.split('.')) value = (value as Record<string, unknown> | null)?.[name];
+  if (value === undefined || value === null) return '';
+  if (type === 'switch') return 'on';
+  if (type === 'json') return JSON.stringify(value, null, 2);
+  if (Array.isArray(value)) return value.join(', ') || (type === 'numbers' ? 'none' : '');
+  return String(value);
+}

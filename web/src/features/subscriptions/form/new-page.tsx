@@ -1,0 +1,35 @@
+import { getRouteApi, Link, useNavigate } from '@tanstack/react-router';
+import { Empty, PageHeader } from '../../../components';
+import { KINDS } from '../kinds';
+import { useRights } from '../use-rights';
+import { newDraft, type Draft } from './model/draft';
+import { NewSecret } from './new-secret';
+import { SubscriptionForm } from './subscription-form';
+import { useForm } from './use-form';
+
+const route = getRouteApi('/app/new-subscription');
+
+function NewForm() {
+  const { topic, kind = '' } = route.useSearch();
+  const navigate = useNavigate();
+  const form = useForm(
+    newDraft(Object.hasOwn(KINDS, kind) ? (kind as Draft['kind']) : 'webhook', { topic }),
+    ({ id, webhook }) => webhook ?? navigate({ to: '/subscriptions/$id', params: { id } }),
+  );
+  const created = form.save.data;
+  if (created?.webhook) return <NewSecret id={created.id} />;
+  return <SubscriptionForm form={form} cancel={<Link className="button" to="/subscriptions">Cancel</Link>} />;
+}
+
+/** Creates a subscription. The URL may name its topic and kind. */
+export function NewPage() {
+  const { creates } = useRights();
+  return (
+    <>
+      <PageHeader title="New subscription" crumbs={<Link to="/subscriptions">Subscriptions</Link>} />
+      {creates ? <NewForm /> : (
+        <Empty title="Your key may not create subscriptions.">It needs the scope manage and access to a topic.</Empty>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,37 @@
+import { SelectField, TextField } from '../../../components';
+import { textOf, type Setting } from './model/setting';
+import type { Form } from './use-form';
+
+const INPUTS = {
+  // A password manager must not fill in the key of the login page.
+  secret: { type: 'password', autoComplete: 'new-password' },
+  number: { inputMode: 'decimal' },
+  time: { type: 'datetime-local', step: 1 },
+} as const;
+
+/** The default of an empty setting, as the dry run has returned it. */
+function defaultOf({ check, texts, stored }: Form, setting: Setting): string {
+  if (setting.type === 'secret') return stored?.batch?.files.s3 ? 'Unchanged' : '';
+  return setting.required || texts[setting.path] ? '' : textOf(setting, check.data);
+}
+
+/** The control of one setting. `list` names a `datalist` with suggestions. */
+export function SettingField({ form, setting, list }: { form: Form; setting: Setting; list?: string }) {
+  const { path, label, hint, choices, type, required } = setting;
+  const value = form.texts[path] ?? '';
+  const onChange = (text: string) => form.edit(setting, text);
+  const field = { label, hint, value, onChange, error: form.faults[path] };
+  const fallback = defaultOf(form, setting);
+  if (!choices) {
+    const input = INPUTS[type as keyof typeof INPUTS];
+    return <TextField {...field} {...input} list={list} placeholder={fallback} aria-required={required && !fallback} />;
+  }
+  const options = { '': choices[fallback] ? `${choices[fallback]} (default)` : 'Default', ...choices };
+  return (
+    <SelectField {...field}>
+      {Object.entries(options).map(([choice, text]) => (
+        <option key={choice} value={choice}>{text}</option>
+      ))}
+    </SelectField>
+  );
+}

@@ -1,0 +1,54 @@
+import { useEffect, useRef, type ReactNode } from 'react';
+import { Button, Facts, Failure, Panel } from '../../../components';
+import { DeliveryPanel } from './delivery-panel';
+import { FilterPanel } from './filter-panel';
+import { IdentityPanel } from './identity-panel';
+import type { Form } from './use-form';
+import './form.css';
+
+function verdictOf({ unchanged, missing, faults, failure, check, save }: Form): string {
+  if (save.isPending) return 'Saving…';
+  if (unchanged) return 'Nothing has changed.';
+  if (Object.values(faults).some(Boolean)) return 'Correct the marked fields.';
+  if (missing.length > 0) return `Still needed: ${missing.map(({ label }) => label).join(', ')}.`;
+  if (failure) return '';
+  return check.pending ? 'Checking…' : 'The settings are valid.';
+}
+
+interface SubscriptionFormProps {
+  form: Form;
+  /** A link that leaves the form. */
+  cancel: ReactNode;
+  /** Replaces the report of a failure. */
+  conflict?: ReactNode;
+}
+
+/** The form that creates or changes a subscription of any kind. */
+export function SubscriptionForm({ form, cancel, conflict }: SubscriptionFormProps) {
+  const { stored, save, submits } = form;
+  const element = useRef<HTMLFormElement>(null);
+  useEffect(() => {
+    element.current?.querySelector<HTMLElement>('[aria-invalid=true], .field-error')?.focus();
+  }, [submits]);
+  return (
+    <form ref={element} className="subscription-form stack" noValidate onSubmit={(event) => { event.preventDefault(); form.submit(); }}>
+      <div className="form-columns">
+        <div className="stack">
+          {stored ? <Panel title="Basics" description="To change these, create another subscription."><Facts facts={{ Kind: stored.kind, Topic: stored.topic, Tenant: stored.tenant }} /></Panel> : <IdentityPanel form={form} />}
+          <DeliveryPanel form={form} />
+        </div>
+        <FilterPanel form={form} />
+      </div>
+      <div className="form-actions panel stack">
+        {conflict || <Failure error={form.failure} title={save.isError ? 'Saving has failed.' : 'The check has failed.'} />}
+        <div className="row">
+          <Button type="submit" variant="primary" busy={save.isPending || form.unchanged}>
+            {stored ? 'Save changes' : 'Create subscription'}
+          </Button>
+          {cancel}
+          <output className="muted small">{verdictOf(form)}</output>
+        </div>
+      </div>
+    </form>
+  );
+}
