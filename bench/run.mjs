@@ -8,6 +8,7 @@ const benchmarks = {
   queues: './queues/run.mjs',
   batches: './batches/run.mjs',
   client: './client/run.mjs',
+  console: './console/run.mjs',
   cost: './cost/run.mjs',
   subscriptions: './subscriptions/run.mjs',
   broker: './broker/run.mjs',

@@ -2,10 +2,14 @@ import type { ConsoleStory } from '../support/index.js';
 import { frameStory } from './frame.js';
 import { keysStory } from './keys.js';
 import { sessionStory } from './session.js';
+import { subscriptionFormStory } from './subscription-form.js';
+import { subscriptionListStory } from './subscription-list.js';
 
 /** All stories of the console. */
 export const stories: readonly ConsoleStory[] = [
   frameStory,
+  subscriptionListStory,
+  subscriptionFormStory,
   sessionStory,
   keysStory,
 ];

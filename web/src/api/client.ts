@@ -14,14 +14,13 @@ export function onUnauthorized(react: () => void): void {
   unauthorized = react;
 }
 
-const millrace = new Millrace({
-  url: location.origin,
-  fetch: async (url, init) => {
-    const response = await fetch(url, init);
-    if (response.status === 401) unauthorized?.();
-    return Object.assign(response, { json: async () => parseJson(await response.text()) });
-  },
-});
+async function send(url: string, init: RequestInit): Promise<Response> {
+  const response = await fetch(url, init);
+  if (response.status === 401) unauthorized?.();
+  return Object.assign(response, { json: async () => parseJson(await response.text()) });
+}
+
+const millrace = new Millrace({ url: location.origin, fetch: send });
 
 /**
  * Makes one request with the session's cookie. Long numbers in payloads keep their digits.
@@ -33,6 +32,18 @@ export function api<M extends Method, P extends PathOf<M>>(
   options: RequestOptions<M, P> = {},
 ): Promise<ResponseOf<M, P>> {
   return millrace.request(method, path, { ...options, retry: false });
+}
+
+/** Like a GET with `api`, but also returns the tag for `If-Match`. */
+export async function getWithETag<P extends PathOf<'GET'>>(
+  path: P,
+  options: RequestOptions<'GET', P>,
+): Promise<{ body: ResponseOf<'GET', P>; etag: string }> {
+  let response: Response | undefined;
+  const client = new Millrace({ url: location.origin, fetch: async (url, init) => (response = await send(url, init)) });
+  const body = await client.request('GET', path, { ...options, retry: false });
+  // A proxy that compresses responses marks their tags as weak.
+  return { body, etag: response?.headers.get('etag')?.replace(/^W\//, '') ?? '' };
 }
 
 /** Whether Millrace answered with this HTTP status. */

@@ -2,8 +2,9 @@ import { useQuery } from '@tanstack/react-query';
 import { getRouteApi, Link, useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import { hasStatus } from '../../../api/client';
-import { Loaded, PageHeader } from '../../../components';
+import { Empty, Loaded, PageHeader } from '../../../components';
 import { NeedsScope } from '../../session/needs-scope';
+import { useRights } from '../use-rights';
 import { Conflict } from './conflict';
 import { newDraft } from './model/draft';
 import { SubscriptionForm } from './subscription-form';
@@ -32,7 +33,9 @@ function EditForm({ opened }: { opened: Version }) {
 }
 
 function LoadedForm({ id }: { id: string }) {
-  const query = useQuery(versionQuery(id));
+  const enabled = useRights().ids?.includes(id) ?? true;
+  const query = useQuery({ ...versionQuery(id), enabled });
+  if (!enabled) return <Empty title="Your key is limited to other subscriptions." />;
   return <Loaded query={query} what="the subscription">{(version) => <EditForm opened={version} />}</Loaded>;
 }
 

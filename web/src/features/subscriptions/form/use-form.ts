@@ -45,6 +45,7 @@ function useSettings(draft: Draft, stored?: Subscription): Setting[] {
  */
 export function useForm(initial: Draft, onSaved: (saved: Subscription) => unknown, version?: Version) {
   const stored = version?.body;
+  const { ids } = useRights();
   const [draft, setDraft] = useState(initial);
   const [submits, setSubmits] = useState(0);
   const settings = useSettings(draft, stored);
@@ -55,7 +56,7 @@ export function useForm(initial: Draft, onSaved: (saved: Subscription) => unknow
   const typed = Object.keys(body).some((name) => name !== 'kind' && name !== 'topic');
   const check = useDryRun(
     version?.etag ?? 'new',
-    typed ? { id: stored?.id ?? STAND_IN_ID, ...body } : undefined,
+    typed ? { id: stored?.id ?? ids?.[0] ?? STAND_IN_ID, ...body } : undefined,
     (input, signal) => write(stored, input, { query: { dryRun: true }, signal }),
   );
   const save = useSave(body, onSaved, version);

@@ -1,0 +1,138 @@
+import type { Page } from 'playwright-core';
+
+import { uniqueName } from '../../support/client.js';
+import { expectGoodLooks, expectHostileAsText, expectText, githubEvents, HOSTILE, publishAll, type ConsoleStory } from '../support/index.js';
+
+/** Chromium logs each check that rejects unfinished input. */
+const allowErrors = /status of (400|409).*(dryRun=true|try-filter)$|status of 412/;
+const url = 'http://127.0.0.1:1/hook';
+
+const field = (page: Page, label: string) => page.getByLabel(label, { exact: true });
+const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+const unfold = (page: Page, title: string) => page.locator('summary', { hasText: title }).click();
+const expectFault = (page: Page, label: string, text: string) =>
+  expectText(page.locator('.field', { has: field(page, label) }).locator('.field-error'), text);
+
+async function fill(page: Page, texts: Record<string, string>): Promise<void> {
+  for (const [label, text] of Object.entries(texts)) await field(page, label).fill(text);
+}
+
+/** Saves the changes, and returns the request's text and the response's status. */
+async function save(page: Page): Promise<[string | null, number]> {
+  const [response] = await Promise.all([
+    page.waitForResponse((each) => each.request().method() === 'PATCH' && !each.url().includes('dryRun')),
+    press(page, 'Save changes'),
+  ]);
+  return [response.request().postData(), response.status()];
+}
+
+/** Creating and changing subscriptions. */
+export const subscriptionFormStory: ConsoleStory = (world) => {
+  describe('subscription form', () => {
+    let topic: string;
+    const tenant = uniqueName('acme');
+    const read = (path: string) => world.millrace.must('GET', `/v1/subscriptions/${path}`);
+    const openNew = (kind: string, key?: string) => world.open(`/new-subscription?topic=${topic}&kind=${kind}`, { key, allowErrors });
+
+    async function create(page: Page): Promise<string> {
+      const id = uniqueName('created');
+      await fill(page, { Id: id });
+      await press(page, 'Create subscription');
+      await page.waitForURL(`**/subscriptions/${id}`);
+      return id;
+    }
+
+    beforeAll(async () => {
+      topic = await world.millrace.createTopic({ partitions: 2 }, uniqueName('github'));
+      await publishAll(world.millrace, topic, [...githubEvents('issues.').slice(0, 8), ...githubEvents('push').slice(0, 3)]);
+      await world.millrace.publish(topic, {}, { type: HOSTILE, tenant });
+    });
+
+    it('checks a webhook as one types, tries its filter, and shows its secret', async () => {
+      const page = await openNew('webhook');
+      await expectText(page, 'matches 12 of 12 recent events');
+      await expectHostileAsText(page);
+      await press(page, 'Create subscription');
+      await field(page, 'Id').and(page.locator(':focus')).waitFor();
+      await fill(page, { Id: await world.millrace.createStream(topic), URL: 'http://10.0.0.1/' });
+      await expectFault(page, 'URL', 'its address is not public');
+      await fill(page, { URL: url });
+      await expectFault(page, 'Id', 'already has the id');
+      const id = uniqueName('issues');
+      await unfold(page, 'Retries and limits');
+      await fill(page, { Id: id, 'Timeout (seconds)': '0', Filter: '{"sql":"1"}' });
+      await expectFault(page, 'Timeout (seconds)', 'This must not be less than 1.');
+      await expectFault(page, 'Filter', 'Unknown filter dialect');
+      await fill(page, { Filter: '{"prefix":{"type":"issues."}}' });
+      await expectText(page, 'matches 8 of 12 recent events');
+      await expectText(page.getByRole('list', { name: 'Skipped' }), 'push');
+      await expectGoodLooks(page, 'new-webhook');
+      await fill(page, { 'Timeout (seconds)': '7' });
+      await expectText(page, 'The settings are valid.');
+      expect(await field(page, 'Jitter').getAttribute('placeholder')).toBe('0.1');
+      await expect(read(id)).rejects.toThrow('404');
+
+      await page.keyboard.press('Enter');
+      const secret = await page.getByText('whsec_').textContent();
+      expect(await read(`${id}/secret`)).toMatchObject({ secrets: [{ secret }] });
+      expect(await read(id)).toMatchObject({ filter: { prefix: { type: 'issues.' } }, webhook: { url, timeoutSeconds: 7 } });
+    });
+
+    it("creates a tenant's queue with the tenant's key", async () => {
+      const key = await world.millrace.createKey({ scopes: ['manage', 'consume'], tenant });
+      const page = await openNew('webhook', key);
+      await expectText(page, `matches 1 of 1 recent event of ${tenant}`);
+      await page.getByRole('radio', { name: 'Queue' }).check();
+      await fill(page, { 'Lease (seconds)': '90' });
+      expect(await read(await create(page))).toMatchObject({ tenant, queue: { leaseSeconds: 90 } });
+    });
+
+    it('creates a stream from a time, with a key that may not read events', async () => {
+      const page = await openNew('stream', await world.millrace.createKey({ scopes: ['manage'] }));
+      await expectText(page, 'needs the scope consume');
+      await field(page, 'Start').selectOption('time');
+      await fill(page, { 'Start time': '2020-01-02T03:04' });
+      expect(await read(await create(page))).toMatchObject({ kind: 'stream', start: { time: '2020-01-02T03:04:00.000Z' } });
+    });
+
+    it('creates a batch subscription, and changes it without its credentials', async () => {
+      const page = await openNew('batch');
+      await fill(page, { Destination: 's3://lake/events', 'S3 endpoint': 'http://127.0.0.1:1', 'Access key id': 'key', 'Secret access key': 'secret' });
+      const id = await create(page);
+      await page.goto(`/console/subscriptions/${id}/edit`);
+      await fill(page, { Destination: 's3://other/events' });
+      await expectFault(page, 'Secret access key', 'only to the same URL');
+      await expectGoodLooks(page, 'change-batch');
+      await fill(page, { Destination: 's3://lake/events' });
+      await field(page, 'Format').selectOption('parquet');
+      expect(await save(page)).toEqual(['{"batch":{"files":{"format":"parquet"}}}', 200]);
+      await page.close();
+      await world.millrace.must('DELETE', `/v1/subscriptions/${id}`);
+    });
+
+    it("explains a conflict, and keeps the other user's change and the stored headers", async () => {
+      const headers = { authorization: 'Bearer hidden', old: '1' };
+      const id = await world.millrace.createWebhook(topic, { url, headers }, { tenant, filter: { exact: { type: 'push' } } });
+      const page = await world.open(`/subscriptions/${id}/edit`, { allowErrors });
+      await expectText(page, `matches 0 of 1 recent event of ${tenant}`);
+      await unfold(page, 'Request headers');
+      await press(page, 'Remove old');
+      await press(page, 'Add a header');
+      await fill(page, { 'Header name': 'Mine', 'Header value': '2', Filter: '{"data":{"exact":{"closed":null,"id":1234567890123456789}}}' });
+      const json = { webhook: { timeoutSeconds: 9, headers: { theirs: '3' } } };
+      await world.millrace.must('PATCH', `/v1/subscriptions/${id}`, { json });
+      const [patch, status] = await save(page);
+      expect(status).toBe(412);
+      await expectText(page, 'Timeout (seconds) is now 9.');
+      await expectGoodLooks(page, 'change-conflict');
+      expect(`${patch} ${await page.content()}`).not.toContain(headers.authorization);
+
+      await press(page, 'Load it and keep my changes');
+      expect(await save(page)).toEqual([patch, 200]);
+      const saved = await read(id);
+      expect(saved).toHaveProperty('webhook.timeoutSeconds', 9);
+      expect(saved).toHaveProperty('webhook.headers', { authorization: headers.authorization, mine: '2', theirs: '3' });
+      expect(saved['filter']).toEqual({ all: [{ data: { exact: { closed: null, id: { number: '1234567890123456789' } } } }] });
+    });
+  });
+};
