@@ -7,6 +7,7 @@ const benchmarks = {
   webhooks: './webhooks/run.mjs',
   queues: './queues/run.mjs',
   batches: './batches/run.mjs',
+  attempts: './attempts/run.mjs',
   client: './client/run.mjs',
   console: './console/run.mjs',
   cost: './cost/run.mjs',

@@ -81,6 +81,11 @@ export class Bench {
     return this.#receiver.call('report', { name });
   }
 
+  /** How many requests an endpoint has got. */
+  requests(name) {
+    return this.#receiver.call('requests', { name });
+  }
+
   progress(names) {
     return this.#receiver.call('progress', { names });
   }

@@ -92,6 +92,7 @@ answerCalls({
   },
   /** How many different events each has taken. */
   progress: ({ names }) => names.map((name) => endpoints.get(name).endpoint.order.length),
+  requests: ({ name }) => endpoints.get(name).endpoint.requests,
   report: ({ name }) => {
     const { takenAt, counts, order, requests, failed } = endpoints.get(name).endpoint;
     return { takenAt, counts, order: Uint32Array.from(order), requests, failed };

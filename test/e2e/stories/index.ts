@@ -1,4 +1,5 @@
 import type { MillraceClient } from '../../support/client.js';
+import { attemptsStory } from './attempts.js';
 import { badInputStory } from './bad-input.js';
 import { batchJobsStory } from './batch-jobs.js';
 import { commandLineStory } from './command-line.js';
@@ -42,6 +43,8 @@ export type Story = (millrace: () => MillraceClient) => void;
 export const storiesBetweenModules: readonly Story[] = [
   // All modules' commands and events.
   commandsStory,
+  // The modules that deliver report to `activity`.
+  attemptsStory,
   // Each process checks keys by the states that `access` publishes.
   keysStory,
   sessionsStory,

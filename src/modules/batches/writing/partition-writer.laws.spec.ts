@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 
 import { cases } from '../../../../test/support/property-cases.js';
 import type { LogRecord } from '../../../kafka/log/event-log.js';
+import { unpackRanges } from '../../../reports/attempt-ranges.js';
 import { until, WriterWorld } from './testing/writer-world.js';
 
 type Happening =
@@ -61,9 +62,22 @@ function expectListed({ objects, files, contents }: WriterWorld): void {
   expect(files.map(({ events }) => events)).toEqual(contents.map(({ length }) => length));
 }
 
+/** The attempt log claims exactly the events of a file, and at most once. */
+function expectLogged({ attempts, objects, log }: WriterWorld): void {
+  const written = [...attempts.take().attempts].filter(({ status }) => status === 'delivered');
+  for (const { file, ranges } of written) {
+    const records = unpackRanges(Buffer.from(ranges, 'base64')).flatMap(({ offset, count }) =>
+      log.history.filter((record) => record.offset >= offset && record.offset < offset + count),
+    );
+    expect(records.map(labelOf)).toEqual(objects.get(file!));
+  }
+  expect(written.length).toBeGreaterThan(0);
+}
+
 function expectTiled(world: WriterWorld): void {
   const { files, contents, log, gaps } = world;
   expectListed(world);
+  expectLogged(world);
   expect(gaps).toEqual([]);
   expect([...files.map((each) => each.fromOffset), log.endOffset]).toEqual([
     0,

@@ -35,6 +35,7 @@ export class ReportReader implements LoopOwner, OnApplicationBootstrap, OnModule
   private loop: PartitionLoop | undefined;
   private position!: ReportPosition;
   private slice: LogSlice | undefined;
+  private storing: Promise<ReportPosition> | undefined;
 
   constructor(
     @Inject(MESSAGE_LOG) private readonly log: EventLog,
@@ -49,9 +50,10 @@ export class ReportReader implements LoopOwner, OnApplicationBootstrap, OnModule
     void this.loop.run();
   }
 
-  /** It does not wait: the next process reads an unfinished slice again. */
-  onModuleDestroy(): void {
+  /** Lets a running transaction end. The loop handles its failure. */
+  async onModuleDestroy(): Promise<void> {
     this.loop?.close();
+    await Promise.allSettled([this.storing]);
   }
 
   get next(): ReadFrom {
@@ -64,7 +66,8 @@ export class ReportReader implements LoopOwner, OnApplicationBootstrap, OnModule
     this.slice = undefined;
     if (this.position.topicId === '') await this.findTopic();
     if (slice === undefined || slice.nextOffset === this.position.offset) return true;
-    this.position = await this.storeReports.execute(this.position, slice);
+    this.storing = this.storeReports.execute(this.position, slice);
+    this.position = await this.storing;
     if (slice.nextOffset >= slice.endOffset) await sleep(LINGER_MS, signal);
     return true;
   }

@@ -2,6 +2,7 @@ import { setImmediate as tick } from 'node:timers/promises';
 
 import type { BatchSettings } from '../../../../kafka/contracts/batch-settings.js';
 import type { Gap } from '../../../../kafka/log/position.js';
+import { AttemptTally } from '../../../../reports/attempt-tally.js';
 import type { Destination, Draft, DraftOptions } from '../../domain/ports.js';
 import { movedTo, type Progress } from '../../domain/progress.js';
 import { PartitionWriter } from '../partition-writer.js';
@@ -59,6 +60,7 @@ const subscriptionWith = (
  * events whose labels start with `a`. Each event is one byte of a file.
  */
 export class WriterWorld {
+  readonly attempts = new AttemptTally(false);
   readonly log = new MemoryLog();
   /** The labels in each object of the destination, by name. */
   readonly objects = new Map<string, readonly string[]>();
@@ -94,6 +96,7 @@ export class WriterWorld {
       store: { claim: () => this.call('claim', () => this.claim()) },
       spool: { open: (options: DraftOptions) => this.openDraft(options) },
       eventLog: this.log,
+      recorder: this.attempts,
       clock: { now: () => new Date(this.now), monotonicMs: () => performance.now() },
       times: { lingerMs: 0, saveMs: 2, backOffMs: 0, handOverMs: 0 },
       nameOf: () => 'id',

@@ -1,0 +1,216 @@
+/** Long because all tests of the attempt log share one process, which saves its start. */
+import fc from 'fast-check';
+
+import { MetricsRegistry } from '../../../src/common/metrics/metrics-registry.js';
+import { encodePageCursor } from '../../../src/common/paging.js';
+import { attemptSettingsOf } from '../../../src/config/settings.js';
+import { attemptStatuses } from '../../../src/kafka/contracts/activity.contracts.js';
+import type { SubscriptionState } from '../../../src/kafka/contracts/subscriptions.contracts.js';
+import { AttemptLog, type Attempt } from '../../../src/modules/activity/attempts/domain/attempt.js';
+import { PeriodStore } from '../../../src/modules/activity/attempts/persistence/period.store.js';
+import { ReportListeners } from '../../../src/modules/activity/attempts/persistence/report-listeners.js';
+import { Reporter } from '../../../src/reports/reporter.js';
+import { attemptsOf, waitForAttempts } from '../../support/attempts.js';
+import { eventually } from '../../support/eventually.js';
+import { testBed } from '../../support/module-app.js';
+import { AttemptsApp, groupsOf, single, success } from './attempts-app.js';
+
+const defaults = attemptSettingsOf({});
+const DAY_MS = 86_400_000;
+const iso = (ms: number): string => new Date(ms).toISOString();
+
+let world: AttemptsApp;
+let own: SubscriptionState;
+
+beforeAll(async () => {
+  world = await AttemptsApp.start(await testBed());
+});
+afterAll(async () => {
+  await world.stop();
+  await world.bed.database.drop();
+});
+beforeEach(() => {
+  own = world.subscribe();
+});
+
+const completeSince = async () => (await world.app.get(AttemptLog).completeSince())!.getTime();
+const one = (offset: number) => groupsOf(own, [single(offset)]);
+
+/** Sends an attempt and waits for it, and so for all reports before it. @returns all offsets */
+async function offsetsUpTo(last: number): Promise<readonly number[]> {
+  await world.send(one(last));
+  await waitForAttempts(world.client, own.id, 1, `partition=0&offset=${last}`);
+  return (await attemptsOf(world.client, own.id)).map(({ offset }) => offset);
+}
+
+describe('the list of attempts', () => {
+  it('returns each attempt once and by time, with any filter and size of pages', async () => {
+    const range = fc.record({
+      offset: fc.nat(20),
+      count: fc.integer({ min: 1, max: 6 }),
+      at: fc.constantFrom(1_000, 1_001, 1_002, 20_000, 45_000, 200_000),
+      durationMs: fc.constant(1),
+    });
+    const group = fc.tuple(fc.constantFrom(...attemptStatuses), fc.array(range, { minLength: 1, maxLength: 4 }));
+    const groups = fc.sample(group, { numRuns: 24, seed: 96 });
+    await world.send(groups.flatMap(([status, ranges]) => groupsOf(own, ranges, { status })));
+    const sent = groups.flatMap(([status, ranges]) =>
+      ranges.flatMap(({ offset, count, at }) =>
+        Array.from({ length: count }, (_, index) => `${iso(at)} ${offset + index} ${status}`),
+      ),
+    );
+    const all = await waitForAttempts(world.client, own.id, sent.length);
+    expect(all.map(({ at, offset, status }) => `${at} ${offset} ${status}`).sort()).toEqual(sent.sort());
+    expect(all.map(({ at }) => at)).toEqual(all.map(({ at }) => at).sort());
+    const filters: Record<string, (attempt: Attempt) => boolean> = {
+      'limit=3': () => true,
+      'limit=7&status=failed': ({ status }) => status === 'failed' || status === 'dead-lettered',
+      'status=released': ({ status }) => status === 'released',
+      [`limit=9&since=${iso(1_001)}&until=${iso(45_000)}`]: ({ at }) => at >= iso(1_001) && at < iso(45_000),
+      'limit=1&partition=0&offset=4': ({ offset }) => offset === 4,
+    };
+    for (const [query, selects] of Object.entries(filters)) {
+      expect(all.some(selects)).toBe(true);
+      expect(await attemptsOf(world.client, own.id, query)).toEqual(all.filter(selects));
+    }
+  });
+
+  it('is hidden from other tenants', async () => {
+    const ask = (tenant: string) =>
+      world.client.as(world.createKey({ tenant }).key).call('GET', `/v1/subscriptions/${own.id}/attempts`);
+    expect(await ask('blue')).toMatchObject({ status: 200, body: { data: [] } });
+    expect(await ask('red')).toMatchObject({ status: 404 });
+  });
+
+  it.each(['offset=1', 'since=today', 'status=lost', `cursor=${encodePageCursor([1, 'a', 1.5])}`])(
+    'rejects %s',
+    async (query) => {
+      const path = `/v1/subscriptions/${own.id}/attempts?${query}`;
+      expect((await world.client.call('GET', path)).status).toBe(400);
+    },
+  );
+});
+
+describe('the attempts of an event', () => {
+  it('are found at both ends of rows of each width, and never between them', async () => {
+    const ends = [1, 15, 16, 255, 256, 4_095, 4_096, 65_535, 65_536];
+    await world.send([
+      ...ends.flatMap((end) => groupsOf(own, [single(0), { ...single(0), offset: end }])),
+      ...groupsOf(own, [single(7)], { topicId: 'former' }),
+      ...groupsOf(own, [single(7)], { partition: 1 }),
+      ...groupsOf(world.subscribe(), [single(7)]),
+    ]);
+    await waitForAttempts(world.client, own.id, 1);
+    const found = (offset: number) => world.app.get(AttemptLog).ofEvent({ ...success, offset }, [own.uid]);
+    expect((await found(0)).get(own.uid)).toHaveLength(ends.length);
+    for (const offset of ends) expect((await found(offset)).get(own.uid)).toMatchObject([{ offset }]);
+    expect((await found(7)).size).toBe(0);
+  });
+});
+
+describe('storing reports', () => {
+  it('keeps any text, and goes on after forged and malformed records', async () => {
+    const before = await completeSince();
+    const error = { code: 'QUEUES.REJECTED', message: 'a\0b\ud800"\\{,}' };
+    await world.send(groupsOf(own, [single(0)], { status: 'failed', error }));
+    const headers = [{ name: 'millrace-signature', value: Buffer.from('forged') }];
+    const values = [null, Buffer.from([0, 255]), Buffer.from(world.report(one(1)))];
+    await world.log.publisher.publish(
+      world.topic.name,
+      values.map((value) => ({ key: null, value, headers, partitionBy: Buffer.from('a') })),
+    );
+    expect(await offsetsUpTo(2)).toEqual([0, 2]);
+    expect(await completeSince()).toBe(before);
+    await world.topic.send('{"attempts":7}');
+    await world.send(one(3));
+    for (const fault of [{ topicId: '\0' }, { subscriptionUid: 'x' }, { ranges: 'gA==' }, { ranges: '' }]) {
+      await world.send([{ ...one(4)[0]!, ...fault }]);
+    }
+    expect(await offsetsUpTo(5)).toEqual([0, 2, 3, 5]);
+    expect((await attemptsOf(world.client, own.id))[0]!.error).toEqual(error);
+    expect(await completeSince()).toBeGreaterThan(before);
+    expect(await world.app.get(MetricsRegistry).metrics()).toMatch(/reports_rejected_total [1-9]/);
+  });
+
+  it('happens once with two processes, repeated reports and failing transactions', async () => {
+    const other = await AttemptsApp.start(world.bed);
+    try {
+      await world.query('CREATE TABLE heard AS SELECT 0 AS reports');
+      let failures = 3;
+      for (const { app } of [world, other]) {
+        app.get(ReportListeners).add(async (manager, { length }) => {
+          await manager.query('UPDATE heard SET reports = reports + $1', [length]);
+          if (failures-- > 0) throw new Error('The connection is lost.');
+        });
+      }
+      const offsets = Array.from({ length: 20 }, (_, offset) => offset);
+      const texts = offsets.map((offset) => world.report(one(offset)));
+      for (const text of texts.flatMap((each) => [each, each])) await world.topic.send(text);
+      await offsetsUpTo(20);
+      await world.topic.send(texts[0]!);
+      expect(await offsetsUpTo(21)).toEqual([...offsets, 20, 21]);
+      expect(await world.query('SELECT reports FROM heard')).toEqual([{ reports: 22 }]);
+      // Only the drain can report this one.
+      other.app.get(Reporter).record(own, success, single(22));
+    } finally {
+      await other.stop();
+    }
+    await waitForAttempts(world.client, own.id, 23);
+  });
+
+  it('notes when a reporter has dropped reports', async () => {
+    const droppedAt = (await completeSince()) + 5;
+    await world.send([], { droppedAt });
+    await offsetsUpTo(0);
+    expect(await completeSince()).toBe(droppedAt);
+  });
+
+  it('creates a deleted topic again, and notes the possible loss', async () => {
+    await offsetsUpTo(0);
+    const before = await completeSince();
+    await world.log.admin.deleteTopic(world.topic.name);
+    await eventually(completeSince, (since) => since > before);
+    world.app.get(Reporter).record(own, success, single(1));
+    await waitForAttempts(world.client, own.id, 2);
+  });
+});
+
+describe('the settings of the attempt log', () => {
+  const after = (days: number) =>
+    world.app.get(PeriodStore).apply(defaults, new Date(Date.now() + days * DAY_MS));
+
+  it('drop whole tables after the retention', async () => {
+    await offsetsUpTo(0);
+    const before = await completeSince();
+    await after(6);
+    expect(await offsetsUpTo(1)).toEqual([0, 1]);
+    expect(await completeSince()).toBe(before);
+    await after(8);
+    expect(await offsetsUpTo(2)).toEqual([2]);
+    expect(await completeSince()).toBeGreaterThan(before);
+    const tables = `SELECT 1 FROM pg_inherits WHERE inhparent = 'attempts'::regclass`;
+    expect(await world.query(tables)).toHaveLength(1);
+  });
+
+  it('limit its size, and switch recording off', async () => {
+    await offsetsUpTo(0);
+    const attempts = { ...defaults, enabled: false, maxBytes: 1_000_000 };
+    const other = await AttemptsApp.start(world.bed, { attempts });
+    try {
+      expect(await other.app.get(AttemptLog).completeSince()).toBeNull();
+      const error = { code: 'c', message: 'x'.repeat(1_000) };
+      const [filler] = groupsOf(world.subscribe(), [single(0)], { status: 'failed', error });
+      await eventually(
+        async () => {
+          await world.send(Array.from({ length: 70 }, () => filler!));
+          return attemptsOf(world.client, own.id);
+        },
+        ({ length }) => length === 0,
+      );
+      other.app.get(Reporter).record(own, success, single(1));
+    } finally {
+      await other.stop();
+    }
+    expect(await offsetsUpTo(2)).toEqual([2]);
+  });
+});
