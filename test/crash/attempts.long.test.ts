@@ -19,7 +19,14 @@ describe('the attempt log under kill -9', () => {
     await endpoint.close();
   });
 
-  const client = { must: (method: 'GET', path: string) => call(millrace, method, path) };
+  /** Asks again while Postgres is down. */
+  const client = {
+    async must(_: 'GET', path: string): Promise<unknown> {
+      const headers = { authorization: `Bearer ${millrace.adminKey}` };
+      const answer = await eventually(() => fetch(millrace.url + path, { headers }), ({ status }) => status !== 503);
+      return answer.json();
+    },
+  };
 
   /** Publishes a backlog, and subscribes to every second event. @returns the labels by offset */
   async function startDelivery(id: string): Promise<ReadonlyMap<number, string>> {
@@ -65,7 +72,6 @@ describe('the attempt log under kill -9', () => {
     await millrace.kill('broker');
     await millrace.kill('postgres');
     await endpoint.takes(EVENTS / 2);
-    await eventually(() => fetch(`${millrace.url}/readyz`), ({ ok }) => ok);
     expectNoneInvented(await logged('parts', EVENTS / 2), labels);
   }, 300_000);
 

@@ -62,7 +62,7 @@ function expectListed({ objects, files, contents }: WriterWorld): void {
   expect(files.map(({ events }) => events)).toEqual(contents.map(({ length }) => length));
 }
 
-/** The attempt log claims exactly the events of a file, and at most once. */
+/** The attempt log claims exactly the events of each file. */
 function expectLogged({ attempts, objects, log }: WriterWorld): void {
   const written = [...attempts.take().attempts].filter(({ status }) => status === 'delivered');
   for (const { file, ranges } of written) {
@@ -71,7 +71,7 @@ function expectLogged({ attempts, objects, log }: WriterWorld): void {
     );
     expect(records.map(labelOf)).toEqual(objects.get(file!));
   }
-  expect(written.length).toBeGreaterThan(0);
+  expect(new Set(written.map(({ file }) => file))).toEqual(new Set(objects.keys()));
 }
 
 function expectTiled(world: WriterWorld): void {

@@ -30,6 +30,21 @@ describe('a partition writer', () => {
     );
   });
 
+  it('logs a failed and a successful attempt of a file, without internal details', async () => {
+    start({ maxEvents: 2 });
+    let failures = 1;
+    world.onStep = (step) => {
+      if (step === 'before write' && failures-- > 0) throw new Error('a secret path');
+    };
+    world.log.append('aa');
+    await until(() => world.files.length === 1);
+    const file = world.files[0]!.url;
+    expect([...world.attempts.take().attempts]).toMatchObject([
+      { status: 'failed', file, error: { code: 'BATCHES.FILES_NOT_WRITTEN' } },
+      { status: 'delivered', file },
+    ]);
+  });
+
   it('does not let restarts delay a batch, or cut it short', async () => {
     start();
     world.log.append('aaaaaaaa');

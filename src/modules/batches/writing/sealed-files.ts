@@ -115,9 +115,9 @@ async function writeAndCommit(owned: OwnedPartition, seal: Seal, local: LocalFil
     throw error;
   });
   const { events, bytes, gaps } = contentOf(seal, size);
+  // The destination may have an earlier version of the file, which lacks some of these events.
+  if (events >= offsets.count) recordAttempt();
   const range = { partition: owned.partition, fromOffset, toOffset: end.offset };
   const file = { url, ...range, events, sizeBytes: size ?? bytes, folder };
   await owned.save({ seal: null }, { file, gaps });
-  // The destination may have an earlier version of the file, which lacks some of these events.
-  if (events >= offsets.count) recordAttempt();
 }
