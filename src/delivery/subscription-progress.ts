@@ -2,8 +2,8 @@ import { Inject, Injectable } from '@nestjs/common';
 import { ProgressQueries, type StoredProgress } from './persistence/progress-queries.js';
 import type { DeliveryProgress } from '../kafka/contracts/delivery-shapes.js';
 import { EVENT_LOG, type EventLog } from '../kafka/log/event-log.js';
-import { LogTopicGone } from '../kafka/log/log.errors.js';
 import type { SubscriptionState } from '../kafka/contracts/subscriptions.contracts.js';
+import { endsOf } from './topic-ends.js';
 
 /** The progress of subscriptions in each partition, compared with the log. */
 @Injectable()
@@ -15,25 +15,25 @@ export class SubscriptionProgress {
 
   /** Returns nothing for a topic that is gone. @throws LogUnavailable, DatabaseUnavailable */
   async of(subscription: SubscriptionState): Promise<readonly DeliveryProgress[]> {
+    return (await this.read(subscription)).partitions;
+  }
+
+  /** Like `of`, for display: it names the partitions without a leader instead of failing. */
+  known(subscription: SubscriptionState) {
+    return this.read(subscription, []);
+  }
+
+  private async read(subscription: SubscriptionState, needed?: readonly number[]) {
     const { uid, topic } = subscription;
-    const [stored, ends] = await Promise.all([
+    const [stored, { ends, offlinePartitions }] = await Promise.all([
       this.progress.partitions(uid, topic),
-      endsOf(this.log, topic),
+      endsOf(this.log, topic, needed),
     ]);
     const known = new Map(stored.map((each) => [each.partition, each]));
-    return [...ends].map(([partition, endOffset]) =>
+    const partitions = [...ends].map(([partition, endOffset]) =>
       progressOf(subscription, partition, endOffset, known.get(partition)),
     );
-  }
-}
-
-/** The end of each partition; nothing for a topic that is gone. @throws LogUnavailable */
-export async function endsOf(log: EventLog, topic: string): Promise<ReadonlyMap<number, number>> {
-  try {
-    return await log.admin.offsets(topic, 'highWatermark');
-  } catch (error) {
-    if (error instanceof LogTopicGone) return new Map();
-    throw error;
+    return { partitions, offlinePartitions };
   }
 }
 

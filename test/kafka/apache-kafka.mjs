@@ -38,7 +38,7 @@ export const kafkaJars = () =>
   ]);
 
 /** Ports that were free a moment ago. */
-async function freePorts(count) {
+export async function freePorts(count) {
   const servers = Array.from({ length: count }, () => createServer());
   const ports = await Promise.all(
     servers.map(
@@ -62,7 +62,8 @@ export const GUARDED = [
 ];
 const SCRAM = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
-const properties = ({
+/** The properties of a single node. Later lines, the `defaults`, replace earlier ones. */
+export const properties = ({
   directory,
   port,
   sasl,

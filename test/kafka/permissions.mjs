@@ -7,7 +7,7 @@ const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, Kafka } = kafka
 const { logLevel, ResourcePatternTypes } = kafkajs;
 
 const DOCUMENT = join(import.meta.dirname, '../../docs/deployment.md');
-const ROW = /^\| (topic|group) +\| `(.+?)` +\| \w+ +\| (.+?) +\|/gm;
+const ROW = /^\| (topic|group|cluster) +\| `(.+?)` +\| \w+ +\| (.+?) +\|/gm;
 /**
  * How the names of the stories' topics begin, for each name of the document. `topic` is Millrace's
  * own choice of a name, `foreign-replies` that of another program.
@@ -21,27 +21,33 @@ const NAMES = {
 
 const toConstant = (operation) => operation.replace(/(?!^)[A-Z]/g, '_$&').toUpperCase();
 
-/** The first table of the document's section on permissions. */
-async function documentedRows() {
-  const [, section] = (await readFile(DOCUMENT, 'utf8')).split(
-    '### A Kafka that checks permissions',
-  );
-  const [table] = section.split('A program that sends commands');
+/** The rows of the first table after a text of the document. */
+async function rowsAfter(text) {
+  const [, rest] = (await readFile(DOCUMENT, 'utf8')).split(text);
+  const table = rest.split('\n\n').find((block) => block.startsWith('|'));
   return [...table.matchAll(ROW)].map(([, type, name, operations]) => ({
     type: AclResourceTypes[type.toUpperCase()],
-    names: NAMES[name],
+    names: NAMES[name] ?? [name],
+    pattern: name in NAMES ? ResourcePatternTypes.PREFIXED : ResourcePatternTypes.LITERAL,
     operations: operations.split(', ').map((each) => AclOperationTypes[toConstant(each)]),
   }));
 }
 
-/** Grants a user just these, on a Kafka at whose address nobody needs any. */
-export async function grantDocumentedPermissions(address, user) {
-  const acl = (await documentedRows()).flatMap(({ type, names, operations }) =>
+/** Grants a user just the required ones, on a Kafka at whose address nobody needs any. */
+export const grantDocumentedPermissions = (address, user) =>
+  grant(address, user, '### A Kafka that checks permissions');
+
+/** Grants those that complete the description of the cluster. */
+export const grantOptionalPermissions = (address, user) =>
+  grant(address, user, "These permissions of Millrace's user are optional.");
+
+async function grant(address, user, introduction) {
+  const acl = (await rowsAfter(introduction)).flatMap(({ type, names, pattern, operations }) =>
     names.flatMap((resourceName) =>
       operations.map((operation) => ({
         resourceType: type,
         resourceName,
-        resourcePatternType: ResourcePatternTypes.PREFIXED,
+        resourcePatternType: pattern,
         principal: `User:${user}`,
         host: '*',
         operation,

@@ -1,9 +1,10 @@
 /**
- * `npm run test:kafka`, in three passes, each of which tells what it runs on and ends with
+ * `npm run test:kafka`, in four passes, each of which tells what it runs on and ends with
  * `N passed, N failed`: the end-to-end stories, the conformance suite and the foreign clients on
  * Apache Kafka and the system's Postgres, instead of the embedded ones; the foreign clients on the
- * embedded broker, with the same expectations; and some stories on an Apache Kafka whose defaults are
- * all unusual, and which lets Millrace do no more than its documentation asks for.
+ * embedded broker, with the same expectations; some stories on an Apache Kafka whose defaults are
+ * all unusual, and which lets Millrace do no more than its documentation asks for; and the story
+ * of three brokers, of which one is stopped.
  * `npm run test:kafka -- unusual` runs all stories on that one, and nothing else.
  */
 import { spawn } from 'node:child_process';
@@ -141,4 +142,6 @@ const onApacheKafka = await runOnApacheKafka(clients);
 console.log('The foreign clients on the embedded broker');
 const onEmbeddedBroker = await runTests([CLIENTS], clients, { KAFKA_CONFORMANCE_BROKERS: '' });
 const onUnusualKafka = await runOnUnusualKafka(WITH_EVERY_TOPIC);
-process.exitCode = onApacheKafka || onEmbeddedBroker || onUnusualKafka || 0;
+console.log('On three nodes of Apache Kafka');
+const onThreeNodes = await runTests(['brokers'], clients, {});
+process.exitCode = onApacheKafka || onEmbeddedBroker || onUnusualKafka || onThreeNodes || 0;

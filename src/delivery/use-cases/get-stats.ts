@@ -21,10 +21,10 @@ export class GetStats {
   /** @throws SubscriptionUnknown, LogUnavailable, DatabaseUnavailable */
   async execute({ subscriptionUid }: AboutSubscription): Promise<DeliveryStats> {
     const subscription = await this.directory.require(subscriptionUid);
-    const partitions = await this.progress.of(subscription);
+    const progress = await this.progress.known(subscription);
     // Not earlier: rows that these floors rely on could be missing.
     const exceptions = await this.rows.exceptions(subscriptionUid);
     const health = await this.endpoints.find(subscriptionUid);
-    return { partitions, exceptions, maxExceptions: this.limits.maxExceptions, ...health };
+    return { ...progress, exceptions, maxExceptions: this.limits.maxExceptions, ...health };
   }
 }

@@ -30,7 +30,7 @@ export class ListWaitingEvents {
   async execute({ subscriptionUid, limit, after }: PageRequest): Promise<WaitingPage> {
     const subscription = await this.directory.require(subscriptionUid);
     const position = after === null ? undefined : positionOf(after);
-    const partitions = await this.progress.of(subscription);
+    const { partitions, offlinePartitions } = await this.progress.known(subscription);
     // Not earlier: rows that these floors rely on could be missing.
     const stored = await this.store.list(subscriptionUid, limit + 1, position);
     const { data, nextCursor } = pageOf(stored, limit, (row) => [
@@ -40,11 +40,14 @@ export class ListWaitingEvents {
     ]);
     const waiting: WaitingEvent[] = [];
     for (const row of data) {
+      // Its event may be only in the topic.
+      if (offlinePartitions?.includes(row.partition)) continue;
       const summary = await this.waiting.summaryOf(row);
       if (summary !== undefined)
         waiting.push(shown(row, summary, this.nextAttemptAt(subscription, row)));
     }
-    return { waiting, partitions: partitions.filter(({ lag }) => lag > 0), next: nextCursor };
+    const behind = partitions.filter(({ lag }) => lag > 0);
+    return { waiting, partitions: behind, offlinePartitions, next: nextCursor };
   }
 
   /** An event that never failed is being sent. Its due time is for another owner. */

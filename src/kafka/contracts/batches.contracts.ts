@@ -7,6 +7,7 @@ import {
   type OperationRequest,
   type PageRequest,
 } from './delivery-requests.js';
+import type { OfflinePartitions } from './delivery-shapes.js';
 import type { EndpointHealth, OperationState } from './delivery-shapes.js';
 import { aboutSubscription, replyWith } from './request-schemas.js';
 import { failureSchemas, type FailedEndpoint } from './webhook-endpoints.contracts.js';
@@ -40,7 +41,7 @@ export interface BatchProgress {
 }
 
 /** A batch subscription's progress, and the state of its destination. */
-export interface BatchStats extends EndpointHealth {
+export interface BatchStats extends EndpointHealth, OfflinePartitions {
   readonly partitions: readonly BatchProgress[];
   /** Totals since the subscription was created. */
   readonly written: { readonly files: number; readonly events: number; readonly sizeBytes: number };

@@ -9,6 +9,7 @@ import type {
   DeliveryProgress,
   EndpointHealth,
   ExceptionCounts,
+  OfflinePartitions,
   OperationState,
   RedriveCount,
   SeekReply,
@@ -67,7 +68,7 @@ export interface SeekRequest extends OperationRequest {
 }
 
 /** A subscription's progress, and the number of its exceptions. */
-export interface DeliveryStats extends EndpointHealth {
+export interface DeliveryStats extends EndpointHealth, OfflinePartitions {
   readonly partitions: readonly DeliveryProgress[];
   readonly exceptions: ExceptionCounts;
   readonly maxExceptions: number;
@@ -80,7 +81,7 @@ export interface GapPage {
 }
 
 /** A page of events that wait for delivery. */
-export interface WaitingPage {
+export interface WaitingPage extends OfflinePartitions {
   readonly waiting: readonly WaitingEvent[];
   /** Partitions in which more events wait in the topic. */
   readonly partitions: readonly DeliveryProgress[];

@@ -177,3 +177,9 @@ export interface TestDelivery {
   readonly durationMs: number;
   readonly error: AttemptFault | null;
 }
+
+/** Part of a reply whose `partitions` can be incomplete. */
+export interface OfflinePartitions {
+  /** The partitions that have no leader, and so no known end. Absent if there are none. */
+  readonly offlinePartitions?: readonly number[];
+}

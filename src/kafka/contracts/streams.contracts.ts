@@ -5,6 +5,7 @@ import {
   seekRequest,
   type AboutSubscription,
 } from './delivery-requests.js';
+import type { OfflinePartitions } from './delivery-shapes.js';
 import { aboutSubscription, replyWith } from './request-schemas.js';
 
 /** A stream subscription's progress in one partition. */
@@ -21,7 +22,7 @@ export interface StreamPartitionStats {
 }
 
 /** A stream subscription's progress. */
-export interface StreamStats {
+export interface StreamStats extends OfflinePartitions {
   /** Open connections that read it. */
   readonly readers: number;
   readonly partitions: readonly StreamPartitionStats[];

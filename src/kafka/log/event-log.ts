@@ -178,8 +178,12 @@ export interface LogAdmin {
   /** Only the configs that are set on the topic itself. */
   ownTopicConfigs(name: string): Promise<Readonly<Record<string, string>>>;
   setTopicConfigs(name: string, configs: Readonly<Record<string, string>>): Promise<void>;
-  /** The offset in each partition. A time after the last record returns the end. */
-  offsets(topic: string, at: OffsetAt): Promise<ReadonlyMap<number, number>>;
+  /**
+   * The offset in each partition. A time after the last record returns the end.
+   * @param needed the partitions that must have a leader; default: all. The result lacks other
+   *   partitions that have none.
+   */
+  offsets(topic: string, at: OffsetAt, needed?: readonly number[]): Promise<ReadonlyMap<number, number>>;
   /**
    * Like `offsets`, for some partitions and without retries. The result lacks partitions whose
    * offset is unavailable, for example because they have no leader.

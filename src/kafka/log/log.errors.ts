@@ -12,6 +12,13 @@ const logErrorClass = (code: string, kind: ErrorKind) =>
 /** Kafka does not respond, or cannot serve the request now. A sent record may be stored. */
 export class LogUnavailable extends logErrorClass('LOG.UNAVAILABLE', 'unavailable') {}
 
+/** A partition has no leader. That lasts until a broker with an in-sync replica returns. */
+export class LogPartitionOffline extends LogUnavailable {
+  constructor(topic: string, partition: number) {
+    super(`Partition ${partition} of ${topic} has no leader. It is offline until its broker is back.`);
+  }
+}
+
 /** Too many bytes wait to be sent. Nothing of this call was sent. */
 export class LogOverloaded extends logErrorClass('LOG.OVERLOADED', 'overloaded') {}
 

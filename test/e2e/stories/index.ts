@@ -7,6 +7,7 @@ import { clientOutboxStory } from './client-outbox.js';
 import { clientWebhooksStory } from './client-webhooks.js';
 import { clientWorkersStory } from './client-workers.js';
 import { clientStory } from './client.js';
+import { clusterStory } from './cluster.js';
 import { commandsStory } from './commands.js';
 import { everyKindStory } from './every-kind.js';
 import { filesStory } from './files.js';
@@ -70,6 +71,7 @@ export const stories: readonly Story[] = [
   clientWebhooksStory,
   clientWorkersStory,
   clientStory,
+  clusterStory,
   filesStory,
   publishingStory,
   queuesStory,

@@ -108,8 +108,8 @@ export class KafkaAdmin implements LogAdmin {
     assertSuccess(name, answer.responses);
   }
 
-  async offsets(topic: string, at: OffsetAt): Promise<ReadonlyMap<number, number>> {
-    return retrying(() => this.lookup.offsets(topic, at), RETRY_WITHIN_MS);
+  async offsets(topic: string, at: OffsetAt, needed?: readonly number[]): Promise<ReadonlyMap<number, number>> {
+    return retrying(() => this.lookup.offsets(topic, at, needed), RETRY_WITHIN_MS);
   }
 
   async knownOffsets(

@@ -29,3 +29,20 @@ describe('the offset of a time', () => {
     expect([...offsets]).toEqual([[0, offset]]);
   });
 });
+
+describe('the offsets of a topic with a leaderless partition', () => {
+  const answer = { topics: [{ partitions: [{ partitionIndex: 0, errorCode: 0, offset: 7 }] }] };
+  const partitions = [1, -1].map((leader, partition) => ({ partition, leader }));
+  const lookup = new OffsetLookup(
+    { connection: () => ({ call: async () => answer }) } as unknown as Cluster,
+    { refresh: async () => ({ partitions }) } as unknown as TopicDirectory,
+  );
+
+  it.each([[undefined], [[1]]])('fail if it is needed (%j)', async (needed) => {
+    await expect(lookup.offsets('orders', 'latest', needed)).rejects.toThrow('Partition 1 of orders has no leader.');
+  });
+
+  it('lack it otherwise', async () => {
+    expect([...(await lookup.offsets('orders', 'latest', [0]))]).toEqual([[0, 7]]);
+  });
+});

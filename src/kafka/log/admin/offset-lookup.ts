@@ -4,7 +4,7 @@ import { groupBy } from '../../../common/group-by.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { TopicDirectory } from '../cluster/topic-directory.js';
 import type { OffsetAt, PartitionDescription, TopicDescription } from '../event-log.js';
-import { LogTopicGone, LogUnavailable } from '../log.errors.js';
+import { LogPartitionOffline, LogTopicGone, LogUnavailable } from '../log.errors.js';
 import { errorName, ErrorCode } from '../../wire/error-codes.js';
 import { Isolation } from '../../wire/messages/constants.js';
 
@@ -36,9 +36,12 @@ export class OffsetLookup {
     private readonly directory: TopicDirectory,
   ) {}
 
-  /** See LogAdmin.offsets. @throws LogUnavailable also if a partition has no leader */
-  async offsets(topic: string, at: OffsetAt): Promise<ReadonlyMap<number, number>> {
-    const { partitions } = await this.describe(topic);
+  /** See LogAdmin.offsets. @throws LogUnavailable also if a needed partition has no leader */
+  async offsets(topic: string, at: OffsetAt, needed?: readonly number[]): Promise<ReadonlyMap<number, number>> {
+    const { partitions: all } = await this.describe(topic);
+    const offline = all.find((one) => one.leader < 0 && (needed?.includes(one.partition) ?? true));
+    if (offline !== undefined) throw new LogPartitionOffline(topic, offline.partition);
+    const partitions = all.filter(({ leader }) => leader >= 0);
     const isolation = at === 'highWatermark' ? Isolation.READ_UNCOMMITTED : this.cluster.isolation;
     // The ends come first. A later end could be past a record that arrived after the search.
     const ends = typeof at === 'string' ? [] : await this.ask(topic, partitions, LATEST, isolation);

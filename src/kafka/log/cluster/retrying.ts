@@ -1,9 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-import { LogUnavailable } from '../log.errors.js';
+import { LogPartitionOffline, LogUnavailable } from '../log.errors.js';
 
 const FIRST_PAUSE_MS = 25;
 const LONGEST_PAUSE_MS = 500;
+/** Short enough that the reason reaches another module before its request times out. */
+const OFFLINE_WITHIN_MS = 2_000;
 
 /** The pause in ms after attempt 0, 1, …: doubles from 25 ms to half a second. */
 export const pauseBeforeAttempt = (attempt: number): number =>
@@ -11,12 +13,14 @@ export const pauseBeforeAttempt = (attempt: number): number =>
 
 /** Retries after LogUnavailable for at most `withinMs`. Throws other errors at once. */
 export const retrying = async <T>(attempt: () => Promise<T>, withinMs: number): Promise<T> => {
-  const end = performance.now() + withinMs;
+  const start = performance.now();
   for (let count = 0; ; count += 1) {
     try {
       return await attempt();
     } catch (error) {
       const pause = pauseBeforeAttempt(count);
+      const isOffline = error instanceof LogPartitionOffline;
+      const end = start + (isOffline ? Math.min(withinMs, OFFLINE_WITHIN_MS) : withinMs);
       if (!(error instanceof LogUnavailable) || performance.now() + pause > end) throw error;
       await delay(pause);
     }

@@ -67,8 +67,8 @@ export class DirectRead {
   ): Promise<LogOffsetOutOfRange | LogUnavailable> {
     const { topic, partition } = address;
     await this.fetcher.relocate(address);
-    const startOffset = (await this.offsets.offsets(topic, 'earliest')).get(partition);
-    const endOffset = (await this.offsets.offsets(topic, 'latest')).get(partition);
+    const startOffset = (await this.offsets.offsets(topic, 'earliest', [partition])).get(partition);
+    const endOffset = (await this.offsets.offsets(topic, 'latest', [partition])).get(partition);
     if (startOffset === undefined || endOffset === undefined) {
       return new LogUnavailable(`The offsets of ${topic}/${partition} are unknown now.`);
     }

@@ -188,6 +188,6 @@ export class PartitionFollower implements LoopOwner {
 
   private async offsetAt(at: 'earliest' | 'latest'): Promise<number> {
     const { topic, partition } = this.options;
-    return (await this.log.admin.offsets(topic, at)).get(partition) ?? 0;
+    return (await this.log.admin.offsets(topic, at, [partition])).get(partition) ?? 0;
   }
 }

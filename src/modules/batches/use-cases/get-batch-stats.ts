@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { endsOf } from '../../../delivery/subscription-progress.js';
+import { endsOf } from '../../../delivery/topic-ends.js';
 import type { BatchStats } from '../../../kafka/contracts/batches.contracts.js';
 import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
 import { BatchDirectory } from '../batch-directory.js';
@@ -20,7 +20,8 @@ export class GetBatchStats {
   async execute(uid: string): Promise<BatchStats> {
     const { topic, start } = await this.directory.require(uid);
     const { row, progress } = await this.files.summary(uid);
-    const partitions = [...(await endsOf(this.log, topic))].map(([partition, endOffset]) => {
+    const { ends, offlinePartitions } = await endsOf(this.log, topic, []);
+    const partitions = [...ends].map(([partition, endOffset]) => {
       const stored = progress.get(partition);
       const floorOffset = stored === undefined ? (start[partition] ?? 0) : floorOf(stored);
       return { partition, floorOffset, endOffset, lag: Math.max(0, endOffset - floorOffset) };
@@ -28,6 +29,7 @@ export class GetBatchStats {
     const { files = 0, events = 0, sizeBytes = 0, completeBefore = 0 } = row ?? {};
     return {
       partitions,
+      offlinePartitions,
       written: { files, events, sizeBytes },
       conditionalWrites: row?.conditionalWrites ?? null,
       completeBefore: completeBefore === 0 ? null : new Date(completeBefore).toISOString(),

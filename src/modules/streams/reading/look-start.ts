@@ -6,11 +6,11 @@ import { topicsState, type TopicState } from '../../../kafka/contracts/catalog.c
 import { EVENT_LOG, type EventLog, type TopicDescription } from '../../../kafka/log/event-log.js';
 import { InjectStateTable } from '../../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateIndex, StateTable } from '../../../kafka/transport/state/state-table.js';
-import { parseFrom, type From } from '../domain/from.js';
+import { parseFrom } from '../domain/from.js';
 import { decodeLook } from '../domain/look-cursor.js';
 import { CursorInvalid, ParameterInvalid, StreamTopicUnknown } from '../domain/streams.errors.js';
 import type { Stretch } from '../domain/topic-range.js';
-import { offsetsAt, type Offsets } from './offsets-at.js';
+import { neededFor, offsetsAt, type Offsets } from './offsets-at.js';
 import { TopicWatch } from './topic-watch.js';
 
 /** Where to start reading a topic. */
@@ -59,8 +59,8 @@ export class LookStart {
     limit: number,
   ): Promise<readonly Stretch[]> {
     const [starts, ends] = await Promise.all([
-      this.log.admin.offsets(topic.name, 'earliest'),
-      this.log.admin.offsets(topic.name, 'latest'),
+      this.log.admin.offsets(topic.name, 'earliest', neededFor(where.partition)),
+      this.log.admin.offsets(topic.name, 'latest', neededFor(where.partition)),
     ]);
     if (where.partition !== undefined && !ends.has(where.partition))
       throw new ParameterInvalid(`The topic has no partition ${where.partition}.`);
@@ -76,7 +76,8 @@ export class LookStart {
 
   private async last(topic: LookedTopic, where: LookWhere, ends: Offsets): Promise<Offsets> {
     if (where.to === undefined) return ends;
-    const asked = await offsetsAt(this.log, topic.name, parseFrom(where.to, where.partition, 'to'));
+    const to = parseFrom(where.to, where.partition, 'to');
+    const asked = await offsetsAt(this.log, topic.name, to, where.partition);
     return new Map([...ends].map(([each, end]) => [each, Math.min(end, asked.get(each) ?? 0)]));
   }
 
@@ -91,19 +92,20 @@ export class LookStart {
       if (topicId !== topic.id) throw new CursorInvalid('The topic was recreated since.');
       return offsets;
     }
-    return this.beginAt(topic, parseFrom(where.from ?? 'earliest', where.partition), limit, ends);
+    return this.beginAt(topic, where, limit, ends);
   }
 
   private async beginAt(
     topic: LookedTopic,
-    from: From,
+    where: LookWhere,
     limit: number,
     ends: Offsets,
   ): Promise<Offsets> {
+    const from = parseFrom(where.from ?? 'earliest', where.partition);
     switch (from.kind) {
       case 'offsets':
       case 'time':
-        return offsetsAt(this.log, topic.name, from);
+        return offsetsAt(this.log, topic.name, from, where.partition);
       case 'earliest':
         return new Map([...ends].map(([partition]) => [partition, 0]));
       case 'latest':

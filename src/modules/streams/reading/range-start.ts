@@ -11,7 +11,7 @@ import {
 } from '../domain/streams.errors.js';
 import { decodeRange, type Stretch } from '../domain/topic-range.js';
 import type { LookedTopic, LookWhere } from './look-start.js';
-import { offsetsAt, requireOffsets, type Offsets } from './offsets-at.js';
+import { neededFor, offsetsAt, requireOffsets, type Offsets } from './offsets-at.js';
 
 /** A record gets its time before it is sent to Kafka, and sending is given up within this time. */
 const IN_FLIGHT_MS = 12_000;
@@ -30,7 +30,7 @@ export class RangeStart {
   async stretches(topic: LookedTopic, where: LookWhere): Promise<readonly Stretch[]> {
     const { name } = topic;
     const { partition: only, cursor } = where;
-    const ends = await this.log.admin.offsets(name, 'latest');
+    const ends = await this.log.admin.offsets(name, 'latest', neededFor(only));
     if (cursor !== undefined) return resumed(topic, cursor, ends);
     if (only !== undefined && !ends.has(only))
       throw new ParameterInvalid(`The topic has no partition ${only}.`);
@@ -40,8 +40,8 @@ export class RangeStart {
       throw new FromInvalid('`to` must not be before `from`.');
     for (const place of [from, to])
       if (place?.kind === 'offsets') requireOffsets(place.offsets, ends);
-    const first = await this.first(name, from);
-    const last = to && (await this.last(name, to, ends));
+    const first = await this.first(name, from, only);
+    const last = to && (await this.last(name, to, ends, only));
     return (only === undefined ? [...ends.keys()] : [only]).map((partition) => {
       const start = first.get(partition) ?? 0;
       const end = last === undefined ? Infinity : (last.get(partition) ?? 0);
@@ -50,10 +50,10 @@ export class RangeStart {
   }
 
   /** Begins before the log's start if events of the range may have expired, so that is a gap. */
-  private async first(topic: string, from: From): Promise<Offsets> {
-    const asked = await offsetsAt(this.log, topic, from);
+  private async first(topic: string, from: From, only?: number): Promise<Offsets> {
+    const asked = await offsetsAt(this.log, topic, from, only);
     if (from.kind === 'earliest' || from.kind === 'latest') return asked;
-    const starts = await this.log.admin.offsets(topic, 'earliest');
+    const starts = await this.log.admin.offsets(topic, 'earliest', neededFor(only));
     if (from.kind === 'offsets') return new Map([...starts, ...asked]);
     const doubtful = [...starts].filter(
       ([partition, start]) => start > 0 && asked.get(partition) === start,
@@ -73,12 +73,12 @@ export class RangeStart {
    * A time names its final offset when a later event follows it, or when no earlier one can arrive
    * any more. Until then, an event could fall between this range and the next one.
    */
-  private async last(topic: string, to: From, ends: Offsets): Promise<Offsets> {
-    if (to.kind !== 'time') return offsetsAt(this.log, topic, to);
+  private async last(topic: string, to: From, ends: Offsets, only?: number): Promise<Offsets> {
+    if (to.kind !== 'time') return offsetsAt(this.log, topic, to, only);
     const aheadMs = to.timestamp - this.clock.now().getTime();
     if (aheadMs > CLOCK_SKEW_MS)
       throw new FromInvalid('`to` is in the future. Use `latest`, or omit it to follow the topic.');
-    const offsets = await offsetsAt(this.log, topic, to);
+    const offsets = await offsetsAt(this.log, topic, to, only);
     const isFollowed = [...offsets].every(([partition, at]) => at < (ends.get(partition) ?? 0));
     const waitMs = aheadMs + IN_FLIGHT_MS;
     if (waitMs > 0 && !isFollowed) throw new RangeNotOver(Math.ceil(waitMs / 1000));

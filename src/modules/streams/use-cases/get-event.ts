@@ -42,7 +42,7 @@ export class GetEvent {
     partition: number,
     offset: number,
   ): Promise<LogRecord | undefined> {
-    const ends = await this.log.admin.offsets(name, 'latest');
+    const ends = await this.log.admin.offsets(name, 'latest', [partition]);
     if (offset >= (ends.get(partition) ?? 0)) return undefined;
     try {
       return await readRecord(this.log, { topic: name, topicId: id, partition, offset }, WAIT_MS);

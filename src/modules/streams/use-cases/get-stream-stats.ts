@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { endsOf } from '../../../delivery/topic-ends.js';
 import type { StreamStats } from '../../../kafka/contracts/streams.contracts.js';
 import type { SubscriptionState } from '../../../kafka/contracts/subscriptions.contracts.js';
 import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
@@ -24,12 +25,13 @@ export class GetStreamStats {
     const topic = await this.topics.describe(subscription.topic);
     if (topic === undefined) return { readers, partitions: [] };
     const known = new Map(partitions.map((progress) => [progress.partition, progress]));
-    const [starts, ends] = await Promise.all([
-      this.log.admin.offsets(subscription.topic, 'earliest'),
-      this.log.admin.offsets(subscription.topic, 'highWatermark'),
+    const [starts, { ends, offlinePartitions }] = await Promise.all([
+      this.log.admin.offsets(subscription.topic, 'earliest', []),
+      endsOf(this.log, subscription.topic, []),
     ]);
     return {
       readers,
+      offlinePartitions,
       partitions: [...ends].map(([partition, endOffset]) => {
         const startOffset = starts.get(partition) ?? 0;
         const progress = known.get(partition);

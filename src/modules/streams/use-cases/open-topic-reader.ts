@@ -6,6 +6,7 @@ import { PlaceNames } from '../../../delivery/place-names.js';
 import { EVENT_LOG, type EventLog } from '../../../kafka/log/event-log.js';
 import { StreamTopicUnknown } from '../domain/streams.errors.js';
 import { LookStart } from '../reading/look-start.js';
+import { neededFor } from '../reading/offsets-at.js';
 import { RangeStart } from '../reading/range-start.js';
 import { Readers } from '../reading/readers.js';
 import { STREAM_LIMITS, type StreamLimits } from '../reading/stream-limits.js';
@@ -47,15 +48,16 @@ export class OpenTopicReader {
     this.repeat(reader, follows, async () => {
       const { id, partitions } = await this.look.requireTopic(principal, name);
       if (id !== topic.id) reader.end('deleted');
-      else if (!follows) await this.checkEnds(reader, name);
+      else if (!follows) await this.checkEnds(reader, name, query.partition);
       else if (query.partition === undefined)
         reader.add(partitions.map(({ partition }) => ({ partition, from: 0, to: Infinity })));
     });
     return reader;
   }
 
-  private async checkEnds(reader: TopicReader, topic: string): Promise<void> {
-    for (const [partition, end] of await this.log.admin.offsets(topic, 'highWatermark'))
+  private async checkEnds(reader: TopicReader, topic: string, only?: number): Promise<void> {
+    const ends = await this.log.admin.offsets(topic, 'highWatermark', neededFor(only));
+    for (const [partition, end] of ends)
       reader.cutAt(partition, end);
   }
 

@@ -33,7 +33,8 @@ export class DeliveriesController {
   ): Promise<WaitingPageView> {
     const page = { limit: query.limit, after: query.cursor ?? null };
     const reply = await this.askDelivery.execute(principal, id, 'waiting', page);
-    return { data: reply.waiting, nextCursor: reply.next, partitions: reply.partitions };
+    const { partitions, offlinePartitions } = reply;
+    return { data: reply.waiting, nextCursor: reply.next, partitions, offlinePartitions };
   }
 
   @Post('retry-now')

@@ -85,6 +85,9 @@ export class WaitingPageView extends pageViewOf(WaitingEventView) {
     description: 'Partitions in which more events wait in the topic, as in `stats`.',
   })
   readonly partitions!: readonly DeliveryProgress[];
+
+  @ApiProperty({ type: [Number], required: false, description: 'Partitions without a leader, whose events this list lacks.' })
+  readonly offlinePartitions?: readonly number[];
 }
 
 /** A header of a Kafka record. */

@@ -151,13 +151,24 @@ const batchStats = objectSchema(
   'For kind `batch`.',
 );
 
+const offlinePartitions = {
+  type: 'array' as const,
+  items: integer,
+  description: 'Partitions without a leader, which `partitions` lacks. Absent if there are none.',
+};
+
+const withOffline = <Schema extends { properties: object }>(stats: Schema) => ({
+  ...stats,
+  properties: { ...stats.properties, offlinePartitions },
+});
+
 /** A subscription's progress per partition. */
 export const statsSchema = {
   oneOf: [
-    streamStats,
+    withOffline(streamStats),
     objectSchema(queueStatsFields, 'For kind `queue`.'),
-    webhookStats,
-    batchStats,
+    withOffline(webhookStats),
+    withOffline(batchStats),
   ],
 };
 

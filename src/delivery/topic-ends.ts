@@ -1,0 +1,25 @@
+import type { OfflinePartitions } from '../kafka/contracts/delivery-shapes.js';
+import type { EventLog } from '../kafka/log/event-log.js';
+import { LogTopicGone } from '../kafka/log/log.errors.js';
+
+/**
+ * The end of each partition that has a leader; nothing for a topic that is gone.
+ * @param needed the partitions that must have one; default: all
+ * @throws LogUnavailable
+ */
+export async function endsOf(
+  log: EventLog,
+  topic: string,
+  needed?: readonly number[],
+): Promise<OfflinePartitions & { readonly ends: ReadonlyMap<number, number> }> {
+  try {
+    const ends = await log.admin.offsets(topic, 'highWatermark', needed);
+    // That request has refreshed the count.
+    const all = Array.from({ length: log.partitionCount(topic) ?? 0 }, (_, partition) => partition);
+    const offlinePartitions = all.filter((partition) => !ends.has(partition));
+    return offlinePartitions.length === 0 ? { ends } : { ends, offlinePartitions };
+  } catch (error) {
+    if (error instanceof LogTopicGone) return { ends: new Map() };
+    throw error;
+  }
+}

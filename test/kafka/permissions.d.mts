@@ -1,0 +1,3 @@
+/** See permissions.mjs. */
+export function grantDocumentedPermissions(address: string, user: string): Promise<void>;
+export function grantOptionalPermissions(address: string, user: string): Promise<void>;
