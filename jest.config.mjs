@@ -50,6 +50,7 @@ export default {
       globalSetup: '<rootDir>/test/clients/support/global-setup.mjs',
       globalTeardown: '<rootDir>/test/clients/support/global-teardown.mjs',
     }),
+    project('brokers', ['test/kafka/*.test.ts'], withServers),
     // Minutes each: not part of `npm test`, see scripts/test.mjs.
     project('long', ['test/**/*.long.test.ts'], withServers),
   ],

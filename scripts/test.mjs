@@ -1,7 +1,7 @@
 /**
  * `npm test`: runs all checks and prints the number of passed and failed checks and tests.
  * Arguments go to Jest: `npm test -- --selectProjects unit`. Without arguments, it skips the
- * projects `long` (see `npm run test:long`) and `clients` (see `npm run test:kafka`).
+ * projects `long` (see `npm run test:long`), `clients` and `brokers` (see `npm run test:kafka`).
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -87,7 +87,7 @@ count({ name: 'bundle', ...(await run(bundle)) });
 count({ name: 'packages', ...(await run(packages)) });
 count({ name: 'console', ...(await run(webConsole)) });
 const checking = runChecks();
-const tests = await runJest(given.length > 0 ? given : ['--ignoreProjects', 'long', 'clients']);
+const tests = await runJest(given.length > 0 ? given : ['--ignoreProjects', 'long', 'clients', 'brokers']);
 // Printed at the end, so that a failure does not get lost among the tests' output.
 for (const result of await checking) count(result);
 const passed = total.passed + tests.passed;

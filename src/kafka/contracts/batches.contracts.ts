@@ -7,8 +7,7 @@ import {
   type OperationRequest,
   type PageRequest,
 } from './delivery-requests.js';
-import type { OfflinePartitions } from './delivery-shapes.js';
-import type { EndpointHealth, OperationState } from './delivery-shapes.js';
+import type { EndpointHealth, OfflinePartitions, OperationState } from './delivery-shapes.js';
 import { aboutSubscription, replyWith } from './request-schemas.js';
 import { failureSchemas, type FailedEndpoint } from './webhook-endpoints.contracts.js';
 

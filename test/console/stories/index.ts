@@ -1,4 +1,5 @@
 import type { ConsoleStory } from '../support/index.js';
+import { clusterStory } from './cluster.js';
 import { frameStory } from './frame.js';
 import { keysStory } from './keys.js';
 import { sessionStory } from './session.js';
@@ -8,6 +9,7 @@ import { subscriptionListStory } from './subscription-list.js';
 /** All stories of the console. */
 export const stories: readonly ConsoleStory[] = [
   frameStory,
+  clusterStory,
   subscriptionListStory,
   subscriptionFormStory,
   sessionStory,
