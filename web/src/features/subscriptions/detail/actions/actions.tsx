@@ -1,0 +1,51 @@
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { Link } from '@tanstack/react-router';
+import { api } from '../../../../api/client';
+import { Button, Dialog, Failure } from '../../../../components';
+import { useSession } from '../../../session/session';
+import { subscriptionQuery } from '../../queries';
+import { useSubscription } from '../use-subscription';
+import { DialogButton } from './dialog-button';
+import { DeleteDialog, FlushDialog, PurgeDialog } from './questions';
+import { SeekDialog } from './seek-dialog';
+import { TestDialog } from './test-dialog';
+
+const TURNS = {
+  active: { verb: 'pause', label: 'Pause' },
+  paused: { verb: 'resume', label: 'Resume' },
+  disabled: { verb: 'enable', label: 'Enable' },
+} as const;
+
+function StatusButton({ id, status }: { id: string; status: keyof typeof TURNS }) {
+  const { verb, label } = TURNS[status];
+  const client = useQueryClient();
+  const turn = useMutation({
+    mutationFn: () => api('POST', `/v1/subscriptions/{id}/${verb}`, { params: { id } }),
+    onSettled: () => client.invalidateQueries(subscriptionQuery(id)),
+  });
+  return (
+    <>
+      <Button variant={status === 'active' ? undefined : 'primary'} busy={turn.isPending} onClick={() => turn.mutate()}>{label}</Button>
+      {turn.error && <Dialog title="Could not change the status" onClose={turn.reset}><Failure error={turn.error} /></Dialog>}
+    </>
+  );
+}
+
+/** The actions that the subscription's kind and status, and the key, allow. */
+export function Actions() {
+  const { id, kind, status } = useSubscription();
+  const { can } = useSession();
+  const remove = <DialogButton dialog={(close) => <DeleteDialog onClose={close} />}>Delete</DialogButton>;
+  if (status === 'broken') return remove;
+  return (
+    <>
+      <StatusButton id={id} status={status} />
+      {kind === 'webhook' && <DialogButton dialog={(close) => <TestDialog onClose={close} />}>Send a test</DialogButton>}
+      {kind === 'batch' && status === 'active' && <DialogButton dialog={(close) => <FlushDialog onClose={close} />}>Flush</DialogButton>}
+      <DialogButton dialog={(close) => <SeekDialog onClose={close} />}>Seek</DialogButton>
+      {kind === 'queue' && can('consume') && <DialogButton dialog={(close) => <PurgeDialog onClose={close} />}>Purge</DialogButton>}
+      <Link className="button" to="/subscriptions/$id/edit" params={{ id }}>Edit</Link>
+      {remove}
+    </>
+  );
+}

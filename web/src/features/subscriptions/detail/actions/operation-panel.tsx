@@ -1,0 +1,72 @@
+import { useQuery } from '@tanstack/react-query';
+import { useEffect, useRef } from 'react';
+import { api, type Schemas } from '../../../../api/client';
+import { Button, Loaded, Notice, Progress } from '../../../../components';
+import { useParam, useSetParams } from '../../../../hooks/use-param';
+import { formatCount, plural } from '../../../../lib/format';
+import { REFRESH_MS, useRefresh, useSubscription } from '../use-subscription';
+
+type Operation = Schemas['OperationView'];
+
+const FIRST_POLL_MS = 200;
+const EVENTS = { unit: 'event', done: 'delivered' };
+const WORDS: Record<Operation['type'], typeof EVENTS> = {
+  redrive: EVENTS,
+  resend: EVENTS,
+  retry: EVENTS,
+  seek: { unit: 'partition', done: 'moved' },
+  purge: { unit: 'partition', done: 'emptied' },
+  flush: { unit: 'partition', done: 'written' },
+};
+
+function Patience({ type }: Pick<Operation, 'type'>) {
+  const { status, kind } = useSubscription();
+  if (WORDS[type] !== EVENTS) return null;
+  if (status !== 'active') return `The events wait while the subscription is ${status}.`;
+  if (kind === 'queue') return 'The events wait for workers.';
+  return type !== 'retry' && 'An event that fails again follows the retry schedule.';
+}
+
+function Outcome({ operation }: { operation: Operation }) {
+  const { type, status, total, delivered, failed } = operation;
+  const setParams = useSetParams();
+  const [cursor] = useParam('cursor');
+  const hide = <Button onClick={() => setParams({ operation: undefined, cursor })}>Hide</Button>;
+  const { unit, done } = WORDS[type];
+  const failures = failed > 0 ? `, ${formatCount(failed)} failed` : '';
+  const figures = `${formatCount(delivered)} of ${plural(total, unit)} ${done}${failures}.`;
+  if (status === 'done')
+    return <Notice tone={failed > 0 ? 'warn' : 'good'} title={`The ${type} is done.`} action={hide}>{total === 0 ? 'Nothing was left to do.' : figures}</Notice>;
+  return (
+    <Notice title={`The ${type} is running.`} action={hide}>
+      <Progress label={figures} value={delivered + failed} max={total} />
+      <span className="small">It continues if you leave this page. <Patience type={type} /></span>
+    </Notice>
+  );
+}
+
+/** The progress of a redrive, retry, seek, purge or flush. */
+export function OperationPanel({ id }: { id: string }) {
+  const { uid } = useSubscription();
+  const refresh = useRefresh();
+  const query = useQuery({
+    queryKey: ['operations', id],
+    queryFn: async ({ signal }) => {
+      const operation = await api('GET', '/v1/operations/{id}', { params: { id }, signal });
+      if (operation.status === 'done') refresh();
+      return operation;
+    },
+    // Most operations end within a second, but a redrive can take days.
+    refetchInterval: ({ state }) => state.data?.status === 'running' && Math.min(REFRESH_MS, FIRST_POLL_MS * state.dataUpdateCount),
+  });
+  const ref = useRef<HTMLDivElement>(null);
+  // The button that started the operation may be far below, or gone with its row.
+  useEffect(() => ref.current?.focus(), []);
+  return (
+    <div ref={ref} tabIndex={-1} className="operation stack">
+      <Loaded query={query} what="the operation">
+        {(operation) => operation.subscriptionUid === uid ? <Outcome operation={operation} /> : <Notice>The operation in this address belongs to another subscription.</Notice>}
+      </Loaded>
+    </div>
+  );
+}

@@ -1,0 +1,74 @@
+import { useMutation } from '@tanstack/react-query';
+import { useState } from 'react';
+import { api, type Schemas } from '../../../../api/client';
+import { Button, Confirm, JsonEditor, SelectField, TextField } from '../../../../components';
+import { fromLocalInput, toLocalInput } from '../../../../lib/format';
+import { readJson } from '../../../../lib/json';
+import { useSubscription } from '../use-subscription';
+import type { Closable } from './dialog-button';
+import { SeekPreview } from './seek-preview';
+import { isOutdated, useOperation } from './use-operation';
+
+type Draft = Record<'place' | 'time' | 'offsets', string>;
+
+const HOUR_MS = 3_600_000;
+
+function targetOf(draft: Draft): Schemas['SeekBody']['to'] {
+  if (draft.place === 'earliest' || draft.place === 'latest') return draft.place;
+  const time = fromLocalInput(draft.time);
+  if (draft.place === 'time') return time ? { time } : undefined;
+  const offsets = readJson(draft.offsets).value as Record<string, number> | undefined;
+  return offsets && { offsets };
+}
+
+function TargetFields({ draft, change }: { draft: Draft; change: (part: Partial<Draft>) => void }) {
+  return (
+    <>
+      <SelectField label="Continue at" value={draft.place} onChange={(place) => change({ place })}>
+        <option value="time">A time</option>
+        <option value="earliest">The oldest event</option>
+        <option value="latest">The end of the topic</option>
+        <option value="offsets">Offsets</option>
+      </SelectField>
+      {draft.place === 'time' && <TextField label="Time" hint="In your time zone." type="datetime-local" step={1} value={draft.time} onChange={(time) => change({ time })} />}
+      {draft.place === 'offsets' && <JsonEditor label="Offsets by partition" hint='Such as {"0": 41}. Other partitions stay where they are.' rows={2} value={draft.offsets} onChange={(offsets) => change({ offsets })} />}
+    </>
+  );
+}
+
+/** Shows where a seek leads, and then moves the subscription to exactly those offsets. */
+export function SeekDialog({ onClose }: Closable) {
+  const { id } = useSubscription();
+  const [draft, setDraft] = useState<Draft>(() => ({ place: 'time', time: toLocalInput(new Date(Date.now() - HOUR_MS).toISOString()), offsets: '' }));
+  const to = targetOf(draft);
+  const post = (body: Schemas['SeekBody']) => api('POST', '/v1/subscriptions/{id}/seek', { params: { id }, body });
+  const seek = useOperation((confirmation: string) => post({ confirmation }) as Promise<Schemas['StartedSeekView']>, onClose);
+  const dryRun = useMutation({
+    mutationFn: () => post({ to, dryRun: true }) as Promise<Schemas['SeekPreviewView']>,
+    onMutate: seek.reset,
+  });
+  const preview = isOutdated(seek.error) ? undefined : dryRun.data;
+  function change(part: Partial<Draft>) {
+    setDraft({ ...draft, ...part });
+    dryRun.reset();
+  }
+  return (
+    <Confirm
+      title="Replay or skip events"
+      action="Move to these offsets"
+      danger={preview?.partitions.some((each) => each.to > each.from)}
+      disabled={!preview}
+      busy={seek.busy}
+      error={dryRun.error ?? seek.error}
+      onConfirm={() => preview && seek.start(preview.confirmation)}
+      onClose={onClose}
+    >
+      <TargetFields draft={draft} change={change} />
+      <div className="row">
+        <Button variant={preview ? undefined : 'primary'} disabled={!to} busy={dryRun.isPending || seek.busy} onClick={() => dryRun.mutate()}>Preview</Button>
+        <span className="muted small">A preview changes nothing.</span>
+      </div>
+      {preview && <SeekPreview partitions={preview.partitions} />}
+    </Confirm>
+  );
+}

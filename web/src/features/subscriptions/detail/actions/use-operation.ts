@@ -1,0 +1,20 @@
+import { useMutation } from '@tanstack/react-query';
+import { MillraceError } from '../../../../api/client';
+import { useParam, useSetParams } from '../../../../hooks/use-param';
+
+/** Starts an operation, and puts its id into the URL, so that the page shows its progress. */
+export function useOperation<Input = void>(start: (input: Input) => Promise<{ id: string }>, onStarted?: () => void) {
+  const setParams = useSetParams();
+  const [cursor] = useParam('cursor');
+  const { mutate, isPending, error, reset } = useMutation({ mutationFn: start });
+  function onSuccess({ id }: { id: string }) {
+    onStarted?.();
+    setParams({ operation: id, cursor });
+  }
+  // A callback of `mutate` does not run after the user has left the page.
+  return { start: (input: Input) => mutate(input, { onSuccess }), busy: isPending, error, reset };
+}
+
+/** Whether a confirmation failed because its dry run no longer applies. */
+export const isOutdated = (error: unknown): boolean =>
+  error instanceof MillraceError && error.code === 'SUBSCRIPTIONS.CONFIRMATION_OUTDATED';

@@ -1,0 +1,24 @@
+import type { Schemas } from '../../../api/client';
+import { TextView } from '../../../components';
+
+type Fault = Schemas['AttemptFaultView'];
+
+/** Why an attempt failed, with the start of the receiver's answer. */
+export function FaultView({ fault }: { fault: Fault }) {
+  return (
+    <div className="stack">
+      <p>{fault.message} <code className="muted">{fault.code}</code></p>
+      {fault.answer && <TextView label="The receiver's answer" text={fault.answer} />}
+    </div>
+  );
+}
+
+/** The short form for a table. */
+export function FaultCell({ fault }: { fault: Fault }) {
+  return (
+    <>
+      {fault.message}
+      {fault.answer && <div className="answer-start muted small mono">{fault.answer}</div>}
+    </>
+  );
+}

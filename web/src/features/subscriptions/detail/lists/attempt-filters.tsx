@@ -1,0 +1,40 @@
+import { useState } from 'react';
+import { Button, SelectField, TextField } from '../../../../components';
+import { useSetParams } from '../../../../hooks/use-param';
+import { fromLocalInput, toLocalInput } from '../../../../lib/format';
+import { useSubscription } from '../use-subscription';
+
+type Filters = Partial<Record<'status' | 'since' | 'until' | 'partition' | 'offset', string>>;
+
+/** Chooses attempts, and writes the choice to the URL. */
+export function AttemptFilters({ chosen }: { chosen: Filters }) {
+  const { kind } = useSubscription();
+  const setParams = useSetParams();
+  const [edits, setEdits] = useState<Filters>({});
+  const draft = { ...chosen, since: toLocalInput(chosen.since), until: toLocalInput(chosen.until), ...edits };
+  const field = (name: keyof Filters) => ({ value: draft[name] ?? '', onChange: (value: string) => setEdits({ ...edits, [name]: value }) });
+  const place = { type: 'number', min: 0, required: Boolean(draft.partition || draft.offset) };
+  return (
+    <form
+      className="toolbar attempt-filters"
+      onSubmit={(event) => {
+        event.preventDefault();
+        setParams({ ...draft, since: fromLocalInput(draft.since), until: fromLocalInput(draft.until) });
+        setEdits({});
+      }}
+    >
+      <SelectField label="Status" {...field('status')}>
+        <option value="">Any</option>
+        <option value="delivered">Delivered</option>
+        <option value="failed">Failed</option>
+        {kind !== 'batch' && <option value="dead-lettered">Dead-lettered</option>}
+        {kind === 'queue' && <option value="released">Released</option>}
+      </SelectField>
+      <TextField label="Since" type="datetime-local" step={1} {...field('since')} />
+      <TextField label="Until" type="datetime-local" step={1} {...field('until')} />
+      <TextField label="Partition" {...place} {...field('partition')} />
+      <TextField label="Offset" {...place} {...field('offset')} />
+      <Button type="submit">Search</Button>
+    </form>
+  );
+}

@@ -1,0 +1,60 @@
+import { api, type Schemas } from '../../../../api/client';
+import { Button, Empty, Failure, ListChanged, Panel, Time, type Column } from '../../../../components';
+import { useParam, useSetParams } from '../../../../hooks/use-param';
+import { plural } from '../../../../lib/format';
+import { useOperation } from '../actions/use-operation';
+import { EventLink } from '../event-link';
+import { FaultCell } from '../fault';
+import { lagOf } from '../overview/findings';
+import { useSubscription } from '../use-subscription';
+import { List, useList } from './list';
+import { WaitingDialog } from './waiting-dialog';
+
+type Waiting = Schemas['WaitingEventView'];
+
+const keyOf = ({ partition, offset, messageId }: Waiting) => `${partition}.${offset}.${messageId}`;
+
+function NextAttempt({ event }: { event: Waiting }) {
+  const { status, kind } = useSubscription();
+  if (status !== 'active') return `None while ${status}`;
+  if (event.waitsFor) return 'After an earlier event of its key';
+  if (event.nextAttemptAt) return <Time value={event.nextAttemptAt} relative />;
+  return kind === 'queue' ? 'Ready or leased' : 'Being sent';
+}
+
+/** The events that wait for another attempt. */
+export function WaitingTab() {
+  const { id, status } = useSubscription();
+  const list = useList(['waiting'], (request) => api('GET', '/v1/subscriptions/{id}/waiting', request), keyOf);
+  const retry = useOperation((messageIds?: string[]) => api('POST', '/v1/subscriptions/{id}/retry-now', { params: { id }, body: { messageIds } }));
+  const [opened] = useParam('event');
+  const setParams = useSetParams();
+  const open = (event?: string) => setParams({ event, cursor: list.cursor });
+  const retryButton = (label: string, disabled: boolean, messageIds?: string[]) =>
+    status === 'active' && <Button disabled={disabled} busy={retry.busy} onClick={() => retry.start(messageIds)}>{label}</Button>;
+  const columns: Column<Waiting>[] = [
+    { header: 'Event', cell: (event) => <EventLink event={event} /> },
+    { header: 'Last error', cell: ({ error }) => error && <FaultCell fault={error} /> },
+    { header: 'Attempts', numeric: true, cell: ({ attempts }) => attempts },
+    { header: 'Next attempt', cell: (event) => (list.isGone(event) ? 'Has left this page' : <NextAttempt event={event} />) },
+    {
+      header: 'Actions',
+      hideHeader: true,
+      cell: (event) => (
+        <div className="row">
+          <Button onClick={() => open(keyOf(event))}>Inspect</Button>
+          {retryButton('Retry now', list.isGone(event), [event.messageId])}
+        </div>
+      ),
+    },
+  ];
+  const inTopic = list.query.data ? lagOf(list.query.data) : 0;
+  return (
+    <Panel title="Waiting events" description="Events that wait for their next attempt, or behind an earlier event of their key." actions={<><ListChanged {...list} />{retryButton('Retry all now', list.rows.length + inTopic === 0)}</>}>
+      <Failure error={retry.error} title="Could not start the retry." />
+      <List list={list} label="Waiting events" columns={columns} empty={<Empty title="No event waits for a retry.">An event appears here after a failed attempt.</Empty>} />
+      {inTopic > 0 && <p className="muted">The topic holds up to {plural(inTopic, 'more event')} for this subscription.</p>}
+      {opened && list.query.data && <WaitingDialog event={list.rows.find((event) => keyOf(event) === opened)} onClose={() => open()} />}
+    </Panel>
+  );
+}

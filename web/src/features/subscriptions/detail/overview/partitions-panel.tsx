@@ -1,0 +1,52 @@
+import { Button, Panel, Table, type Column } from '../../../../components';
+import { useParam } from '../../../../hooks/use-param';
+import { formatCount } from '../../../../lib/format';
+import { useStats, type SubscriptionStats } from '../use-subscription';
+
+type Partition = Extract<SubscriptionStats, { partitions: unknown }>['partitions'][number];
+
+const SHOWN_AT_FIRST = 12;
+const BEHIND = {
+  start: 'Reads from its start',
+  full: 'Too many events waited',
+  halted: 'Behind since it was paused or disabled',
+  breaker: 'Behind since its breaker opened',
+  filter: 'Went back for a changed filter',
+  seek: 'Behind since a seek',
+  batch: 'Collects a batch',
+};
+
+const positionOf = (row: Partition) => ('floorOffset' in row ? row.floorOffset : row.committedOffset);
+
+function stateOf(row: Partition): string {
+  if ('leased' in row) return row.leased ? 'A reader has the lease' : 'No reader';
+  if (row.lag === 0) return 'Up to date';
+  if (!('behind' in row)) return 'Not in a file yet';
+  return row.behind ? BEHIND[row.behind.reason] : 'Follows the topic';
+}
+
+const columns: Column<Partition>[] = [
+  { header: 'Partition', cell: ({ partition }) => partition },
+  { header: 'State', cell: stateOf },
+  { header: 'Position', numeric: true, cell: (row) => formatCount(positionOf(row)) },
+  { header: 'End', numeric: true, cell: ({ endOffset }) => formatCount(endOffset) },
+  { header: 'Lag', numeric: true, cell: ({ lag }) => formatCount(lag) },
+];
+
+/** The position in each partition. A queue has none: it counts messages. */
+export function PartitionsPanel() {
+  const { data: stats } = useStats();
+  const [all, setAll] = useParam('partitions');
+  if (!stats || !('partitions' in stats) || stats.partitions.length === 0) return null;
+  const rows = [...stats.partitions].sort((a, b) => a.partition - b.partition);
+  const worst = rows.reduce((a, b) => (b.lag > a.lag ? b : a));
+  const furthest = rows.length > 1 && worst.lag > 0 ? ` Partition ${worst.partition} is furthest behind.` : '';
+  const more = rows.length > SHOWN_AT_FIRST && (
+    <Button onClick={() => setAll(all ? undefined : 'all')}>{all ? 'Show fewer' : `Show all ${formatCount(rows.length)}`}</Button>
+  );
+  return (
+    <Panel title="Partitions" description={`Lag also counts events that the subscription does not match.${furthest}`} actions={more}>
+      <Table label="Partitions" columns={columns} rows={all ? rows : rows.slice(0, SHOWN_AT_FIRST)} rowKey={(row) => row.partition} />
+    </Panel>
+  );
+}

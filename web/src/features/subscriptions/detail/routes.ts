@@ -1,0 +1,55 @@
+import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { appRoute } from '../../../app/root-route';
+import { textParams } from '../../../lib/search-params';
+
+const subscriptionRoute = createRoute({
+  getParentRoute: () => appRoute,
+  path: 'subscriptions/$id',
+  validateSearch: textParams('operation', 'cursor'),
+  component: lazyRouteComponent(() => import('./subscription-page'), 'SubscriptionPage'),
+});
+const getParentRoute = () => subscriptionRoute;
+
+/** The page of one subscription, with a route for each tab. */
+export const subscriptionDetailRoutes = [
+  subscriptionRoute.addChildren([
+    createRoute({
+      getParentRoute,
+      path: '/',
+      validateSearch: textParams('partitions'),
+      component: lazyRouteComponent(() => import('./overview/overview-tab'), 'OverviewTab'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'attempts',
+      validateSearch: textParams('status', 'since', 'until', 'partition', 'offset'),
+      component: lazyRouteComponent(() => import('./lists/attempts-tab'), 'AttemptsTab'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'waiting',
+      validateSearch: textParams('event'),
+      component: lazyRouteComponent(() => import('./lists/waiting-tab'), 'WaitingTab'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'dead-letters',
+      component: lazyRouteComponent(() => import('./dead-letters/letters-tab'), 'LettersTab'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'dead-letters/$letter',
+      component: lazyRouteComponent(() => import('./dead-letters/letter-view'), 'LetterView'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'gaps',
+      component: lazyRouteComponent(() => import('./lists/gaps-tab'), 'GapsTab'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'files',
+      component: lazyRouteComponent(() => import('./lists/files-tab'), 'FilesTab'),
+    }),
+  ]),
+] as const;

@@ -1,0 +1,72 @@
+import { useQuery } from '@tanstack/react-query';
+import { getRouteApi, Link, Outlet } from '@tanstack/react-router';
+import { hasStatus } from '../../../api/client';
+import { Badge, Empty, Loaded, PageHeader, Panel } from '../../../components';
+import { useSession } from '../../session/session';
+import { subscriptionQuery } from '../queries';
+import { StatusBadge } from '../status-badge';
+import { Actions } from './actions/actions';
+import { OperationPanel } from './actions/operation-panel';
+import { SubscriptionTabs } from './subscription-tabs';
+import { REFRESH_MS, SubscriptionContext, useSeesTopic, useSubscription } from './use-subscription';
+import './detail.css';
+
+const route = getRouteApi('/app/subscriptions/$id');
+const crumbs = <Link to="/subscriptions" activeOptions={{ exact: true }}>Subscriptions</Link>;
+
+function Header() {
+  const subscription = useSubscription();
+  const { id, kind, topic, tenant, status } = subscription;
+  const linked = useSeesTopic() && status !== 'broken';
+  return (
+    <PageHeader
+      title={id}
+      crumbs={crumbs}
+      badges={<><Badge>{kind}</Badge><StatusBadge subscription={subscription} /></>}
+      description={<>Events of {linked ? <Link to="/topics/$topic" params={{ topic }}>{topic}</Link> : topic}{tenant && ` for the tenant ${tenant}`}</>}
+      actions={<Actions />}
+    />
+  );
+}
+
+function Unavailable({ id, title, children }: { id: string; title: string; children: string }) {
+  return (
+    <>
+      <PageHeader title={id} crumbs={crumbs} />
+      <Panel><Empty title={title}>{children}</Empty></Panel>
+    </>
+  );
+}
+
+/** One subscription of any kind: its actions, a running operation, and the open tab. */
+export function SubscriptionPage() {
+  const { id } = route.useParams();
+  const { operation } = route.useSearch();
+  const session = useSession();
+  const allowed = session.can('manage') && (session.subscriptions?.includes(id) ?? true);
+  const query = useQuery({
+    ...subscriptionQuery(id),
+    enabled: allowed,
+    refetchInterval: ({ state }) => state.data && !hasStatus(state.error, 404) ? REFRESH_MS : false,
+  });
+  if (!allowed)
+    return <Unavailable id={id} title="Your key may not open this subscription.">Sign in with a key that has the scope manage and is not limited to other subscriptions.</Unavailable>;
+  if (hasStatus(query.error, 404))
+    return <Unavailable id={id} title="There is no such subscription.">It may have been deleted, or your key does not see it.</Unavailable>;
+  return (
+    <>
+      {!query.data && <PageHeader title={id} crumbs={crumbs} />}
+      <Loaded query={query} what="the subscription">
+        {(subscription) => (
+          // A subscription that was created again must not inherit open dialogs.
+          <SubscriptionContext key={subscription.uid} value={subscription}>
+            <Header />
+            {operation && <OperationPanel key={operation} id={operation} />}
+            <SubscriptionTabs operation={operation} />
+            <Outlet />
+          </SubscriptionContext>
+        )}
+      </Loaded>
+    </>
+  );
+}
