@@ -12,6 +12,7 @@ const benchmarks = {
   console: './console/run.mjs',
   cost: './cost/run.mjs',
   subscriptions: './subscriptions/run.mjs',
+  fate: './fate/run.mjs',
   broker: './broker/run.mjs',
   'log-clients': './log-clients/run.mjs',
 };

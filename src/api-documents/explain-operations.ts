@@ -4,6 +4,7 @@ import type { OpenApiOperation } from '../common/openapi/openapi-registry.js';
 import { administration } from './operations/administration.js';
 import { cluster } from './operations/cluster.js';
 import { deliveries } from './operations/deliveries.js';
+import { fate } from './operations/fate.js';
 import { jobs } from './operations/jobs.js';
 import { queues } from './operations/queues.js';
 import { streams } from './operations/streams.js';
@@ -17,6 +18,7 @@ export const explanations: Explanations = {
   ...administration,
   ...cluster,
   ...deliveries,
+  ...fate,
   ...jobs,
   ...queues,
   ...streams,

@@ -25,6 +25,7 @@ import { SubscriptionProgress } from './subscription-progress.js';
 import { DeleteDeadLetter } from './use-cases/delete-dead-letter.js';
 import { FindDeadLetter } from './use-cases/find-dead-letter.js';
 import { FindOperation } from './use-cases/find-operation.js';
+import { GetStandings } from './use-cases/get-standings.js';
 import { GetStats } from './use-cases/get-stats.js';
 import { FindDeadLetters } from './use-cases/find-dead-letters.js';
 import { ListWaitingEvents } from './use-cases/list-waiting-events.js';
@@ -81,6 +82,7 @@ export class DeliveryModule {
         FindDeadLetter,
         FindOperation,
         FindDeadLetters,
+        GetStandings,
         ListWaitingEvents,
         PlaceNames,
         StartRedrive,

@@ -30,13 +30,17 @@ export class SubscriptionMatcher {
    * @param topicId Kafka's id of the topic that contains the event
    */
   matches(topicId: string, judged: JudgedEvent): boolean {
-    const { tenant, filters, kafkaTopicId } = this.subscription;
+    const { tenant } = this.subscription;
     if (tenant !== null && judged.event.tenant !== tenant) return false;
-    const { partition, offset } = judged;
-    const revision =
-      topicId === kafkaTopicId ? revisionAt(filters, partition, offset) : filters.at(-1);
+    const revision = this.revisionFor(topicId, judged);
     if (revision === undefined || revision.filter === null) return true;
     return this.predicateOf(revision)(judged.event);
+  }
+
+  /** The revision of the filter that judges the event at a place. */
+  revisionFor(topicId: string, { partition, offset }: Omit<JudgedEvent, 'event'>): FilterRevision | undefined {
+    const { filters, kafkaTopicId } = this.subscription;
+    return topicId === kafkaTopicId ? revisionAt(filters, partition, offset) : filters.at(-1);
   }
 
   private predicateOf(revision: FilterRevision): EventPredicate {

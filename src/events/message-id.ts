@@ -24,3 +24,6 @@ const base32 = (latin1: string): string => {
 export const messageId = (topic: string, source: string, id: string): string =>
   // Latin1 text, because creating a Buffer costs more than the hash.
   `msg_${base32(hash('sha256', `${topic.length}:${topic}${source.length}:${source}${id}`, 'binary'))}`;
+
+/** Whether a text has the form of a message id. */
+export const isMessageId = (text: string): boolean => /^msg_[a-z2-7]{26}$/.test(text);

@@ -32,6 +32,8 @@ const ROUTES = [
   'POST /v1/topics/{topic}/try-filter',
   'POST GET /v1/topics/{topic}/events',
   'GET /v1/topics/{topic}/events/{partition}/{offset}',
+  'GET /v1/topics/{topic}/events/{partition}/{offset}/fate',
+  'GET /v1/events/{messageId}',
   'POST GET /v1/subscriptions',
   'PUT GET PATCH DELETE /v1/subscriptions/{id}',
   'POST /v1/subscriptions/{id}/pause',

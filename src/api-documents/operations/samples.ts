@@ -2,7 +2,7 @@
 export const at = '2026-03-02T09:30:00.000Z';
 export const later = '2026-03-02T09:30:30.000Z';
 export const uid = '019cade1-6a40-7c3e-9d52-6f1b0a8e4c77';
-export const messageId = 'msg_4kQ9vX2mT7bN1cR8sLw3Zp';
+export const messageId = 'msg_4kq5vx2mt7bn6cr3slw3zpa2de';
 export const order = { orderId: '1042', total: 59.9 };
 export const event = {
   specversion: '1.0',
@@ -47,6 +47,7 @@ export const pathValues: Readonly<Record<string, string | number>> = {
   '{group}': 'billing',
   '{partition}': place.partition,
   '{offset}': place.offset,
+  '{messageId}': messageId,
   '{deadLetterId}': '7',
   '{module}': 'subscriptions',
   'subscriptions/{id}': 'mail',

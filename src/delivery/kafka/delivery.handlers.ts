@@ -22,6 +22,7 @@ import type {
   RedriveCount,
   SeekReply,
 } from '../../kafka/contracts/delivery-shapes.js';
+import type { Standings, StandingsRequest } from '../../kafka/contracts/event-standing.js';
 import type { ModuleName } from '../../kafka/contracts/module-names.js';
 import { subscriptionDeleted } from '../../kafka/contracts/subscriptions.contracts.js';
 import { HandlesEvent, HandlesRequest } from '../../kafka/transport/server/handles.decorators.js';
@@ -31,6 +32,7 @@ import { GapList } from '../persistence/gap-list.js';
 import { DeleteDeadLetter } from '../use-cases/delete-dead-letter.js';
 import { FindDeadLetter } from '../use-cases/find-dead-letter.js';
 import { FindOperation } from '../use-cases/find-operation.js';
+import { GetStandings } from '../use-cases/get-standings.js';
 import { GetStats } from '../use-cases/get-stats.js';
 import { FindDeadLetters } from '../use-cases/find-dead-letters.js';
 import { ListWaitingEvents } from '../use-cases/list-waiting-events.js';
@@ -48,6 +50,7 @@ export function deliveryHandlers(module: ModuleName, requests: DeliveryRequests)
   class DeliveryHandlers {
     constructor(
       private readonly getStats: GetStats,
+      private readonly getStandings: GetStandings,
       private readonly gapList: GapList,
       private readonly listWaitingEvents: ListWaitingEvents,
       private readonly findDeadLetters: FindDeadLetters,
@@ -71,6 +74,11 @@ export function deliveryHandlers(module: ModuleName, requests: DeliveryRequests)
     @HandlesRequest(requests.stats)
     stats(@Payload() request: AboutSubscription): Promise<DeliveryStats> {
       return this.getStats.execute(request);
+    }
+
+    @HandlesRequest(requests.standings)
+    standings(@Payload() request: StandingsRequest): Promise<Standings> {
+      return this.getStandings.execute(request);
     }
 
     @HandlesRequest(requests.gaps)

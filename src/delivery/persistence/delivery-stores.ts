@@ -11,6 +11,7 @@ import { PostgresCheckpointStore } from './checkpoint.store.js';
 import { ProgressQueries } from './progress-queries.js';
 import { RedriveStore } from './redrive.store.js';
 import { SeekStore } from './seek.store.js';
+import { StandingStore } from './standing.store.js';
 import { AskedRetryStore } from './asked-retry.store.js';
 import { WaitingStore } from './waiting.store.js';
 
@@ -35,6 +36,7 @@ export const deliveryStores = (module: ModuleName): readonly Provider[] =>
     ProgressQueries,
     RedriveStore,
     SeekStore,
+    StandingStore,
     AskedRetryStore,
     WaitingStore,
   ].map((store) => storeOf(store, module));

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { PageCursorInvalid, decodePageCursor, pageOf } from '../../common/paging.js';
-import { dueUnder } from '../core/retry-schedule.js';
+import { nextAttemptOf } from '../next-attempt.js';
 import {
   WaitingStore,
   type StoredWaiting,
@@ -50,20 +50,9 @@ export class ListWaitingEvents {
     return { waiting, partitions: behind, offlinePartitions, next: nextCursor };
   }
 
-  /** An event that never failed is being sent. Its due time is for another owner. */
-  private nextAttemptAt(
-    subscription: SubscriptionState,
-    { state, attempts, due, pause }: StoredWaiting,
-  ): string | null {
+  private nextAttemptAt(subscription: SubscriptionState, row: StoredWaiting): string | null {
     if (subscription.status !== 'active') return null;
-    if (state !== 'retry' || due === null) return null;
-    const policy = this.policies.policyOf(subscription);
-    // Where workers ask for events, the stored time is final.
-    if ('leaseMs' in policy) return new Date(due).toISOString();
-    // The failure of a batch starts a pause, but uses up no attempt.
-    if (attempts === 0) return pause === null ? null : new Date(due).toISOString();
-    const at = pause === null ? due : dueUnder(policy.schedule, attempts, { ...pause, due });
-    return new Date(at).toISOString();
+    return nextAttemptOf(this.policies.policyOf(subscription), row);
   }
 }
 

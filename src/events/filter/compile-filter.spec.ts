@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 
 import { textData } from '../../../test/support/event-arbitraries.js';
+import { anyFilter as tree, filteredEvent as anyEvent } from '../../../test/support/filter-arbitraries.js';
 import { parseExactly } from '../../common/json/exact-numbers.js';
 import type { CloudEvent } from '../cloud-event.js';
 import { parseJsonEvent } from '../codec/json-format.js';
@@ -11,40 +12,6 @@ import { normaliseFilter } from './normalise-filter.js';
 import { filterLimits, parseFilter } from './parse-filter.js';
 
 type Expression = Readonly<Record<string, unknown>>;
-
-const words = fc.constantFrom('a', 'ab', 'b', 'ba', '1');
-const anyEvent: fc.Arbitrary<CloudEvent> = fc
-  .record({
-    type: words,
-    subject: fc.option(words),
-    ext: fc.option(fc.oneof(words, fc.constant(1), fc.boolean())),
-    data: fc.oneof(
-      fc.record({ x: fc.oneof(words, fc.integer({ max: 2 })) }),
-      words,
-      fc.constant(null),
-    ),
-  })
-  .map((attributes) =>
-    parseJsonEvent({ specversion: '1.0', id: '1', source: '/s', ...attributes }),
-  );
-
-const test = fc.constantFrom('exact', 'prefix', 'suffix');
-const leaf: fc.Arbitrary<Expression> = fc.oneof(
-  fc
-    .tuple(test, fc.dictionary(fc.constantFrom('type', 'subject', 'ext'), words, { minKeys: 1 }))
-    .map(([dialect, attributes]) => ({ [dialect]: { ...attributes } })),
-  fc.tuple(test, words).map(([kind, value]) => ({ data: { [kind]: { x: value } } })),
-  fc.boolean().map((there) => ({ data: { exists: { x: there } } })),
-);
-const { tree } = fc.letrec<{ tree: Expression }>((tie) => ({
-  tree: fc.oneof(
-    { depthSize: 'small', maxDepth: 4 },
-    leaf,
-    fc.array(tie('tree'), { minLength: 1, maxLength: 3 }).map((all) => ({ all })),
-    fc.array(tie('tree'), { minLength: 1, maxLength: 3 }).map((any) => ({ any })),
-    tie('tree').map((not) => ({ not })),
-  ),
-}));
 
 const same = (left: Expression, right: Expression, event: CloudEvent): boolean =>
   compileFilter(left)(event) === compileFilter(right)(event);

@@ -8,6 +8,8 @@ import {
   type PageRequest,
 } from './delivery-requests.js';
 import type { EndpointHealth, OfflinePartitions, OperationState } from './delivery-shapes.js';
+import type { EndpointHealth, OperationState } from './delivery-shapes.js';
+import { standingsRequest } from './event-standing.js';
 import { aboutSubscription, replyWith } from './request-schemas.js';
 import { failureSchemas, type FailedEndpoint } from './webhook-endpoints.contracts.js';
 
@@ -97,6 +99,9 @@ export const flushBatches = defineRequest<OperationRequest, OperationState>({
 
 /** For GET /v1/subscriptions/{id}/gaps. */
 export const listBatchGaps = gapsRequest('batches', 'batch');
+
+/** For an event's fate. */
+export const getBatchStandings = standingsRequest('batches', 'batch');
 
 /** For POST /v1/subscriptions/{id}/seek. */
 export const seekBatches = seekRequest('batches', 'batch');

@@ -15,6 +15,7 @@ import type {
   SeekReply,
   WaitingEvent,
 } from './delivery-shapes.js';
+import { standingsRequest } from './event-standing.js';
 import type { ModuleName } from './module-names.js';
 import { aboutSubscription, replyWith } from './request-schemas.js';
 import type { FilterExpression, PartitionOffsets } from './subscriptions.contracts.js';
@@ -205,6 +206,7 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       aboutSubscription(),
       replyWith({ partitions: array, exceptions: object, maxExceptions: { type: 'integer' } }),
     ),
+    standings: standingsRequest(owner, kind),
     gaps: gapsRequest(owner, kind),
     seek: seekRequest(owner, kind),
     waiting: request<PageRequest, WaitingPage>(

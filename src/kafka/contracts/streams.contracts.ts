@@ -6,6 +6,7 @@ import {
   type AboutSubscription,
 } from './delivery-requests.js';
 import type { OfflinePartitions } from './delivery-shapes.js';
+import { standingsRequest } from './event-standing.js';
 import { aboutSubscription, replyWith } from './request-schemas.js';
 
 /** A stream subscription's progress in one partition. */
@@ -40,6 +41,9 @@ export const getStreamStats = defineRequest<AboutSubscription, StreamStats>({
 
 /** Recorded gaps of a stream subscription, for GET /v1/subscriptions/{id}/gaps. */
 export const listStreamGaps = gapsRequest('streams', 'stream');
+
+/** For an event's fate. */
+export const getStreamStandings = standingsRequest('streams', 'stream');
 
 /** Moves a stream subscription, for POST /v1/subscriptions/{id}/seek. */
 export const seekStream = seekRequest('streams', 'stream');

@@ -5,6 +5,7 @@ import { transportMigrations } from '../../kafka/transport/persistence/transport
 import { TransportModule } from '../../kafka/transport/transport.module.js';
 import { attemptControllers, attemptMigrations, attemptProviders } from './attempts/attempts.parts.js';
 import { ConsoleModule } from './console/console.module.js';
+import { fateControllers, fateProviders } from './fate/fate.parts.js';
 
 /** Shows what became of events: attempts, an event's fate, counters, and notifications. */
 @Module({
@@ -15,9 +16,9 @@ import { ConsoleModule } from './console/console.module.js';
       entities: [],
       migrations: [...transportMigrations, ...attemptMigrations],
     }),
-    TransportModule.forModule({ module: 'activity' }),
+    TransportModule.forModule({ module: 'activity', sendsRequests: true }),
   ],
-  controllers: [...attemptControllers, ],
-  providers: [...attemptProviders, ],
+  controllers: [...attemptControllers, ...fateControllers, ],
+  providers: [...attemptProviders, ...fateProviders, ],
 })
 export class ActivityModule {}

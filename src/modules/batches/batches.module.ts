@@ -15,10 +15,13 @@ import { BatchesHandlers } from './kafka/batches.handlers.js';
 import { FileStore } from './persistence/file.store.js';
 import { CreateBatches1798170000000 } from './persistence/migrations/1798170000000-create-batches.js';
 import { CreateDirectoryMarkers1798170300000 } from './persistence/migrations/1798170300000-create-directory-markers.js';
+import { IndexFileRanges1798700000000 } from './persistence/migrations/1798700000000-index-file-ranges.js';
 import { PostgresProgressStore } from './persistence/progress.store.js';
 import { RequestStore } from './persistence/request.store.js';
+import { BatchStandingStore } from './persistence/standing.store.js';
 import { spoolProvider } from './spool/spool.provider.js';
 import { FlushBatches } from './use-cases/flush-batches.js';
+import { GetBatchStandings } from './use-cases/get-batch-standings.js';
 import { GetBatchStats } from './use-cases/get-batch-stats.js';
 import { MarkFolders } from './use-cases/mark-folders.js';
 import { SeekBatches } from './use-cases/seek-batches.js';
@@ -35,6 +38,7 @@ import { WritingProcess } from './writing/writing-process.js';
         ...jobMigrations,
         CreateDirectoryMarkers1798170300000,
         CreateBatches1798170000000,
+        IndexFileRanges1798700000000,
       ],
     }),
     TransportModule.forModule({ module: 'batches' }),
@@ -43,10 +47,11 @@ import { WritingProcess } from './writing/writing-process.js';
   providers: [
     ...jobProviders,
     ...destinationProviders,
-    ...[FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')),
+    ...[BatchStandingStore, FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')),
     BatchDirectory,
     FileMetrics,
     FlushBatches,
+    GetBatchStandings,
     GetBatchStats,
     MarkFolders,
     PostgresProgressStore,

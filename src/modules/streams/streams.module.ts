@@ -22,7 +22,9 @@ import { CreateStreams1795400000000 } from './persistence/migrations/17954000000
 import { RememberDeletedSubscriptions1797617000000 } from './persistence/migrations/1797617000000-remember-deleted-subscriptions.js';
 import { AddSeeks1798200000000 } from './persistence/migrations/1798200000000-add-seeks.js';
 import { AddOperations1798510000000 } from './persistence/migrations/1798510000000-add-operations.js';
+import { AddSoughtOffsets1798700000000 } from './persistence/migrations/1798700000000-add-sought-offsets.js';
 import { PositionStore } from './persistence/position.store.js';
+import { StreamStandingStore } from './persistence/standing.store.js';
 import { LeaseKeeper } from './reading/lease-keeper.js';
 import { LeaseProof } from './reading/lease-proof.js';
 import { LookStart } from './reading/look-start.js';
@@ -34,6 +36,7 @@ import { TopicWatch } from './reading/topic-watch.js';
 import { Watchers } from './reading/watchers.js';
 import { CommitCursor } from './use-cases/commit-cursor.js';
 import { GetEvent } from './use-cases/get-event.js';
+import { GetStreamStandings } from './use-cases/get-stream-standings.js';
 import { GetStreamStats } from './use-cases/get-stream-stats.js';
 import { IssueReadToken } from './use-cases/issue-read-token.js';
 import { LookAtEvents } from './use-cases/look-at-events.js';
@@ -55,6 +58,7 @@ import { TryFilter } from './use-cases/try-filter.js';
         RememberDeletedSubscriptions1797617000000,
         AddSeeks1798200000000,
         AddOperations1798510000000,
+        AddSoughtOffsets1798700000000,
       ],
     }),
     TransportModule.forModule({ module: 'streams' }),
@@ -63,11 +67,13 @@ import { TryFilter } from './use-cases/try-filter.js';
   providers: [
     storeOf(GapList, 'streams'),
     storeOf(OperationStore, 'streams'),
+    storeOf(StreamStandingStore, 'streams'),
     { provide: STREAM_LIMITS, useValue: defaultStreamLimits },
     { provide: SILENT_PEERS, useValue: readSilentPeers },
     CommitCursor,
     GapStore,
     GetEvent,
+    GetStreamStandings,
     GetStreamStats,
     InstanceStore,
     IssueReadToken,

@@ -1,5 +1,6 @@
 import type { ConsoleStory } from '../support/index.js';
 import { clusterStory } from './cluster.js';
+import { eventsStory } from './events.js';
 import { frameStory } from './frame.js';
 import { keysStory } from './keys.js';
 import { sessionStory } from './session.js';
@@ -9,6 +10,7 @@ import { subscriptionListStory } from './subscription-list.js';
 /** All stories of the console. */
 export const stories: readonly ConsoleStory[] = [
   frameStory,
+  eventsStory,
   clusterStory,
   subscriptionListStory,
   subscriptionFormStory,

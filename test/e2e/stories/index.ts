@@ -10,6 +10,7 @@ import { clientStory } from './client.js';
 import { clusterStory } from './cluster.js';
 import { commandsStory } from './commands.js';
 import { everyKindStory } from './every-kind.js';
+import { fateStory } from './fate.js';
 import { filesStory } from './files.js';
 import { keysStory } from './keys.js';
 import { publishingStory } from './publishing.js';
@@ -57,6 +58,8 @@ export const storiesBetweenModules: readonly Story[] = [
   webhookPausingStory,
   webhookProgressStory,
   webhookSecretsStory,
+  // `activity` asks the modules that deliver.
+  fateStory,
   // `webhooks` makes `subscriptions` disable a webhook.
   webhookGoneStory,
 ];

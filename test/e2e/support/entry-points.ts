@@ -21,7 +21,7 @@ const BUSY = /\.(?:UNAVAILABLE|REQUEST_TIMED_OUT|DEADLINE_PASSED)$/;
 const untilJudged = (ask: () => Promise<string | undefined>): Promise<string | undefined> =>
   eventually(ask, (code) => !BUSY.test(code ?? ''));
 
-const EXAMPLES = { type: 'asked', version: '1', partition: '0', offset: '0', deadLetterId: '1' };
+const EXAMPLES = { type: 'asked', version: '1', partition: '0', offset: '0', deadLetterId: '1', messageId: `msg_${'a'.repeat(26)}` };
 
 function pathOf(method: string, template: string, target: Target): string {
   const { topic, webhook, stream, queue, operation, job, spareJob } = target;

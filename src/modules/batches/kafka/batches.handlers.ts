@@ -6,6 +6,7 @@ import { OperationStore } from '../../../delivery/persistence/operation.store.js
 import {
   flushBatches,
   getBatchOperation,
+  getBatchStandings,
   getBatchStats,
   listBatchGaps,
   listFiles,
@@ -21,6 +22,7 @@ import type {
   SeekRequest,
 } from '../../../kafka/contracts/delivery-requests.js';
 import type { OperationState, SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
+import type { Standings, StandingsRequest } from '../../../kafka/contracts/event-standing.js';
 import {
   subscriptionDeleted,
   type SubscriptionLifecycle,
@@ -34,6 +36,7 @@ import { BatchOperationNotFound } from '../domain/writer.errors.js';
 import { FileStore } from '../persistence/file.store.js';
 import { forgetSubscription } from '../persistence/subscription-rows.js';
 import { FlushBatches } from '../use-cases/flush-batches.js';
+import { GetBatchStandings } from '../use-cases/get-batch-standings.js';
 import { GetBatchStats } from '../use-cases/get-batch-stats.js';
 import { SeekBatches } from '../use-cases/seek-batches.js';
 
@@ -41,6 +44,7 @@ import { SeekBatches } from '../use-cases/seek-batches.js';
 @Controller()
 export class BatchesHandlers {
   constructor(
+    private readonly standingsUseCase: GetBatchStandings,
     private readonly statsUseCase: GetBatchStats,
     private readonly seekUseCase: SeekBatches,
     private readonly flushUseCase: FlushBatches,
@@ -65,6 +69,11 @@ export class BatchesHandlers {
   @HandlesRequest(listFiles)
   async files(@Payload() request: PageRequest): Promise<FilePage> {
     return this.fileStore.page(request);
+  }
+
+  @HandlesRequest(getBatchStandings)
+  async standings(@Payload() request: StandingsRequest): Promise<Standings> {
+    return this.standingsUseCase.execute(request);
   }
 
   @HandlesRequest(listBatchGaps)

@@ -13,9 +13,11 @@ import type {
   SeekRequest,
 } from '../../../kafka/contracts/delivery-requests.js';
 import type { OperationState, SeekReply } from '../../../kafka/contracts/delivery-shapes.js';
+import type { Standings, StandingsRequest } from '../../../kafka/contracts/event-standing.js';
 import {
   commitCursor,
   getStreamOperation,
+  getStreamStandings,
   getStreamStats,
   listStreamGaps,
   seekStream,
@@ -30,6 +32,7 @@ import { MessageContext } from '../../../kafka/transport/server/message-context.
 import { StreamOperationNotFound } from '../domain/streams.errors.js';
 import { PositionStore } from '../persistence/position.store.js';
 import { CommitCursor } from '../use-cases/commit-cursor.js';
+import { GetStreamStandings } from '../use-cases/get-stream-standings.js';
 import { GetStreamStats } from '../use-cases/get-stream-stats.js';
 import { SeekStream } from '../use-cases/seek-stream.js';
 
@@ -38,6 +41,7 @@ import { SeekStream } from '../use-cases/seek-stream.js';
 export class StreamsHandlers {
   constructor(
     private readonly commitUseCase: CommitCursor,
+    private readonly standingsUseCase: GetStreamStandings,
     private readonly statsUseCase: GetStreamStats,
     private readonly seekUseCase: SeekStream,
     private readonly gapList: GapList,
@@ -56,6 +60,11 @@ export class StreamsHandlers {
   @HandlesRequest(getStreamStats)
   async stats(@Payload() request: AboutSubscription): Promise<StreamStats> {
     return this.statsUseCase.execute(request.subscriptionUid);
+  }
+
+  @HandlesRequest(getStreamStandings)
+  async standings(@Payload() request: StandingsRequest): Promise<Standings> {
+    return this.standingsUseCase.execute(request);
   }
 
   @HandlesRequest(listStreamGaps)

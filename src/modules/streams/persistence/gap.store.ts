@@ -100,6 +100,8 @@ async function resetPosition(manager: EntityManager, met: MetGap): Promise<void>
      VALUES ($1, $2, $3, LEAST($4::bigint, $5::bigint), $6, $7)
      ON CONFLICT (subscription_uid, partition) DO UPDATE
      SET topic_id = excluded.topic_id, epoch = excluded.epoch, updated_at = clock_timestamp(),
+       sought_offset = CASE WHEN positions.sought_offset > $4::bigint
+         THEN $4::bigint ELSE positions.sought_offset END,
        next_offset = CASE WHEN positions.topic_id = excluded.topic_id
          THEN LEAST(positions.next_offset, $4::bigint) ELSE $4::bigint END`,
     [

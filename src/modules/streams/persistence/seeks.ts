@@ -24,12 +24,12 @@ export async function movePositions(
        RETURNING partition, epoch
      )
      INSERT INTO positions
-       (subscription_uid, partition, topic_id, next_offset, filter_revision, epoch)
-     SELECT $1, partition, $4, "offset", $5, epoch FROM sought JOIN raised USING (partition)
+       (subscription_uid, partition, topic_id, next_offset, filter_revision, epoch, sought_offset)
+     SELECT $1, partition, $4, "offset", $5, epoch, "offset" FROM sought JOIN raised USING (partition)
      ON CONFLICT (subscription_uid, partition) DO UPDATE
      SET topic_id = excluded.topic_id, next_offset = excluded.next_offset,
        filter_revision = excluded.filter_revision, epoch = excluded.epoch,
-       updated_at = clock_timestamp()`,
+       sought_offset = excluded.sought_offset, updated_at = clock_timestamp()`,
     [
       subscriptionUid,
       Object.keys(offsets).map(Number),

@@ -8,7 +8,7 @@ import { applicationHeaders } from '../../../events/record-headers.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '../../../kafka/log/event-log.js';
 import type { EventPlace } from '../../../events/event-envelope.js';
 import { encodeLook } from '../domain/look-cursor.js';
-import { BoundedScan, peekUntil, type UnreadablePart } from '../reading/bounded-scan.js';
+import { BoundedScan, peekUntil, type UnreadablePart } from '../../../kafka/log/bounded-scan.js';
 import { LookStart, type LookedTopic, type LookWhere } from '../reading/look-start.js';
 
 /** Limits of one query: a rare filter causes several small requests instead of a huge one. */

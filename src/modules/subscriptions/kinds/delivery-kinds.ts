@@ -36,7 +36,7 @@ import { UnsupportedByKind } from '../domain/subscription.errors.js';
 export type SubscriptionStats = StreamStats | QueueStats | DeliveryStats | BatchStats;
 
 /** The requests that modules handle about their subscriptions. */
-interface KindRequests extends Omit<DeliveryRequests, 'stats'> {
+interface KindRequests extends Omit<DeliveryRequests, 'stats' | 'standings'> {
   readonly stats: RequestContract<AboutSubscription, SubscriptionStats>;
   readonly test: typeof testWebhook;
   readonly files: typeof listFiles;

@@ -1,6 +1,5 @@
-import type { EventLog, LogRecord, PartitionReader } from '../../../kafka/log/event-log.js';
-import { LogOffsetOutOfRange, LogUnreadable } from '../../../kafka/log/log.errors.js';
-import type { Stretch } from '../domain/topic-range.js';
+import type { EventLog, LogRecord, PartitionReader } from './event-log.js';
+import { LogOffsetOutOfRange, LogUnreadable } from './log.errors.js';
 
 const SLICE_BYTES = 256 * 1024;
 const SLICE_WAIT_MS = 1_000;
@@ -27,7 +26,7 @@ export class BoundedScan {
   constructor(
     private readonly log: EventLog,
     private readonly topic: { readonly name: string; readonly id: string },
-    private readonly stretch: Stretch,
+    private readonly stretch: Readonly<Record<'partition' | 'from' | 'to', number>>,
   ) {
     this.position = stretch.from;
     this.sliceEnd = stretch.from;

@@ -1,0 +1,54 @@
+import { laneStanding, type EventException, type LaneStandingRow } from './lane-standing.js';
+import { place, subscriptionState } from './testing/subscription-state.js';
+
+const push = { schedule: { pausesMs: [1_000], jitter: 0 } };
+const pull = { ...push, leaseMs: 1_000 };
+const until = new Date(1_000).toISOString();
+
+const lane = (more: Partial<LaneStandingRow['lane']> = {}) => ({
+  lane: { offset: 11, reason: null, filterRevision: 1, soughtOffset: null, hasSettled: false, ...more },
+});
+const exception = (more: Partial<EventException>) => ({
+  exceptions: [{ id: '7', state: 'retry' as const, attempts: 0, due: 1_000, pause: null, error: null, isSetAside: false, isLeased: false, waitsForOffset: null, ...more }],
+});
+const standing = (row: Partial<LaneStandingRow>, policy = push, subscription = subscriptionState()) =>
+  laneStanding(
+    { subscription, policy, place, now: 500 },
+    { uid: 'uid', gapReason: null, truncatedAt: null, requestedSeek: null, exceptions: [], ...lane(), ...row },
+  );
+
+describe('the standing of an event in a lane', () => {
+  it.each<[string, Partial<LaneStandingRow>, object]>([
+    ['without a lane', { lane: null }, { state: 'pending' }],
+    ['at the floor', lane({ offset: 10 }), { state: 'pending' }],
+    ['below the floor', {}, { state: 'passed', beforeSeek: false }],
+    ['settled beyond the floor', lane({ offset: 3, hasSettled: true }), { state: 'passed' }],
+    ['behind a breaker', lane({ offset: 3, reason: 'breaker' }), { heldBy: 'breaker' }],
+    ['before a seek', lane({ soughtOffset: 11 }), { state: 'passed', beforeSeek: true }],
+    ['after a requested seek', { requestedSeek: 10 }, { state: 'pending' }],
+    ['in a gap', { gapReason: 'expired' }, { state: 'gap' }],
+    ['in a slow first attempt', exception({}), { state: 'due' }],
+    ['after a failure', exception({ attempts: 1 }), { state: 'retrying', until }],
+    ['as a dead letter', exception({ state: 'dead' }), { state: 'dead-letter' }],
+    ['replayed after it died', { ...lane({ offset: 3 }), ...exception({ state: 'dead', isSetAside: true }) }, { state: 'pending', deadLetterId: '7' }],
+  ])('%s', (_, row, expected) => {
+    expect(standing(row)).toMatchObject(expected);
+  });
+
+  it("distinguishes a queue's leases, delays and ready messages", () => {
+    expect(standing(exception({ isLeased: true }), pull)).toEqual({ state: 'leased', until });
+    expect(standing(exception({}), pull)).toEqual({ state: 'delayed', until });
+    expect(standing(exception({ due: 400 }), pull)).toEqual({ state: 'due' });
+  });
+
+  it('is pending before the start only after a seek', () => {
+    const late = subscriptionState({ start: { 0: 20 } });
+    expect(standing(lane({ offset: 3 }), push, late).state).toBe('passed');
+    expect(standing(lane({ offset: 3, soughtOffset: 0 }), push, late).state).toBe('pending');
+  });
+
+  it('is pending while a newer filter has yet to judge it', () => {
+    const filters = [1, 2].map((number) => ({ number, from: { 0: number }, filter: null }));
+    expect(standing({}, push, subscriptionState({ filters })).state).toBe('pending');
+  });
+});

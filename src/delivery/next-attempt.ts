@@ -1,0 +1,28 @@
+import type { StoredException } from './core/checkpoint.js';
+import { dueUnder, type RetrySchedule } from './core/retry-schedule.js';
+
+/** The columns of an exception that determine its next attempt. */
+export type ScheduledException = Pick<StoredException, 'state' | 'attempts' | 'due' | 'pause'>;
+
+/** The part of a subscription's policy that determines it. */
+export interface SchedulingPolicy {
+  readonly schedule: RetrySchedule;
+  readonly leaseMs?: number;
+}
+
+/**
+ * The time of an exception's next attempt, RFC 3339; null: none is scheduled. An event that never
+ * failed is being sent. Its due time is for another owner.
+ */
+export function nextAttemptOf(
+  policy: SchedulingPolicy,
+  { state, attempts, due, pause }: ScheduledException,
+): string | null {
+  if (state !== 'retry' || due === null) return null;
+  // Where workers ask for events, the stored time is final.
+  if ('leaseMs' in policy) return new Date(due).toISOString();
+  // The failure of a batch starts a pause, but uses up no attempt.
+  if (attempts === 0) return pause === null ? null : new Date(due).toISOString();
+  const at = pause === null ? due : dueUnder(policy.schedule, attempts, { ...pause, due });
+  return new Date(at).toISOString();
+}

@@ -1,0 +1,78 @@
+import { defineRequest } from './contract.js';
+import type { AttemptFault, ChosenEvent, GapReason } from './delivery-shapes.js';
+import type { ModuleName } from './module-names.js';
+import { replyWith } from './request-schemas.js';
+
+/** States that an exception proves for this very event. docs/fate.md explains them. */
+export const exceptionStandings = ['due', 'retrying', 'delayed', 'parked', 'leased', 'dead-letter'] as const;
+
+/** States that follow from the event's offset. They apply only if the event matches. */
+export const offsetStandings = ['pending', 'committed', 'written', 'gap', 'passed'] as const;
+
+/** What keeps an active subscription from delivering. */
+export const holds = ['breaker', 'backlog', 'no-reader', 'destination'] as const;
+
+/** What a module that delivers has stored about one event and one subscription. */
+export interface EventStanding {
+  readonly state: (typeof exceptionStandings | typeof offsetStandings)[number];
+  /** When the retry or delay is due, the lease ends, or the open file closes at the latest. */
+  readonly until?: string;
+  readonly heldBy?: (typeof holds)[number];
+  /** For `passed`: the newest seek or purge has put the subscription after the event. */
+  readonly beforeSeek?: boolean;
+  /** The error of the last failed attempt, or that of the destination. */
+  readonly error?: Omit<AttemptFault, 'answer'>;
+  /** A dead letter from before a seek can exist in any state. */
+  readonly deadLetterId?: string;
+  /** For `parked`: the earlier event of its key, in the same partition. */
+  readonly waitsForOffset?: number;
+  readonly file?: { readonly url: string; readonly writtenAt: string };
+  readonly gapReason?: GapReason;
+  /** When the log was found truncated at or before the offset. Earlier attempts sent other events. */
+  readonly truncatedAt?: string;
+}
+
+/** The place of an event in one incarnation of its topic. */
+export interface StandingPlace extends ChosenEvent {
+  readonly topic: string;
+  readonly topicId: string;
+}
+
+/** Asks about one event for several subscriptions. */
+export interface StandingsRequest extends StandingPlace {
+  readonly subscriptionUids: readonly string[];
+}
+
+/** Standings by uid. Subscriptions that the module does not know are missing. */
+export interface Standings {
+  readonly standings: Readonly<Record<string, EventStanding>>;
+}
+
+/** The most subscriptions in one request. Their standings must fit into one record. */
+export const MAX_STANDINGS = 100;
+
+const string = { type: 'string' } as const;
+const position = { type: 'integer', minimum: 0 } as const;
+
+/** The request for an event's standings. Its timeout is short, because a fate can do without it. */
+export const standingsRequest = (owner: ModuleName, kind: string) =>
+  defineRequest<StandingsRequest, Standings>({
+    name: `${owner}.standings.get.v1`,
+    owner,
+    access: 'internal',
+    description: `Where one event stands in several ${kind} subscriptions.`,
+    schema: {
+      type: 'object',
+      required: ['topic', 'topicId', 'partition', 'offset', 'subscriptionUids'],
+      additionalProperties: false,
+      properties: {
+        topic: string,
+        topicId: string,
+        partition: position,
+        offset: position,
+        subscriptionUids: { type: 'array', maxItems: MAX_STANDINGS, items: string },
+      },
+    },
+    replySchema: replyWith({ standings: { type: 'object' } }),
+    timeoutMs: 2_000,
+  });

@@ -1,0 +1,56 @@
+import * as fc from 'fast-check';
+
+import { anyFilter, filteredEvent } from '../../../../../test/support/filter-arbitraries.js';
+import { SubscriptionMatcher } from '../../../../delivery/subscription-matcher.js';
+import { place, subscriptionState } from '../../../../delivery/testing/subscription-state.js';
+import { compileFilter } from '../../../../events/filter/compile-filter.js';
+import { matchPage } from './match-page.js';
+import { explainMatch, matchResultOf, matchResults } from './match.js';
+
+const tenant = fc.constantFrom(undefined, 'acme', 'globex');
+const offsets = fc.record({ 0: fc.integer({ min: 8, max: 12 }) });
+const anyPlaced = fc.tuple(filteredEvent, tenant).map(([event, owner]) => ({ place, event: { ...event, tenant: owner } }));
+const anySubscription = fc
+  .record({
+    id: fc.uuid(),
+    tenant: fc.constantFrom(null, null, 'acme'),
+    kafkaTopicId: fc.constantFrom(place.topicId, 'former'),
+    start: offsets,
+    filters: fc
+      .array(fc.record({ from: offsets, filter: fc.option(anyFilter) }), { minLength: 1, maxLength: 3 })
+      .map((all) => all.map((each, index) => ({ ...each, number: index + 1 }))),
+  })
+  .map(subscriptionState);
+
+describe('the matches of a fate', () => {
+  it('agree with delivery, and name the revision that decides', () => {
+    fc.assert(
+      fc.property(anySubscription, anyPlaced, (subscription, placed) => {
+        const { event } = placed;
+        const { result, filter } = explainMatch(subscription, placed, true);
+        const matches = new SubscriptionMatcher(subscription).matches(place.topicId, { ...place, event });
+        expect(result === 'matched' || result === 'before-start').toBe(matches);
+        const named = filter && subscription.filters[filter.revision - 1]!.filter;
+        expect(compileFilter(named)(event)).toBe(result !== 'filtered');
+      }),
+    );
+  });
+
+  it('list each subscription once over all pages, matching ones first', () => {
+    const several = fc.uniqueArray(anySubscription, { selector: ({ id }) => id });
+    fc.assert(
+      fc.property(several, anyPlaced, fc.integer({ min: 1, max: 4 }), (all, placed, limit) => {
+        let page = matchPage(all, placed, { limit });
+        const listed = [...page.data];
+        while (page.nextCursor !== null) {
+          page = matchPage(all, placed, { limit, cursor: page.nextCursor });
+          listed.push(...page.data);
+        }
+        expect(listed.map(({ id }) => id).sort()).toEqual(all.map(({ id }) => id).sort());
+        const ranks = listed.map((each) => matchResults.indexOf(matchResultOf(each, placed)));
+        expect(ranks).toEqual([...ranks].sort());
+        expect(page.totals.matched).toBe(ranks.filter((rank) => rank === 0).length);
+      }),
+    );
+  });
+});

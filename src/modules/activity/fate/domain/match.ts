@@ -1,0 +1,68 @@
+import { startOffsetOf } from '../../../../delivery/standings.js';
+import { SubscriptionMatcher } from '../../../../delivery/subscription-matcher.js';
+import type { CloudEvent } from '../../../../events/cloud-event.js';
+import { explainFilter, type Clause } from '../../../../events/filter/explain-filter.js';
+import type { StandingPlace } from '../../../../kafka/contracts/event-standing.js';
+import type { SubscriptionState } from '../../../../kafka/contracts/subscriptions.contracts.js';
+
+const MAX_CLAUSES = 10;
+
+/** Whether a subscription wants an event, in the order of a fate's list. */
+export const matchResults = ['matched', 'unknown', 'before-start', 'filtered', 'other-tenant'] as const;
+export type MatchResult = (typeof matchResults)[number];
+
+/** An event and its place. */
+export interface PlacedEvent {
+  readonly place: StandingPlace;
+  /** Null: the log no longer has it. */
+  readonly event: CloudEvent | null;
+}
+
+/** Why a subscription wants an event, or does not. */
+export interface Match {
+  readonly result: MatchResult;
+  readonly startOffset: number;
+  /** Null: no filter has judged the event. */
+  readonly filter: {
+    readonly revision: number;
+    readonly isCurrent: boolean;
+    readonly clauses: readonly (Omit<Clause, 'found'> & Partial<Clause>)[];
+    readonly moreClauses: number;
+  } | null;
+}
+
+/** Each fate judges all subscriptions of a topic, so their compiled filters are kept. */
+const matchers = new WeakMap<SubscriptionState, SubscriptionMatcher>();
+
+function matcherOf(subscription: SubscriptionState): SubscriptionMatcher {
+  const matcher = matchers.get(subscription) ?? new SubscriptionMatcher(subscription);
+  matchers.set(subscription, matcher);
+  return matcher;
+}
+
+/** Judges an event as delivery does. An event `before-start` would match after a seek. */
+export function matchResultOf(subscription: SubscriptionState, { place, event }: PlacedEvent): MatchResult {
+  const { topicId, partition, offset } = place;
+  const { tenant } = subscription;
+  if (event === null) return 'unknown';
+  if (!matcherOf(subscription).matches(topicId, { partition, offset, event }))
+    return tenant !== null && tenant !== event.tenant ? 'other-tenant' : 'filtered';
+  return offset < startOffsetOf(subscription, place) ? 'before-start' : 'matched';
+}
+
+/** Explains `matchResultOf`. @param showsValues whether the caller may read the event's content */
+export function explainMatch(subscription: SubscriptionState, placed: PlacedEvent, showsValues: boolean): Match {
+  const { place, event } = placed;
+  const result = matchResultOf(subscription, placed);
+  const match = { result, startOffset: startOffsetOf(subscription, place), filter: null };
+  const revision = matcherOf(subscription).revisionFor(place.topicId, place);
+  if (event === null || result === 'other-tenant' || revision?.filter == null) return match;
+  const { clauses, moreClauses } = explainFilter(revision.filter, event, MAX_CLAUSES);
+  const filter = {
+    revision: revision.number,
+    isCurrent: revision === subscription.filters.at(-1),
+    clauses: showsValues ? clauses : clauses.map((clause) => ({ ...clause, found: undefined })),
+    moreClauses,
+  };
+  return { ...match, filter };
+}

@@ -1,0 +1,74 @@
+import { exceptionStandings, offsetStandings, type EventStanding } from '../../../../kafka/contracts/event-standing.js';
+import type { SubscriptionKind, SubscriptionState } from '../../../../kafka/contracts/subscriptions.contracts.js';
+import type { MatchResult } from './match.js';
+
+/** What has become of an event in a subscription. docs/fate.md explains each state. */
+export const fateStates = ['delivered', ...exceptionStandings, ...offsetStandings, 'not-matched', 'unavailable'] as const;
+export type FateState = (typeof fateStates)[number];
+
+/** What must happen next. `resume`, `enable` and `redrive` are up to a user. */
+export const nextSteps = ['attempt', 'lease', 'read', 'file', 'lease-end', 'earlier-event', 'probe', 'resume', 'enable', 'redrive'] as const;
+type NextStep = (typeof nextSteps)[number];
+
+/** An event's present state in a subscription, and its next step. */
+export interface Outcome extends Omit<EventStanding, 'state' | 'until' | 'truncatedAt'> {
+  readonly state: FateState;
+  /** Null: nothing more happens, or that is not known. */
+  readonly next: { readonly step: NextStep; readonly at: string | null } | null;
+}
+
+/** All that is known about an event and a subscription. */
+export interface Evidence {
+  readonly subscription: Pick<SubscriptionState, 'kind' | 'status'>;
+  readonly match: MatchResult;
+  /** Undefined: the module that delivers has not replied. */
+  readonly standing: EventStanding | undefined;
+  /** Whether the attempt log has a success of this event. */
+  readonly succeeded: boolean;
+}
+
+const hasException = ({ state }: EventStanding): boolean => exceptionStandings.some((each) => each === state);
+
+function stateOf({ match, standing, succeeded }: Evidence): FateState {
+  // A resend ignores the filter, so exceptions and successes count without a match.
+  if (standing !== undefined && hasException(standing)) return standing.state;
+  if (match === 'filtered' || match === 'other-tenant') return succeeded ? 'delivered' : 'not-matched';
+  if (standing === undefined) return 'unavailable';
+  const { state } = standing;
+  if (succeeded && (state === 'passed' || state === 'gap')) return 'delivered';
+  if (match === 'before-start' && state === 'passed' && !standing.beforeSeek) return 'not-matched';
+  // A commit or a file also covers the offsets of events that did not match.
+  if (match === 'unknown' && (state === 'committed' || state === 'written')) return 'passed';
+  return state;
+}
+
+const usualSteps: Readonly<Record<SubscriptionKind, NextStep>> = {
+  webhook: 'attempt',
+  queue: 'lease',
+  stream: 'read',
+  batch: 'file',
+};
+
+const waitingStates: ReadonlySet<FateState> = new Set(['pending', ...exceptionStandings]);
+
+function nextOf({ subscription: { kind, status }, match }: Evidence, { state, until, heldBy }: EventStanding): Outcome['next'] {
+  if (!waitingStates.has(state) || status === 'broken') return null;
+  if (state === 'pending' && match === 'unknown') return null;
+  if (state === 'dead-letter') return { step: 'redrive', at: null };
+  // A lease goes on during a pause.
+  if (state === 'leased') return { step: 'lease-end', at: until ?? null };
+  if (status !== 'active') return { step: status === 'paused' ? 'resume' : 'enable', at: null };
+  if (state === 'parked') return { step: 'earlier-event', at: null };
+  if (heldBy === 'breaker') return { step: 'probe', at: null };
+  return { step: usualSteps[kind], at: until ?? null };
+}
+
+/** Combines the evidence. Only a recorded success makes an event `delivered`. */
+export function outcomeOf(evidence: Evidence): Outcome {
+  const { standing } = evidence;
+  const state = stateOf(evidence);
+  if (standing === undefined || state !== standing.state)
+    return { state, next: null, deadLetterId: standing?.deadLetterId };
+  const { until: _until, truncatedAt: _truncatedAt, ...facts } = standing;
+  return { ...facts, next: nextOf(evidence, standing) };
+}

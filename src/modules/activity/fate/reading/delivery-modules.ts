@@ -1,0 +1,46 @@
+import { Injectable, Logger } from '@nestjs/common';
+
+import { MillraceError } from '../../../../common/errors/millrace-error.js';
+import { groupBy } from '../../../../common/group-by.js';
+import { getBatchStandings } from '../../../../kafka/contracts/batches.contracts.js';
+import type { StandingPlace, Standings } from '../../../../kafka/contracts/event-standing.js';
+import { queueRequests } from '../../../../kafka/contracts/queues.contracts.js';
+import { getStreamStandings } from '../../../../kafka/contracts/streams.contracts.js';
+import { subscriptionKinds, type SubscriptionKind, type SubscriptionState } from '../../../../kafka/contracts/subscriptions.contracts.js';
+import { webhookRequests } from '../../../../kafka/contracts/webhooks.contracts.js';
+import { InjectRequestClient } from '../../../../kafka/transport/client/inject-request-client.decorator.js';
+import type { RequestClient } from '../../../../kafka/transport/client/request-client.js';
+
+const requestsByKind = {
+  stream: getStreamStandings,
+  queue: queueRequests.standings,
+  webhook: webhookRequests.standings,
+  batch: getBatchStandings,
+} satisfies Record<SubscriptionKind, unknown>;
+
+/** Asks the modules that deliver where an event stands. */
+@Injectable()
+export class DeliveryModules {
+  private readonly logger = new Logger(DeliveryModules.name);
+
+  constructor(@InjectRequestClient('activity') private readonly client: RequestClient) {}
+
+  /** Sends one request per kind, all at once. The result lacks the kinds that fail to reply. */
+  async standings(place: StandingPlace, subscriptions: readonly SubscriptionState[]): Promise<Standings['standings']> {
+    const byKind = groupBy(subscriptions, ({ kind }) => kind);
+    const replies = await Promise.all(subscriptionKinds.map((kind) => this.ask(kind, place, byKind.get(kind) ?? [])));
+    return Object.fromEntries(replies.flatMap(({ standings }) => Object.entries(standings)));
+  }
+
+  private async ask(kind: SubscriptionKind, place: StandingPlace, subscriptions: readonly SubscriptionState[]): Promise<Standings> {
+    if (subscriptions.length === 0) return { standings: {} };
+    const subscriptionUids = subscriptions.map(({ uid }) => uid);
+    try {
+      return await this.client.request(requestsByKind[kind], { ...place, subscriptionUids });
+    } catch (error) {
+      if (!(error instanceof MillraceError)) throw error;
+      this.logger.warn(`A fate lacks its ${kind} subscriptions: ${error.message}`);
+      return { standings: {} };
+    }
+  }
+}

@@ -1,0 +1,25 @@
+import { Injectable } from '@nestjs/common';
+
+import { standingsOf } from '../../../delivery/standings.js';
+import type { Standings, StandingsRequest } from '../../../kafka/contracts/event-standing.js';
+import { subscriptionsState, type SubscriptionState } from '../../../kafka/contracts/subscriptions.contracts.js';
+import { InjectStateTable } from '../../../kafka/transport/state/inject-state-table.decorator.js';
+import type { StateTable } from '../../../kafka/transport/state/state-table.js';
+import { batchStanding } from '../domain/batch-standing.js';
+import { BatchStandingStore } from '../persistence/standing.store.js';
+import type { BatchSubscription } from '../writing/writer-ports.js';
+
+/** Returns where one event stands in several batch subscriptions. */
+@Injectable()
+export class GetBatchStandings {
+  constructor(
+    @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
+    private readonly store: BatchStandingStore,
+  ) {}
+
+  /** @throws DatabaseUnavailable */
+  async execute(request: StandingsRequest): Promise<Standings> {
+    const rows = await this.store.read(request);
+    return standingsOf(this.table, rows, (subscription, row) => batchStanding(subscription as BatchSubscription, request, row));
+  }
+}

@@ -1,0 +1,137 @@
+import { Client } from 'pg';
+
+import { MillraceClient, uniqueName } from '../support/client.js';
+import { eventually } from '../support/eventually.js';
+import { expire } from '../support/expire.js';
+import { fateOf, reachesFate } from '../support/fate.js';
+import { startInstallation } from '../support/installation.js';
+import { failing, labels } from '../support/labelled-receiver.js';
+import { S3StandIn } from '../support/s3-stand-in.js';
+import { QueueWorker } from './support/queue-worker.js';
+import { publishLabels, webhooksOf } from './support/webhooks.js';
+
+describe("the states of an event's fate", () => {
+  let millrace: MillraceClient;
+  let topic: string;
+  const subscribe = webhooksOf(() => millrace);
+  const publish = (...events: string[]) => publishLabels(millrace, topic, ...events);
+  const reaches = (offset: number, id: string, expected: object) =>
+    reachesFate(millrace, { topic, partition: 0, offset }, id, expected);
+  const post = (path: string, json: object = {}) => millrace.must('POST', path, { json });
+  const retry = { scheduleSeconds: [3_600], jitter: 0 };
+
+  async function withDatabase(work: (database: Client) => Promise<unknown>): Promise<void> {
+    const database = new Client({ connectionString: millrace.installation.databaseUrl });
+    await database.connect();
+    await work(database).finally(() => database.end());
+  }
+
+  beforeAll(async () => {
+    millrace = new MillraceClient(await startInstallation('together'));
+  });
+  beforeEach(async () => {
+    topic = await millrace.createTopic({ partitions: 1 });
+  });
+  afterAll(() => millrace.installation.stop());
+
+  it('shows a retry with its time, and the event that waits behind it', async () => {
+    const hook = await subscribe(topic, { ordering: 'key', retry });
+    hook.respond(() => ({ status: 500, body: 'out of stock' }));
+    await publish('k1', 'k2');
+    const { next } = await reaches(0, hook.id, {
+      state: 'retrying',
+      attempts: [{ responseStatus: 500, error: { answer: 'out of stock' } }],
+    });
+    expect(next).toEqual({ step: 'attempt', at: (await hook.waiting()).data[0]!.nextAttemptAt });
+    await reaches(1, hook.id, { state: 'parked', waitsForOffset: 0 });
+  });
+
+  it('names a dead letter, also after a replay, and takes its deletion for no delivery', async () => {
+    const hook = await subscribe(topic, { retry: { scheduleSeconds: [] } });
+    hook.respond(failing('a1', 'b1'));
+    await publish('a1', 'b1');
+    const dead = await hook.waitForDeadLetters(2);
+    const [first, second] = [0, 1].map((at) => dead.find(({ offset }) => offset === at)!.id);
+    await reaches(0, hook.id, { state: 'dead-letter', deadLetterId: first, next: { step: 'redrive' } });
+    await millrace.must('DELETE', `${hook.path}/dead-letters/${first}`);
+    await reaches(0, hook.id, { state: 'passed', attempts: [{ status: 'dead-lettered' }] });
+    hook.respond(failing());
+    await post(`${hook.path}/seek`, { to: { offsets: { 0: 1 } } });
+    await reaches(1, hook.id, { state: 'delivered', deadLetterId: second });
+  });
+
+  it('shows an open breaker', async () => {
+    const hook = await subscribe(topic, { retry, maxInFlight: 1 });
+    hook.respond(() => ({ status: 500 }));
+    await publish(...labels('k', 40));
+    await reaches(30, hook.id, { heldBy: 'breaker', next: { step: 'probe' } });
+  });
+
+  it('shows that a resend overrides the filter, and a seek the start', async () => {
+    const filtered = await subscribe(topic, {}, { filter: { not: { exact: { id: 'k2' } } } });
+    await publish('k1', 'k2', 'k3');
+    const late = await subscribe(topic);
+    for (const offset of [0, 2]) await reaches(offset, filtered.id, { state: 'delivered' });
+    for (const { id } of [filtered, late]) await reaches(1, id, { state: 'not-matched' });
+    await filtered.operate('resend', { events: [{ partition: 0, offset: 1 }] });
+    await post(`${late.path}/seek`, { to: 'earliest' });
+    await reaches(1, filtered.id, { state: 'delivered', match: { result: 'filtered' } });
+    await reaches(1, late.id, { state: 'delivered', match: { result: 'before-start' } });
+  });
+
+  it('shows a lease, a nack and a delay, and takes a purge for no delivery', async () => {
+    const worker = new QueueWorker(millrace, await millrace.createQueue(topic));
+    const delayed = await millrace.createQueue(topic, { queue: { delaySeconds: 600 } });
+    await publish('k1');
+    const messages = await worker.lease(1);
+    await reaches(0, worker.id, { state: 'leased', next: { step: 'lease-end', at: expect.any(String) } });
+    await worker.report('nack', messages, { delaySeconds: 600 });
+    await reaches(0, worker.id, { state: 'retrying', next: { step: 'lease' } });
+    await reaches(0, delayed, { state: 'delayed' });
+    await worker.post('purge');
+    await reaches(0, worker.id, { state: 'passed', beforeSeek: true, deliveredAt: null });
+  });
+
+  it('shows the gap of an event that expired', async () => {
+    const stream = await millrace.createStream(topic);
+    await publish('k1', 'k2');
+    await expire(topic, 1);
+    await millrace.must('GET', `/v1/streams/${stream}/events?waitSeconds=20`);
+    await reaches(0, stream, { state: 'gap', gapReason: 'expired', match: { result: 'unknown' } });
+  });
+
+  it('shows when a file closes, and distrusts it after a truncation', async () => {
+    const s3 = await S3StandIn.start();
+    const id = uniqueName('batch');
+    const batch = { maxSeconds: 3_600, files: { url: 's3://lake', s3: s3.settings, partitionBy: 'none' } };
+    try {
+      const { uid } = await post('/v1/subscriptions', { id, topic, kind: 'batch', batch });
+      await publish('k1');
+      await reaches(0, id, { state: 'pending', next: { step: 'file', at: expect.any(String) } });
+      await post(`/v1/subscriptions/${id}/flush`);
+      await reaches(0, id, { state: 'written', deliveredAt: expect.any(String) });
+      await withDatabase((database) =>
+        database.query(
+          `INSERT INTO batches.gaps (subscription_uid, topic, partition, topic_id, reason, from_offset, to_offset)
+           SELECT $1, $2, 0, progress->'place'->>'topicId', 'truncated', 0, 1
+           FROM batches.partitions WHERE subscription_uid = $1`,
+          [uid, topic],
+        ),
+      );
+      await reaches(0, id, { state: 'passed', attempts: [] });
+    } finally {
+      await s3.stop();
+    }
+  });
+
+  it('lacks only the subscriptions of a module that does not reply', async () => {
+    await millrace.createQueue(topic);
+    await millrace.createStream(topic);
+    const [event] = await publish('k1');
+    await withDatabase(async (database) => {
+      await database.query('BEGIN; LOCK TABLE streams.positions');
+      const { data } = await eventually(() => fateOf(millrace, event!), (fate) => fate.data[0]?.state === 'pending');
+      expect(data[1]).toMatchObject({ match: { result: 'matched' }, state: 'unavailable' });
+    });
+  });
+});

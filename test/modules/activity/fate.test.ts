@@ -1,0 +1,148 @@
+import { jest } from '@jest/globals';
+import { Kafka, logLevel, Partitioners } from 'kafkajs';
+
+import { newUid } from '../../../src/common/ids.js';
+import { subscriptionState } from '../../../src/delivery/testing/subscription-state.js';
+import { messageId } from '../../../src/events/message-id.js';
+import type { TopicState } from '../../../src/kafka/contracts/catalog.contracts.js';
+import { subscriptionsState, type SubscriptionState } from '../../../src/kafka/contracts/subscriptions.contracts.js';
+import { LogUnavailable } from '../../../src/kafka/log/log.errors.js';
+import type { FindResult } from '../../../src/modules/activity/fate/use-cases/find-event.js';
+import { expire } from '../../support/expire.js';
+import { fateOf, fatePath } from '../../support/fate.js';
+import { ModuleApp, startModules, testBed } from '../../support/module-app.js';
+
+const producer = new Kafka({ brokers: [process.env['MILLRACE_TEST_KAFKA']!], logLevel: logLevel.NOTHING }).producer({ createPartitioner: Partitioners.DefaultPartitioner });
+let app: ModuleApp;
+let topic: TopicState;
+
+const hoursAgo = (hours: number): Date => new Date(Date.now() - hours * 3_600_000);
+const keyWith = (rights: Parameters<ModuleApp['createKey']>[0]) => app.client.as(app.createKey(rights).key);
+const at = (offset: number) => ({ topic: topic.name, partition: 0, offset });
+
+function store(id: string, { tenant = 'acme', partition = 0, hours = 0 } = {}) {
+  const headers = { ce_specversion: '1.0', ce_id: id, ce_source: '/s', ce_type: 'paid', ce_tenant: tenant };
+  const timestamp = String(hoursAgo(hours).getTime());
+  return producer.send({ topic: topic.name, messages: [{ value: '1', headers, partition, timestamp }] });
+}
+
+beforeAll(async () => {
+  const bed = await testBed();
+  app = new ModuleApp(await startModules(bed, ['activity']), bed);
+  await producer.connect();
+});
+beforeEach(async () => {
+  topic = await app.createTopic({ partitions: 2 });
+});
+afterEach(() => {
+  jest.restoreAllMocks();
+});
+afterAll(async () => {
+  await producer.disconnect();
+  await app.stop();
+  await app.bed.database.drop();
+});
+
+describe("an event's fate, without the modules that deliver", () => {
+  const filters = [
+    { number: 1, from: {}, filter: { exact: { type: 'sent' } } },
+    { number: 2, from: { 0: 1 }, filter: null },
+  ] as SubscriptionState['filters'];
+
+  function subscribe(id: string, tenant: string | null = null): void {
+    const { name, uid: topicUid, kafkaTopicId } = topic;
+    const state = subscriptionState({ uid: newUid(), id, tenant, filters, topic: name, topicUid, kafkaTopicId });
+    app.apply(subscriptionsState, state.uid, state);
+  }
+
+  it('says that nothing matched, by the filter of that offset', async () => {
+    subscribe('changed');
+    await store('a');
+    const clauses = [{ field: 'type', expected: '"sent"', found: '"paid"' }];
+    expect(await fateOf(app.client, at(0))).toMatchObject({
+      totals: { subscriptions: 1, matched: 0, filtered: 1 },
+      data: [{ state: 'not-matched', match: { filter: { revision: 1, isCurrent: false, clauses } } }],
+    });
+    expect(JSON.stringify(await fateOf(keyWith({ scopes: ['manage'] }), at(0)))).not.toContain('paid');
+  });
+
+  it('lists and counts only the subscriptions that a key may see', async () => {
+    for (const tenant of ['acme', 'globex', null]) subscribe(tenant ?? 'operator', tenant);
+    await store('a');
+    expect(await fateOf(app.client, at(0), '?match=other-tenant')).toMatchObject({
+      totals: { subscriptions: 3 },
+      data: [{ subscription: { id: 'globex' } }],
+    });
+    for (const rights of [{ tenant: 'acme' }, { topics: [topic.name], subscriptions: ['acme'] }]) {
+      expect(await fateOf(keyWith(rights), at(0))).toMatchObject({
+        totals: { subscriptions: 1, otherTenant: 0 },
+        data: [{ subscription: { id: 'acme' } }],
+      });
+      expect((await fateOf(keyWith(rights), at(0), '?subscription=globex')).data).toEqual([]);
+    }
+  });
+
+  it("answers a tenant alike for an expired, another tenant's and a future event", async () => {
+    await store('a');
+    await store('b');
+    await expire(topic.name, 1);
+    for (const offset of [0, 1, 2]) {
+      const { body } = await keyWith({ tenant: 'globex' }).call('GET', fatePath(at(offset)));
+      expect(body['code']).toBe('FATE.EVENT_NOT_FOUND');
+    }
+    expect((await fateOf(app.client, at(0))).messageId).toBeNull();
+  });
+
+  it('rejects invalid places and queries', async () => {
+    await store('a');
+    const places = [-1, 0.5, NaN, 1e30].map((offset) => fatePath(at(offset)));
+    const queries = ['?limit=101', '?match=x', '?cursor=x'].map((query) => fatePath(at(0)) + query);
+    for (const path of [...places, ...queries])
+      expect([path, (await app.client.call('GET', path)).status]).toEqual([path, 400]);
+  });
+});
+
+describe('the search by message id', () => {
+  const pathOf = (id: string) => `/v1/events/${messageId(topic.name, '/s', id)}?limit=1`;
+
+  async function search(query = '', client = app.client) {
+    const pages: FindResult[] = [];
+    for (let cursor: string | null = ''; cursor !== null; cursor = pages.at(-1)!.nextCursor)
+      pages.push(await client.must('GET', pathOf('a') + query + (cursor && `&cursor=${cursor}`)));
+    const places = pages.flatMap(({ data }) => data.map(({ partition, offset }) => `${partition}/${offset}`));
+    return { pages, places };
+  }
+
+  it('finds each repeat in the range once, recent periods first', async () => {
+    for (const hours of [30, 3, 3, 0]) await store('a', { hours });
+    await store('b', { partition: 1, hours: -0.5 });
+    await store('a', { partition: 1 });
+    const { pages, places } = await search();
+    expect(places).toEqual(['0/3', '1/1', '0/1', '0/2']);
+    const { from, to } = pages[0]!.searched;
+    expect([pages[0]!.searched.backTo, pages.at(-1)!.searched.backTo]).toEqual([to, from]);
+    expect((await search(`&topic=${topic.name}&to=${hoursAgo(10).toISOString()}`)).places).toEqual(['0/0']);
+  });
+
+  it("finds nothing outside a key's tenant and topics, even with another key's cursor", async () => {
+    for (const tenant of ['acme', 'globex']) await store('a', { tenant });
+    expect((await search('', keyWith({ tenant: 'globex' }))).places).toEqual(['0/1']);
+    const { nextCursor } = (await search()).pages.find(({ data }) => data.length > 0)!;
+    const elsewhere = keyWith({ topics: ['other'] });
+    expect(await elsewhere.must('GET', `${pathOf('a')}&cursor=${nextCursor}`)).toMatchObject({ data: [], searched: { topics: 0 } });
+    expect((await elsewhere.call('GET', `${pathOf('a')}&topic=${topic.name}`)).status).toBe(403);
+    expect((await app.client.call('GET', `${pathOf('b')}&cursor=${nextCursor}`)).status).toBe(400);
+  });
+
+  it('names a topic that Kafka cannot read', async () => {
+    jest.spyOn(app.log.admin, 'offsets').mockRejectedValue(new LogUnavailable('No leader.'));
+    const { pages } = await search(`&topic=${topic.name}`);
+    expect(pages.flatMap(({ searched }) => searched.skippedTopics)).toContain(topic.name);
+  });
+
+  it('rejects invalid ids and ranges', async () => {
+    const queries = ['&from=yesterday', '&from=2999-01-01T00:00:00Z', '&to=1960-01-01T00:00:00Z'];
+    for (const path of ['/v1/events/order-1', ...queries.map((query) => pathOf('a') + query)])
+      expect([path, (await app.client.call('GET', path)).status]).toEqual([path, 400]);
+  });
+});

@@ -1,0 +1,30 @@
+import type { SubscriptionFate } from '../../src/modules/activity/fate/domain/subscription-fate.js';
+import type { Fate } from '../../src/modules/activity/fate/use-cases/get-fate.js';
+import type { MillraceClient, Published } from './client.js';
+import { eventually } from './eventually.js';
+
+type Place = Pick<Published, 'topic' | 'partition' | 'offset'>;
+
+/** The path of an event's fate. */
+export const fatePath = ({ topic, partition, offset }: Place): string =>
+  `/v1/topics/${topic}/events/${partition}/${offset}/fate`;
+
+/** A page of an event's fate. `query` starts with `?`. */
+export const fateOf = (millrace: MillraceClient, place: Place, query = ''): Promise<Fate> =>
+  millrace.must<Fate>('GET', fatePath(place) + query);
+
+/** Waits until an event's fate in one subscription has these properties. */
+export function reachesFate(millrace: MillraceClient, place: Place, id: string, expected: object): Promise<SubscriptionFate> {
+  return eventually(
+    async () => (await fateOf(millrace, place, `?subscription=${id}`)).data[0]!,
+    (fate) => {
+      try {
+        expect(fate).toMatchObject(expected);
+        return true;
+      } catch {
+        // `eventually` reports the last fate.
+        return false;
+      }
+    },
+  );
+}

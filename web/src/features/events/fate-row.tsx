@@ -1,0 +1,55 @@
+import { Link } from '@tanstack/react-router';
+import { Badge } from '../../components';
+import { EventLink } from './event-link';
+import { meaningOf, STATES } from './fate-words';
+import { MatchReason } from './match-reason';
+import type { Fate, Place, SubscriptionFate } from './queries';
+import { ResendButton } from './resend-button';
+import { Steps } from './steps';
+import type { TimeAxis } from './time-axis';
+import { Track } from './track';
+
+function Causes({ row, place }: { row: SubscriptionFate; place: Place }) {
+  const { state, deadLetterId, waitsForOffset, hasEarlierAttempts } = row;
+  const params = { id: row.subscription.id };
+  const event = { partition: String(place.partition), offset: String(place.offset) };
+  return (
+    <>
+      {deadLetterId && <Link to="/subscriptions/$id/dead-letters/$letter" params={{ ...params, letter: deadLetterId }}>Open the dead letter</Link>}
+      {waitsForOffset !== undefined && <EventLink place={{ ...place, offset: waitsForOffset }} subscription={params.id}>Open the earlier event</EventLink>}
+      {state === 'retrying' && <Link to="/subscriptions/$id/waiting" params={params}>Waiting events</Link>}
+      {state === 'gap' && <Link to="/subscriptions/$id/gaps" params={params}>Gaps</Link>}
+      {state === 'written' && <Link to="/subscriptions/$id/files" params={params}>Files</Link>}
+      {hasEarlierAttempts && <Link to="/subscriptions/$id/attempts" params={params} search={event}>Earlier attempts</Link>}
+    </>
+  );
+}
+
+/** What became of the event in one subscription. */
+export function FateRow({ row, fate, place, axis }: { row: SubscriptionFate; fate: Fate; place: Place; axis: TimeAxis }) {
+  const { id, kind, tenant, status } = row.subscription;
+  const [label, tone] = STATES[row.state];
+  return (
+    <li className="fate-row" aria-label={id}>
+      <div className="stack">
+        <div className="row">
+          <h3><Link to="/subscriptions/$id" params={{ id }}>{id}</Link></h3>
+          <Badge tone={tone}>{label}</Badge>
+          <span className="muted small">{[kind, tenant, status !== 'active' && status].filter(Boolean).join(' · ')}</span>
+        </div>
+        <MatchReason row={row} />
+        <div className="row small">
+          <Causes row={row} place={place} />
+          <ResendButton row={row} place={place} />
+        </div>
+      </div>
+      <div className="stack">
+        <Track row={row} axis={axis} />
+        <p className="small">{meaningOf(row, fate)}</p>
+        {row.error && row.attempts.length === 0 && <p className="small">{row.error.message}</p>}
+        <Steps row={row} />
+        {row.file && <code>{row.file.url}</code>}
+      </div>
+    </li>
+  );
+}

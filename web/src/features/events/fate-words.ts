@@ -1,0 +1,74 @@
+import type { Tone } from '../../components';
+import { formatCount, plural } from '../../lib/format';
+import type { Fate, SubscriptionFate } from './queries';
+
+type Words<Key extends string | undefined, Value = string> = Record<NonNullable<Key>, Value>;
+
+/** Each state's badge, and what it means if the badge does not say it all. */
+export const STATES: Words<SubscriptionFate['state'], [label: string, tone: Tone, meaning?: string]> = {
+  delivered: ['delivered', 'good'],
+  committed: ['committed', 'good', 'A reader has committed a cursor after the event.'],
+  written: ['in a file', 'good'],
+  pending: ['pending', 'info'],
+  due: ['due', 'info', 'The event is on its way, or next in line.'],
+  delayed: ['delayed', 'info'],
+  leased: ['leased', 'info', 'A worker has the message.'],
+  retrying: ['retrying', 'warn'],
+  parked: ['parked', 'warn'],
+  'dead-letter': ['dead letter', 'bad'],
+  gap: ['gap', 'bad', 'The event expired or became unreadable before the subscription read it.'],
+  passed: ['passed', 'neutral', 'The subscription is past the event, but no delivery is on record.'],
+  'not-matched': ['not matched', 'neutral'],
+  unavailable: ['unknown', 'warn', 'The module that delivers this kind did not reply, so the present state is unknown.'],
+};
+
+/** What comes next. */
+export const STEPS: Words<NonNullable<SubscriptionFate['next']>['step']> = {
+  attempt: 'Next attempt',
+  lease: 'A worker can take it',
+  read: 'Waits for a reader to commit it',
+  file: 'The next file closes',
+  'lease-end': 'The lease ends',
+  'earlier-event': 'Waits for an earlier event of its key',
+  probe: 'Waits for a probe to succeed',
+  resume: 'Waits until you resume the subscription',
+  enable: 'Waits until you enable the subscription',
+  redrive: 'Waits until you redrive it',
+};
+
+/** The name and the colour of an attempt's result. */
+export const ATTEMPTS: Words<SubscriptionFate['attempts'][number]['status'], [label: string, tone: Tone]> = {
+  delivered: ['Delivered', 'good'],
+  failed: ['Failed', 'bad'],
+  'dead-lettered': ['Failed for good', 'bad'],
+  released: ['Released', 'neutral'],
+};
+
+const HOLDS: Words<SubscriptionFate['heldBy']> = {
+  breaker: 'The endpoint keeps failing, so its breaker is open.',
+  backlog: 'The subscription is behind.',
+  'no-reader': 'No reader is connected.',
+  destination: 'Millrace cannot write to the destination.',
+};
+
+function whyPassed({ beforeSeek, attempts, subscription }: SubscriptionFate, fate: Fate): string | undefined {
+  const { storedAt, attemptsCompleteSince: since } = fate;
+  if (beforeSeek) return 'A seek or purge moved it to a later offset.';
+  if (storedAt === null || subscription.kind === 'stream') return undefined;
+  if (subscription.kind === 'batch') return 'A seek skipped it, or its file is no longer listed.';
+  if (attempts.at(-1)?.status === 'dead-lettered') return 'Its dead letter was deleted or redriven.';
+  if (since === null) return 'The attempt log is switched off.';
+  return storedAt < since ? 'The attempt log is incomplete for that time.' : 'A success takes some seconds to show.';
+}
+
+/** The present state in sentences; empty if the badge says it all. */
+export const meaningOf = (row: SubscriptionFate, fate: Fate): string =>
+  [STATES[row.state][2], row.state === 'passed' && whyPassed(row, fate), row.heldBy && HOLDS[row.heldBy]].filter(Boolean).join(' ');
+
+/** How many subscriptions the event matched. */
+export function summaryOf({ messageId, totals: { subscriptions, matched } }: Fate): string {
+  if (messageId === null) return 'The topic has no readable event at this offset, so its matches are unknown.';
+  if (subscriptions === 0) return 'Matched nothing: your key sees no subscription of this topic.';
+  const all = plural(subscriptions, 'subscription');
+  return matched === 0 ? `Matched nothing: 0 of ${all}.` : `Matched ${formatCount(matched)} of ${all}.`;
+}

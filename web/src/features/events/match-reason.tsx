@@ -1,0 +1,41 @@
+import { plural } from '../../lib/format';
+import type { SubscriptionFate } from './queries';
+
+type Clause = NonNullable<SubscriptionFate['match']['filter']>['clauses'][number];
+
+const VERBS = { exact: 'be', prefix: 'start with', suffix: 'end with', exists: 'exist' };
+
+function ClauseItem({ clause: { field, test, negated, expected, found } }: { clause: Clause }) {
+  const isNegative = negated !== (test === 'exists' && expected === 'false');
+  return (
+    <li>
+      <code>{field}</code> must {isNegative && 'not '}{VERBS[test]}
+      {test !== 'exists' && <> <code>{expected}</code></>}
+      {found !== undefined && <>; it is {found === null ? 'missing' : <code>{found}</code>}</>}
+    </li>
+  );
+}
+
+/** Why a subscription wants the event, or does not. */
+export function MatchReason({ row: { match, subscription } }: { row: SubscriptionFate }) {
+  const { result, filter, startOffset } = match;
+  if (result === 'unknown') return null;
+  const name = filter?.isCurrent ? 'Its filter' : `Its filter of that time (revision ${filter?.revision})`;
+  const reasons = {
+    matched: filter ? `${name} accepts the event:` : 'No filter applies.',
+    filtered: `${name} rejects the event:`,
+    'before-start': `It started after the event, at offset ${startOffset}.`,
+    'other-tenant': `It gets only events of the tenant ${subscription.tenant}.`,
+  };
+  return (
+    <div className="match-reason muted small">
+      {reasons[result]}
+      {filter && result !== 'before-start' && (
+        <ul>
+          {filter.clauses.map((clause, index) => <ClauseItem key={index} clause={clause} />)}
+          {filter.moreClauses > 0 && <li>and {plural(filter.moreClauses, 'more condition')}</li>}
+        </ul>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,45 @@
+import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
+import { api, type ResponseOf } from '../../api/client';
+
+const EVENT = '/v1/topics/{topic}/events/{partition}/{offset}';
+const FATE = '/v1/topics/{topic}/events/{partition}/{offset}/fate';
+const REFRESH_MS = 3000;
+
+/** Where an event is stored. */
+export type Place = { topic: string; partition: number; offset: number };
+/** An event with its record's time and headers. */
+export type StoredEvent = ResponseOf<'GET', typeof EVENT>;
+/** A page of an event's fate. */
+export type Fate = ResponseOf<'GET', typeof FATE>;
+/** What became of an event in one subscription. */
+export type SubscriptionFate = Fate['data'][number];
+/** Selects the subscriptions of a fate. */
+export type FateView = { match?: SubscriptionFate['match']['result']; subscription?: string; cursor?: string };
+/** What to search for, and where. */
+export type Search = { messageId: string; topic?: string; from?: string; to?: string };
+/** The result of one request of a search. */
+export type SearchPage = ResponseOf<'GET', '/v1/events/{messageId}'>;
+
+/** One event. */
+export const eventQuery = (params: Place) =>
+  queryOptions({ queryKey: ['event', params], queryFn: ({ signal }) => api('GET', EVENT, { params, signal }) });
+
+/** A page of an event's fate. It is not cached, because the page holds on to its first result. */
+export const fateQuery = (params: Place, view: FateView) =>
+  queryOptions({
+    queryKey: ['fate', params, view],
+    queryFn: ({ signal }) => api('GET', FATE, { params, query: { ...view, limit: 25 }, signal }),
+    refetchInterval: ({ state }) => state.data !== undefined && REFRESH_MS,
+    gcTime: 0,
+  });
+
+/** A search by message id. Its requests are costly, so it never repeats them unasked. */
+export const searchQuery = ({ messageId, ...range }: Search) =>
+  infiniteQueryOptions({
+    queryKey: ['event-search', messageId, range],
+    queryFn: ({ pageParam: cursor, signal }) =>
+      api('GET', '/v1/events/{messageId}', { params: { messageId }, query: { ...range, cursor }, signal }),
+    initialPageParam: undefined as string | undefined,
+    getNextPageParam: (page) => page.nextCursor,
+    staleTime: Infinity,
+  });
