@@ -16,7 +16,7 @@ describe('boundaries', () => {
     'is turned red by a violation of %s',
     async (rule) => {
       const fixture = join(fixtures, rule!);
-      expect(existsSync(join(fixture, 'src'))).toBe(true);
+      expect(existsSync(fixture)).toBe(true);
       const found = await violationsIn(fixture);
       expect(found.map((violation) => violation.rule)).toContain(rule);
     },

@@ -127,6 +127,20 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     to: { path: '^src/' },
   },
   {
+    name: 'console-knows-no-server',
+    comment: 'The console knows Millrace only by its REST interface.',
+    severity: 'error',
+    from: { path: '^web/' },
+    to: { path: '^src/' },
+  },
+  {
+    name: 'shared-console-code-knows-no-feature',
+    comment: 'Features build on the shared folders, never the other way round.',
+    severity: 'error',
+    from: { path: '^web/src/(api|components|hooks|lib)/' },
+    to: { path: '^web/src/(app|features)/' },
+  },
+  {
     name: 'no-circles',
     comment: 'A circle of files cannot be understood one file at a time.',
     severity: 'error',

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 
-import { readSources, WORKSPACE_SOURCES, type Source } from './support/sources.js';
+import { CONSOLE_SOURCES, readSources, WORKSPACE_SOURCES, type Source } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');
 const LIMIT = 250;
@@ -14,7 +14,7 @@ const unexplained = (sources: readonly Source[]): readonly string[] =>
 
 describe('files', () => {
   it(`stay under ${LIMIT} lines or give the reason in their first comment`, () => {
-    expect(unexplained(readSources(root, 'src', 'test', 'bench', ...WORKSPACE_SOURCES))).toEqual(
+    expect(unexplained(readSources(root, 'src', 'test', 'bench', CONSOLE_SOURCES, ...WORKSPACE_SOURCES))).toEqual(
       [],
     );
   });

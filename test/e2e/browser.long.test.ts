@@ -1,28 +1,19 @@
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import type { Browser } from 'playwright-core';
 
+import { launchChromium } from '../console/support/chromium.mjs';
 import { MillraceClient } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { startInstallation, type Installation } from '../support/installation.js';
 
-const chromium = ['chromium', 'chromium-browser', 'google-chrome'].find(
-  (name) => spawnSync(name, ['--version']).status === 0,
-);
-/** Skipped if no such browser is in the PATH. */
-const describeInBrowser = chromium === undefined ? describe.skip : describe;
-
 const LIVE = join(import.meta.dirname, '../../examples/browser/live.js');
 const CLIENT = join(import.meta.dirname, '../../packages/client/dist');
-/** Headless Chromium opens only one page, so the readers are frames of it. */
-const FRAMES = ['/page?1', '/page?2', '/client-page']
-  .map((page) => `<iframe src="${page}"></iframe>`)
-  .join('');
+const READERS = ['/page?1', '/page?2', '/client-page'];
 /** Reports its messages to the server. */
 const PAGE = `<script type="module">
   import { watchStream } from './live.js';
@@ -40,11 +31,10 @@ const clientPage = (url: string, stream: string) => `<script type="module">
     await send('/shown?3', event.id);
 </script>`;
 
-describeInBrowser('pages in Chromium', () => {
+describe('pages in Chromium', () => {
   let installation: Installation;
   let millrace: MillraceClient;
-  let browser: ChildProcess;
-  let profile: string;
+  let browser: Browser;
   let stream: string;
   let tokens = 0;
   const shown: Record<string, string[]> = { '/shown?1': [], '/shown?2': [], '/shown?3': [] };
@@ -56,7 +46,7 @@ describeInBrowser('pages in Chromium', () => {
       return ['text/javascript', await readFile(join(CLIENT, basename(url)))];
     if (url === '/client-page')
       return ['text/html', clientPage(installation.url('GET', '/'), stream)];
-    if (request.method === 'GET') return ['text/html', url === '/' ? FRAMES : PAGE];
+    if (request.method === 'GET') return ['text/html', PAGE];
     shown[url]?.push(await text(request));
     if (url !== '/stream-url') return ['text/plain', ''];
     tokens += 1;
@@ -78,23 +68,16 @@ describeInBrowser('pages in Chromium', () => {
     const origin = `http://127.0.0.1:${(pages.address() as AddressInfo).port}`;
     installation = await startInstallation('together', { allowOrigins: origin });
     millrace = new MillraceClient(installation);
-    profile = await mkdtemp(join(tmpdir(), 'millrace-browser-'));
-    const options = [
-      '--headless=new',
-      '--no-sandbox',
-      '--disable-gpu',
-      `--user-data-dir=${profile}`,
-    ];
     stream = await millrace.createStream(await millrace.createTopic());
-    browser = spawn(chromium!, [...options, origin], { stdio: 'ignore' });
+    browser = await launchChromium();
+    for (const path of READERS) await (await browser.newPage()).goto(origin + path, { waitUntil: 'commit' });
   });
 
   afterAll(async () => {
-    if (browser.kill()) await once(browser, 'exit');
+    await browser.close();
     pages.closeAllConnections();
     pages.close();
     await installation.stop();
-    await rm(profile, { recursive: true, force: true, maxRetries: 5 });
   });
 
   it('each show every event, from one token to the next', async () => {

@@ -9,7 +9,7 @@ export const streams: Explanations = {
     summary: "Read a topic's events",
     description:
       'Reads from `from` up to `to`, without a subscription. `Accept` selects a page of JSON, or SSE or NDJSON, which follow the topic if `to` is missing.',
-    response: page(stored),
+    response: { ...page(stored), scanned: [{ partition: 0, toOffset: 42, examined: 1, remaining: 0 }] },
     variants: streamed(stored),
   },
   'GET /v1/topics/{topic}/events/{partition}/{offset}': {

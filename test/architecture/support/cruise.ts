@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { boundaryRules } from '../boundary-rules.js';
-import { WORKSPACE_SOURCES } from './sources.js';
+import { CONSOLE_SOURCES, WORKSPACE_SOURCES } from './sources.js';
 
 /** One import that a rule forbids. */
 export interface Violation {
@@ -17,7 +17,7 @@ export interface Violation {
  * @param root folder that holds `src`
  */
 export async function violationsIn(root: string): Promise<readonly Violation[]> {
-  const folders = ['src', ...WORKSPACE_SOURCES].filter((path) => existsSync(join(root, path)));
+  const folders = ['src', CONSOLE_SOURCES, ...WORKSPACE_SOURCES].filter((path) => existsSync(join(root, path)));
   const { output } = await cruise(folders, {
     baseDir: root,
     validate: true,
@@ -25,7 +25,7 @@ export async function violationsIn(root: string): Promise<readonly Violation[]> 
     tsPreCompilationDeps: true,
     doNotFollow: { path: 'node_modules' },
     enhancedResolveOptions: {
-      extensions: ['.ts', '.js'],
+      extensions: ['.ts', '.tsx', '.js'],
       exportsFields: ['exports'],
       conditionNames: ['import', 'node', 'default'],
       mainFields: ['main'],

@@ -4,6 +4,9 @@ import { join, relative, sep } from 'node:path';
 /** The source folders of the client and the command line. */
 export const WORKSPACE_SOURCES = ['packages/client/src', 'packages/cli/src'];
 
+/** The source folder of the console. */
+export const CONSOLE_SOURCES = 'web/src';
+
 /** A source file with its path from the root, slashes forward. */
 export interface Source {
   readonly path: string;
@@ -14,7 +17,7 @@ export interface Source {
 export function readSources(root: string, ...folders: readonly string[]): readonly Source[] {
   return folders.flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile() && entry.name.endsWith('.ts'))
+      .filter((entry) => entry.isFile() && /\.tsx?$/.test(entry.name))
       .map((entry) => join(entry.parentPath, entry.name))
       .map((file) => ({
         path: relative(root, file).split(sep).join('/'),

@@ -6,6 +6,7 @@ import { keysStory } from './keys.js';
 import { sessionStory } from './session.js';
 import { subscriptionFormStory } from './subscription-form.js';
 import { subscriptionListStory } from './subscription-list.js';
+import { topicsStory } from './topics.js';
 
 /** All stories of the console. */
 export const stories: readonly ConsoleStory[] = [
@@ -14,6 +15,7 @@ export const stories: readonly ConsoleStory[] = [
   clusterStory,
   subscriptionListStory,
   subscriptionFormStory,
+  topicsStory,
   sessionStory,
   keysStory,
 ];

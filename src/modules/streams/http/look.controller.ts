@@ -1,7 +1,7 @@
 import { Controller, Get, Headers, Param, ParseIntPipe, Query, Res } from '@nestjs/common';
 import { ApiBearerAuth, ApiPropertyOptional, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { Type } from 'class-transformer';
-import { IsInt, IsOptional, Min } from 'class-validator';
+import { IsIn, IsInt, IsOptional, Min } from 'class-validator';
 import type { FastifyReply } from 'fastify';
 
 import { OptionalText } from '../../../common/http/fields.js';
@@ -21,6 +21,7 @@ import { StreamResponder } from './stream-responder.js';
 import { oneEvent, pageOfEvents } from './streams.openapi.js';
 
 const MAX_TEXT = 16 * 1024;
+const ORDERS = ['oldest', 'newest'];
 const JSON_BODY = 'application/json; charset=utf-8';
 
 /** Query of GET /v1/topics/{topic}/events. */
@@ -43,6 +44,14 @@ export class LookQueryParameters extends PageQuery {
       'Where to stop, exclusive, in the forms of `from`. Without it, a stream follows the topic.',
   })
   readonly to?: string;
+
+  @ApiPropertyOptional({
+    enum: ORDERS,
+    description: 'Default: oldest. `newest` reads a page from `to` back to `from`. Repeat it and `from` with each page.',
+  })
+  @IsOptional()
+  @IsIn(ORDERS)
+  readonly order?: 'oldest' | 'newest';
 
   @OptionalText(MAX_TEXT, { description: 'Only events with this partitionkey.' })
   readonly key?: string;
@@ -77,6 +86,7 @@ export class LookController {
     const filter = parseFilterText(query.filter);
     const kind = negotiate(accept);
     if (kind === 'sse' || kind === 'ndjson') {
+      if (query.order === 'newest') throw new ParameterInvalid('A stream cannot have the order `newest`. Ask for JSON.');
       const cursor = lastEventId || query.cursor;
       const reader = await this.openReader.execute(principal, topic, { ...query, filter, cursor });
       return this.responder.respond(reply, kind, reader, topic);
@@ -84,7 +94,8 @@ export class LookController {
     const page = await this.lookAtEvents.execute(principal, topic, { ...query, filter });
     const data = page.found.map(({ event, place }) => envelopeOf(event, place)).join(',');
     const cursor = JSON.stringify(page.nextCursor);
-    const body = `{"data":[${data}],"nextCursor":${cursor}${gapsMember(page.gaps)}}`;
+    const scanned = JSON.stringify(page.scanned);
+    const body = `{"data":[${data}],"nextCursor":${cursor},"scanned":${scanned}${gapsMember(page.gaps)}}`;
     await reply.type(JSON_BODY).send(body);
   }
 

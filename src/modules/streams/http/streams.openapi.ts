@@ -4,6 +4,17 @@ import type { ApiResponseOptions } from '@nestjs/swagger';
 const text = { type: 'string' as const };
 const integer = { type: 'integer' as const };
 
+const scanned = {
+  type: 'object' as const,
+  required: ['partition', 'toOffset', 'examined', 'remaining'],
+  properties: {
+    partition: integer,
+    toOffset: { ...integer, description: "The end of this request's range, exclusive." },
+    examined: { ...integer, description: 'The offsets that this request has looked at.' },
+    remaining: { ...integer, description: 'The offsets that are left for further pages.' },
+  },
+};
+
 const place = {
   messageId: { ...text, description: 'The same for every delivery of the event.' },
   topic: text,
@@ -81,10 +92,11 @@ export const pageOfEvents: ApiResponseOptions = {
     'application/json': {
       schema: {
         type: 'object',
-        required: ['data', 'nextCursor'],
+        required: ['data', 'nextCursor', 'scanned'],
         properties: {
           data: { type: 'array', items: storedEvent },
           nextCursor: { ...text, nullable: true },
+          scanned: { type: 'array', items: scanned },
           gaps: { type: 'array', items: gap },
         },
       },

@@ -22,12 +22,20 @@ export interface LookWhere {
   readonly to?: string;
   /** The cursor of the previous page, which takes precedence. */
   readonly cursor?: string;
+  /** `newest` reads from `to` back to `from`, so the cursor replaces `to`. */
+  readonly order?: 'oldest' | 'newest';
 }
 
 /** A topic in Kafka. */
 export interface LookedTopic {
   readonly name: string;
   readonly id: string;
+}
+
+function offsetsOf(topic: LookedTopic, cursor: string): Offsets {
+  const { topicId, offsets } = decodeLook(cursor);
+  if (topicId !== topic.id) throw new CursorInvalid('The topic was recreated since.');
+  return offsets;
 }
 
 /** Finds the ranges of a topic that a query must scan. */
@@ -64,10 +72,11 @@ export class LookStart {
     ]);
     if (where.partition !== undefined && !ends.has(where.partition))
       throw new ParameterInvalid(`The topic has no partition ${where.partition}.`);
+    const backwards = where.order === 'newest';
     const last = await this.last(topic, where, ends);
     const begin = await this.begin(topic, where, limit, last);
     return [...last].flatMap(([partition, to]) => {
-      const asked = begin.get(partition);
+      const asked = begin.get(partition) ?? (backwards ? 0 : undefined);
       const skipped = where.partition !== undefined && where.partition !== partition;
       if (asked === undefined || skipped) return [];
       return [{ partition, from: Math.max(asked, starts.get(partition) ?? 0), to }];
@@ -75,9 +84,10 @@ export class LookStart {
   }
 
   private async last(topic: LookedTopic, where: LookWhere, ends: Offsets): Promise<Offsets> {
-    if (where.to === undefined) return ends;
-    const to = parseFrom(where.to, where.partition, 'to');
-    const asked = await offsetsAt(this.log, topic.name, to, where.partition);
+    let asked = ends;
+    if (where.cursor !== undefined && where.order === 'newest') asked = offsetsOf(topic, where.cursor);
+    else if (where.to !== undefined)
+      asked = await offsetsAt(this.log, topic.name, parseFrom(where.to, where.partition, 'to'), where.partition);
     return new Map([...ends].map(([each, end]) => [each, Math.min(end, asked.get(each) ?? 0)]));
   }
 
@@ -87,11 +97,7 @@ export class LookStart {
     limit: number,
     ends: Offsets,
   ): Promise<Offsets> {
-    if (where.cursor !== undefined) {
-      const { topicId, offsets } = decodeLook(where.cursor);
-      if (topicId !== topic.id) throw new CursorInvalid('The topic was recreated since.');
-      return offsets;
-    }
+    if (where.cursor !== undefined && where.order !== 'newest') return offsetsOf(topic, where.cursor);
     return this.beginAt(topic, where, limit, ends);
   }
 

@@ -9,7 +9,11 @@ import { EVENT_LOG, type EventLog, type LogRecord } from '../../../kafka/log/eve
 import type { EventPlace } from '../../../events/event-envelope.js';
 import { encodeLook } from '../domain/look-cursor.js';
 import { BoundedScan, peekUntil, type UnreadablePart } from '../../../kafka/log/bounded-scan.js';
+import type { Stretch } from '../domain/topic-range.js';
 import { LookStart, type LookedTopic, type LookWhere } from '../reading/look-start.js';
+import { ReverseScan } from '../reading/reverse-scan.js';
+
+type Scan = BoundedScan | ReverseScan;
 
 /** Limits of one query: a rare filter causes several small requests instead of a huge one. */
 const MAX_SCANNED = 10_000;
@@ -53,11 +57,21 @@ export function wantedBy({ tenant }: Principal, { key, filter }: LookQuery): Eve
     passes(event);
 }
 
+/** How far a query has looked in a partition, in offsets. */
+export interface Scanned {
+  readonly partition: number;
+  /** The end of the query's range, exclusive. */
+  readonly toOffset: number;
+  readonly examined: number;
+  readonly remaining: number;
+}
+
 /** The result of one query, with a cursor if there is more to scan. */
 export interface LookPage {
   readonly found: readonly FoundEvent[];
   /** Unreadable parts that were skipped. */
   readonly gaps: readonly UnreadablePart[];
+  readonly scanned: readonly Scanned[];
   readonly nextCursor: string | null;
 }
 
@@ -79,11 +93,13 @@ export class LookAtEvents {
     const wanted = wantedBy(principal, query);
     const topic = await this.start.requireTopic(principal, topicName);
     const stretches = await this.start.stretches(topic, query, query.limit);
-    const scans = stretches.map((stretch) => new BoundedScan(this.log, topic, stretch));
+    const ScanInOrder = query.order === 'newest' ? ReverseScan : BoundedScan;
+    const scans = stretches.map((stretch) => new ScanInOrder(this.log, topic, stretch));
     try {
-      const found = await this.scanAll(principal, scans, wanted, query.limit);
+      const found = await this.scanAll(principal, scans, wanted, query);
       const gaps = scans.flatMap((scan) => scan.gaps);
-      return { found, gaps, nextCursor: nextCursor(topic, scans) };
+      const scanned = scans.map((scan, index) => scannedBy(scan, stretches[index]!));
+      return { found, gaps, scanned, nextCursor: nextCursor(topic, scans) };
     } finally {
       await Promise.all(scans.map((scan) => scan.close()));
     }
@@ -91,16 +107,16 @@ export class LookAtEvents {
 
   private async scanAll(
     principal: Principal,
-    scans: readonly BoundedScan[],
+    scans: readonly Scan[],
     wanted: EventPredicate,
-    limit: number,
+    { limit, order }: LookQuery,
   ): Promise<readonly FoundEvent[]> {
     const timeUp = AbortSignal.timeout(MAX_MS);
     const found: FoundEvent[] = [];
     let bytes = 0;
     for (let scanned = 0; scanned < MAX_SCANNED && bytes < MAX_BYTES; scanned += 1) {
       if (found.length === limit || timeUp.aborted) break;
-      const next = await oldest(scans, timeUp);
+      const next = await first(scans, order === 'newest' ? -1 : 1, timeUp);
       if (next === undefined) break;
       const { scan, record } = next;
       scan.take();
@@ -113,22 +129,29 @@ export class LookAtEvents {
   }
 }
 
-/** The scan with the oldest next record; undefined: nothing is left, or the time is up. */
-async function oldest(
-  scans: readonly BoundedScan[],
+function scannedBy(scan: Scan, { partition, from, to }: Stretch): Scanned {
+  const left = scan instanceof ReverseScan ? scan.position - from : to - scan.position;
+  const remaining = Math.max(0, left);
+  return { partition, toOffset: to, examined: Math.max(0, to - from) - remaining, remaining };
+}
+
+/** The scan whose next record comes first; undefined: nothing is left, or the time is up. */
+async function first(
+  scans: readonly Scan[],
+  direction: 1 | -1,
   timeUp: AbortSignal,
-): Promise<{ readonly scan: BoundedScan; readonly record: LogRecord } | undefined> {
-  let best: { readonly scan: BoundedScan; readonly record: LogRecord } | undefined;
+): Promise<{ readonly scan: Scan; readonly record: LogRecord } | undefined> {
+  let best: { readonly scan: Scan; readonly record: LogRecord } | undefined;
   for (const scan of scans) {
     const record = await peekUntil(scan, timeUp);
     if (timeUp.aborted) return undefined;
     if (record === undefined) continue;
-    if (best === undefined || record.timestamp < best.record.timestamp) best = { scan, record };
+    if (best === undefined || direction * (record.timestamp - best.record.timestamp) < 0) best = { scan, record };
   }
   return best;
 }
 
-function nextCursor(topic: LookedTopic, scans: readonly BoundedScan[]): string | null {
+function nextCursor(topic: LookedTopic, scans: readonly Scan[]): string | null {
   const open = scans.filter((scan) => !scan.finished);
   if (open.length === 0) return null;
   return encodeLook({

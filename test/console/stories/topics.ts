@@ -1,0 +1,145 @@
+import type { Page } from 'playwright-core';
+
+import { uniqueName } from '../../support/client.js';
+import { eventually } from '../../support/eventually.js';
+import { expectGoodLooks, expectHostileAsText, expectText, githubEvents, HOSTILE, publishAll, type ConsoleStory } from '../support/index.js';
+
+const link = (page: Page, name: string) => page.getByRole('main').getByRole('link', { name, exact: true });
+const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+const field = (page: Page, name: string) => page.getByLabel(name, { exact: true });
+const types = (page: Page) => page.locator('tbody a').allTextContents();
+const numbered = (length: number) => Array.from({ length }, (_, n) => ({ type: `n${n}`, data: n }));
+
+/** The list of topics, and one topic's tail, search and editor. */
+export const topicsStory: ConsoleStory = (world) => {
+  const topicWith = async (events: Parameters<typeof publishAll>[2], partitions = 1) => {
+    const topic = await world.millrace.createTopic({ partitions });
+    await publishAll(world.millrace, topic, events);
+    return topic;
+  };
+
+  describe('topics', () => {
+    it('creates a topic, lists its subscriptions, and finds it by name', async () => {
+      await topicWith([]);
+      const topic = uniqueName('orders.eu');
+      const page = await world.open('/topics');
+      await press(page, 'New topic');
+      await field(page, 'Name').fill(topic);
+      await field(page, 'Partitions').fill('2');
+      await expectGoodLooks(page, 'topic-new');
+      await press(page, 'Create the topic');
+      await expectText(page, 'No recent events.');
+      const queue = await world.millrace.createQueue(topic);
+      await link(page, 'Subscriptions').click();
+      await link(page, queue).waitFor();
+      await page.reload();
+      await expectText(page, '2 partitions');
+      await link(page, 'Topics').click();
+      await field(page, 'Search by name').pressSequentially(topic.slice(3));
+      await eventually(() => types(page), (names) => names.join() === topic);
+      await expectGoodLooks(page, 'topics');
+    });
+
+    it('follows a topic, and stands still while it is read or paused', async () => {
+      const topic = await topicWith(githubEvents('issues.').slice(0, 9), 3);
+      const page = await world.open(`/topics/${topic}`);
+      await page.locator('tbody a').first().hover();
+      await expectText(page, 'Held while you read');
+      const before = await types(page);
+      await world.millrace.publish(topic, {}, { type: 'first' });
+      await expectText(page, 'Fetched 1 new event, skipped none.');
+      expect(await types(page)).toEqual(before);
+      await page.mouse.move(0, 0);
+      await link(page, 'first').waitFor();
+      await press(page, 'Pause');
+      await world.millrace.publish(topic, {}, { type: 'second' });
+      await expectText(page, 'Fetched 2 new events');
+      expect(await types(page)).toEqual(['first', ...before]);
+      await press(page, 'Resume');
+      await link(page, 'second').waitFor();
+      await expectGoodLooks(page, 'topic-live');
+    });
+
+    it('accounts for every event of a flood that came during an outage', async () => {
+      const topic = await topicWith([], 4);
+      const page = await world.open(`/topics/${topic}`, { allowErrors: /status of 502/ });
+      await expectText(page, 'No recent events.');
+      await page.route('**/events?*', (route) => route.fulfill({ status: 502 }));
+      await expectText(page, 'The module that serves this part does not answer.');
+      await expectText(page, '4 partitions');
+      await publishAll(world.millrace, topic, numbered(6_000));
+      await page.unrouteAll({ behavior: 'wait' });
+      const status = await page.getByText('to keep up.').innerText();
+      const [fetched, skipped] = status.replaceAll(',', '').match(/\d+/g)!.map(Number);
+      expect(fetched! + skipped!).toBe(6_000);
+      expect(fetched).toBeLessThanOrEqual(50);
+      expect(await types(page)).toHaveLength(fetched!);
+    });
+
+    it('searches by filter, offset and time, and says how far it has looked', async () => {
+      const topic = await topicWith([...githubEvents('issues.opened').slice(0, 2), ...numbered(60)]);
+      const page = await world.open(`/topics/${topic}/search`);
+      await expectText(page, 'Not searched yet: 12 older events.');
+      await press(page, 'Next page');
+      await expectText(page, 'looked at 12 events and found 12. There are no older events.');
+      await field(page, 'Filter').fill('{"data":{"exact":{"action":"opened"}}}');
+      await press(page, 'Search');
+      await expectText(page, 'looked at 62 events and found 2.');
+      await page.reload();
+      await expectText(page, 'looked at 62 events and found 2.');
+      await expectGoodLooks(page, 'topic-search');
+      await field(page, 'Filter').fill('');
+      await field(page, 'Start at').selectOption('offset');
+      await field(page, 'Offset').fill('59');
+      await field(page, 'Partition').fill('0');
+      await press(page, 'Search');
+      await expectText(page, 'found 3.');
+      expect(await types(page)).toEqual(['n57', 'n58', 'n59']);
+      await field(page, 'Start at').selectOption('time');
+      await field(page, 'Local time').fill('2020-01-01T00:00');
+      await press(page, 'Search');
+      await expectText(page, 'Not searched yet: 12 newer events.');
+    });
+
+    it('checks a test event against its schema, and keeps long numbers', async () => {
+      const topic = await world.millrace.createTopic({ enforceSchemas: true });
+      const schema = { type: 'object', required: ['id'], properties: { id: { type: 'integer' } } };
+      await world.millrace.must('PUT', `/v1/topics/${topic}/schemas/paid`, { json: { schema } });
+      const page = await world.open(`/topics/${topic}/publish`);
+      await expectText(page, 'This type has no schema.');
+      await field(page, 'Type').fill('paid');
+      await field(page, 'Payload').fill('{"id":');
+      await expectText(page, 'This is not JSON.');
+      await field(page, 'Payload').fill('{"id":"x"}');
+      await expectText(page, '/id: The type "string" is invalid.');
+      await expectGoodLooks(page, 'topic-publish');
+      await field(page, 'Payload').fill('{"id":12345678901234567891}');
+      await expectText(page, 'The payload matches the schema.');
+      await press(page, 'Publish the event');
+      await link(page, 'See its fate').click();
+      await expectText(page.getByRole('figure'), '12345678901234567891');
+    });
+
+    it("shows a tenant's key its own events, as text, and only its views", async () => {
+      const topic = await topicWith([
+        { type: 'own', tenant: 'acme', key: HOSTILE, data: HOSTILE + 'x'.repeat(80_000) },
+        { type: 'foreign', tenant: 'globex', data: 1 },
+        { type: 'operator', data: 1 },
+      ]);
+      const key = await world.millrace.createKey({ scopes: ['consume'], tenant: 'acme' });
+      const page = await world.open(`/topics/${topic}/publish`, { key });
+      await expectText(page, 'It needs the scope publish.');
+      await link(page, 'Live').click();
+      await expectHostileAsText(page);
+      expect(await types(page)).toEqual(['own']);
+      await link(page, 'Search').click();
+      await expectText(page, 'found 1.');
+      await expectGoodLooks(page, 'topic-hostile');
+    });
+
+    it('says that a topic does not exist', async () => {
+      const page = await world.open('/topics/none', { allowErrors: /status of 404/ });
+      await expectText(page, 'This topic does not exist.');
+    });
+  });
+};

@@ -1,0 +1,7 @@
+import { ActivityPlots } from '../start/activity-plots';
+import { useTopicName } from './queries';
+
+/** The topic's rates, latency and lag over time. */
+export function ActivityView() {
+  return <ActivityPlots topic={useTopicName()} />;
+}

@@ -1,0 +1,34 @@
+import type { ResponseOf } from '@millrace/client';
+import { compactJson } from '../../lib/json';
+
+/** A page of a topic's events. */
+export type EventPage = ResponseOf<'GET', '/v1/topics/{topic}/events'>;
+
+/** An event in a list. */
+export type EventRow = ReturnType<typeof rowOf>;
+
+const PREVIEW_CHARACTERS = 160;
+
+/** A slice alone would keep the whole text in memory. */
+const startOf = (text: string) => text.slice(0, PREVIEW_CHARACTERS).split('').join('');
+
+/** Keeps only the start of the payload, so that a list of large events stays small. */
+export function rowOf({ partition, offset, storedAt, event }: EventPage['data'][number]) {
+  const payload = 'data_base64' in event ? 'Binary data' : compactJson(event['data']);
+  return {
+    partition,
+    offset,
+    storedAt,
+    type: startOf(String(event['type'])),
+    key: startOf(String(event['partitionkey'] ?? '')),
+    preview: startOf(payload ?? 'Deeply nested JSON'),
+  };
+}
+
+/** The offsets that a page has examined, or has left, in all partitions. */
+export const countOf = (page: EventPage, what: 'examined' | 'remaining'): number =>
+  page.scanned.reduce((sum, partition) => sum + partition[what], 0);
+
+/** The offsets that a page has passed because Kafka could not return them. */
+export const unreadableOf = ({ gaps = [] }: EventPage): number =>
+  gaps.reduce((sum, { fromOffset = 0, toOffset = 0 }) => sum + toOffset - fromOffset, 0);

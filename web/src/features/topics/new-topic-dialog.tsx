@@ -1,0 +1,38 @@
+import { useMutation } from '@tanstack/react-query';
+import { useNavigate } from '@tanstack/react-router';
+import { useState } from 'react';
+import { api } from '../../api/client';
+import { Confirm, TextField } from '../../components';
+
+/** Creates or adopts a topic. It sends no setting that could change an existing one. */
+export function NewTopicDialog({ onClose }: { onClose: () => void }) {
+  const [topic, setTopic] = useState('');
+  const [partitions, setPartitions] = useState('');
+  const navigate = useNavigate();
+  const create = useMutation({
+    mutationFn: () =>
+      api('PUT', '/v1/topics/{topic}', { params: { topic }, body: { partitions: Number(partitions) || undefined } }),
+    onSuccess: ({ name }) => navigate({ to: '/topics/$topic', params: { topic: name } }),
+  });
+  return (
+    <Confirm title="New topic" action="Create the topic" onConfirm={create.mutate} onClose={onClose} busy={create.isPending} error={create.error}>
+      <TextField
+        label="Name"
+        required
+        value={topic}
+        onChange={setTopic}
+        hint="If Kafka has a topic of this name, Millrace adopts it unchanged."
+        error={/[^\w.-]/.test(topic) && 'Use only letters, digits, dots, dashes and underscores.'}
+      />
+      <TextField
+        label="Partitions"
+        type="number"
+        min={1}
+        placeholder="4"
+        value={partitions}
+        onChange={setPartitions}
+        hint="Readers share a topic by partition. You can add partitions later, but not remove them."
+      />
+    </Confirm>
+  );
+}

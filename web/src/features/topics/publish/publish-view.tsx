@@ -1,0 +1,85 @@
+import { useMutation } from '@tanstack/react-query';
+import { Link } from '@tanstack/react-router';
+import { useId, useMemo, useState } from 'react';
+import { api } from '../../../api/client';
+import { Button, Failure, JsonEditor, Notice, Panel, TextField } from '../../../components';
+import { readJson } from '../../../lib/json';
+import { useSession } from '../../session/session';
+import { useTopicName } from '../queries';
+import { schemaFaults } from './schema-faults';
+import { SchemaPanel } from './schema-panel';
+import { useSchema } from './use-schema';
+
+const BLANK = { type: '', key: '', tenant: '', payload: '{\n  "test": true\n}' };
+
+function send(topic: string, { payload, ...attributes }: typeof BLANK) {
+  const query = Object.fromEntries(Object.entries(attributes).filter(([, value]) => value));
+  return api('POST', '/v1/topics/{topic}/events', { params: { topic }, query, body: readJson(payload).value });
+}
+
+function Stored({ topic, partition, offset }: { topic: string; partition: number; offset: number }) {
+  const params = { topic, partition: String(partition), offset: String(offset) };
+  const link = useSession().can('consume') && (
+    <Link to="/topics/$topic/events/$partition/$offset" params={params}>
+      See its fate
+    </Link>
+  );
+  return (
+    <Notice tone="good" action={link}>
+      Millrace has stored the event in partition {partition} at offset {offset}.
+    </Notice>
+  );
+}
+
+/** Publishes one event. The editor checks it against its type's schema, and Millrace decides. */
+export function PublishView() {
+  const topic = useTopicName();
+  const { tenant } = useSession();
+  const typesId = useId();
+  const [draft, setDraft] = useState(BLANK);
+  const lookup = useSchema(topic, draft.type || topic);
+  const { schema } = lookup;
+  const faults = useMemo(() => (schema ? schemaFaults(schema.schema, draft.payload) : []), [schema, draft.payload]);
+  const publish = useMutation({ mutationFn: () => send(topic, draft) });
+  const field = (name: keyof typeof draft) => ({
+    value: draft[name],
+    onChange: (value: string) => setDraft({ ...draft, [name]: value }),
+  });
+  return (
+    <div className="columns">
+      <Panel title="Publish a test event" description="This is a real event: every subscription that matches it gets it.">
+        <form
+          className="stack"
+          onSubmit={(event) => {
+            event.preventDefault();
+            publish.mutate();
+          }}
+        >
+          <div className="toolbar">
+            <TextField label="Type" placeholder={topic} list={typesId} {...field('type')} />
+            <TextField label="Key" placeholder="None" {...field('key')} />
+            {tenant === null && <TextField label="Tenant" placeholder="None" {...field('tenant')} />}
+          </div>
+          <datalist id={typesId}>
+            {lookup.types.map((type) => (
+              <option key={type}>{type}</option>
+            ))}
+          </datalist>
+          <JsonEditor
+            label="Payload"
+            rows={14}
+            hint={schema && 'The payload matches the schema.'}
+            error={draft.payload.trim() === '' ? 'Enter a JSON value.' : faults.length > 0 && faults.map((fault) => <p key={fault}>{fault}</p>)}
+            {...field('payload')}
+          />
+          <Button type="submit" variant="primary" busy={publish.isPending} disabled={readJson(draft.payload).value === undefined}>
+            {faults.length > 0 ? 'Publish anyway' : 'Publish the event'}
+          </Button>
+          <Failure error={publish.error} />
+          {publish.data && 'offset' in publish.data && <Stored {...publish.data} />}
+        </form>
+      </Panel>
+      <SchemaPanel {...lookup} />
+    </div>
+  );
+}

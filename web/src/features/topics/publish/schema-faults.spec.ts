@@ -1,0 +1,16 @@
+import { schemaFaults } from './schema-faults';
+
+describe('schemaFaults', () => {
+  const schema = { required: ['id'], properties: { id: { type: 'string' as const } } };
+
+  it('names the place and the cause', () => {
+    expect(schemaFaults(schema, '{"id":"a"}')).toEqual([]);
+    expect(schemaFaults(schema, '{"id":1}')).toEqual([expect.stringMatching(/^\/id: .*string/)]);
+    expect(schemaFaults(schema, '{}')).toEqual([expect.stringContaining('"id"')]);
+  });
+
+  it('never passes a payload that fails or cannot be checked', () => {
+    expect(schemaFaults(false, '1')).toHaveLength(1);
+    expect(schemaFaults({ $ref: '#' }, '1')).toEqual([expect.stringContaining('cannot check')]);
+  });
+});

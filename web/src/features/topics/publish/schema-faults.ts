@@ -1,0 +1,24 @@
+import { Validator, type Schema } from '@cfworker/json-schema';
+
+const MAX_FAULTS = 5;
+/** These only announce the faults that follow them. */
+const WRAPPERS = new Set(['properties', 'items', 'prefixItems', '$ref', 'allOf', 'false']);
+
+/**
+ * The first reasons why JSON text does not match a schema. Millrace's own validator generates code,
+ * which the content security policy forbids, so Millrace may judge a rare case differently.
+ */
+export function schemaFaults(schema: Schema | boolean, json: string): string[] {
+  const draft = typeof schema === 'object' && schema.$schema?.includes('draft-07') ? '7' : '2020-12';
+  try {
+    const { errors } = new Validator(schema, draft).validate(JSON.parse(json));
+    const causes = errors.filter(({ keyword }) => !WRAPPERS.has(keyword));
+    const faults = (causes.length > 0 ? causes : errors).map(({ instanceLocation, error }) => {
+      const path = decodeURI(instanceLocation.slice(1));
+      return `${path && `${path}: `}${error.replace(/^Instance type/, 'The type').replace(/^Instance/, 'The value')}`;
+    });
+    return [...new Set(faults)].slice(0, MAX_FAULTS);
+  } catch (error) {
+    return [`The console cannot check this payload: ${(error as Error).message}`];
+  }
+}

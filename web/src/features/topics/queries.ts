@@ -1,0 +1,23 @@
+import { queryOptions } from '@tanstack/react-query';
+import { useParams } from '@tanstack/react-router';
+import { api, type RequestOptions } from '../../api/client';
+import type { EventPage } from './event-page';
+
+type Path = '/v1/topics/{topic}/events';
+
+/** The name of the topic in the URL. */
+export const useTopicName = (): string => useParams({ from: '/app/topics/$topic' }).topic;
+
+/** A topic's settings. Needs the scope `manage`. */
+export const topicQuery = (topic: string) =>
+  queryOptions({
+    queryKey: ['topic', topic],
+    queryFn: ({ signal }) => api('GET', '/v1/topics/{topic}', { params: { topic }, signal }),
+  });
+
+/** Reads a page of events. Needs the scope `consume`. */
+export const readEvents = (
+  topic: string,
+  query: RequestOptions<'GET', Path>['query'],
+  signal: AbortSignal,
+): Promise<EventPage> => api('GET', '/v1/topics/{topic}/events', { params: { topic }, query, signal });

@@ -1,0 +1,53 @@
+import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { appRoute } from '../../app/root-route';
+import { textParams } from '../../lib/search-params';
+
+const listRoute = createRoute({
+  getParentRoute: () => appRoute,
+  path: '/topics',
+  validateSearch: textParams('q', 'cursor'),
+  component: lazyRouteComponent(() => import('./topics-page'), 'TopicsPage'),
+});
+
+const topicRoute = createRoute({
+  getParentRoute: () => appRoute,
+  path: '/topics/$topic',
+  component: lazyRouteComponent(() => import('./topic-page'), 'TopicPage'),
+});
+
+const getParentRoute = () => topicRoute;
+
+/** The list of topics, and the views of one topic. */
+export const topicRoutes = [
+  listRoute,
+  topicRoute.addChildren([
+    createRoute({
+      getParentRoute,
+      path: '/',
+      validateSearch: textParams('filter', 'key'),
+      component: lazyRouteComponent(() => import('./tail/tail-view'), 'TailView'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'search',
+      validateSearch: textParams('from', 'partition', 'key', 'filter', 'cursor'),
+      component: lazyRouteComponent(() => import('./search/search-view'), 'SearchView'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'publish',
+      component: lazyRouteComponent(() => import('./publish/publish-view'), 'PublishView'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'subscriptions',
+      validateSearch: textParams('cursor'),
+      component: lazyRouteComponent(() => import('./subscriptions-view'), 'SubscriptionsView'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'activity',
+      component: lazyRouteComponent(() => import('./activity-view'), 'ActivityView'),
+    }),
+  ]),
+] as const;

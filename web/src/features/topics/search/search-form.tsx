@@ -1,0 +1,60 @@
+import { useState } from 'react';
+import { Button, FilterEditor, SelectField, TextField } from '../../../components';
+import { fromLocalInput, toLocalInput } from '../../../lib/format';
+import { readJson } from '../../../lib/json';
+
+/** A search as the URL holds it. Without `from`, it goes back from the newest event. */
+export type Search = Partial<Record<'from' | 'partition' | 'key' | 'filter', string>>;
+
+function draftOf({ from = 'newest', partition = '', key = '', filter = '' }: Search) {
+  const offset = /^\d+$/.test(from) ? from : '';
+  const time = offset ? '' : toLocalInput(from);
+  return { start: offset ? 'offset' : time ? 'time' : from, offset, time, partition, key, filter };
+}
+
+function searchOf({ start, offset, time, partition, key, filter }: ReturnType<typeof draftOf>) {
+  const from = { earliest: 'earliest', offset, time: fromLocalInput(time) }[start];
+  return { from, partition, key, filter: filter.trim() };
+}
+
+/** Chooses where a search starts and what it looks for. */
+export function SearchForm({ search, onSearch }: { search: Search; onSearch: (search: Search) => void }) {
+  const [draft, setDraft] = useState(draftOf(search));
+  // Follows the browser's history without a remount, which would drop the focus.
+  const [source, setSource] = useState(JSON.stringify(search));
+  if (source !== JSON.stringify(search)) {
+    setSource(JSON.stringify(search));
+    setDraft(draftOf(search));
+  }
+  const field = (name: keyof typeof draft) => ({
+    value: draft[name],
+    onChange: (value: string) => setDraft({ ...draft, [name]: value }),
+  });
+  const byOffset = draft.start === 'offset';
+  return (
+    <form
+      className="stack"
+      onSubmit={(event) => {
+        event.preventDefault();
+        onSearch(searchOf(draft));
+      }}
+    >
+      <div className="toolbar">
+        <SelectField label="Start at" {...field('start')}>
+          <option value="newest">The newest event</option>
+          <option value="earliest">The oldest event</option>
+          <option value="time">A time</option>
+          <option value="offset">An offset</option>
+        </SelectField>
+        {draft.start === 'time' && <TextField label="Local time" type="datetime-local" step={1} required {...field('time')} />}
+        {byOffset && <TextField label="Offset" type="number" min={0} required {...field('offset')} />}
+        <TextField label="Partition" type="number" min={0} required={byOffset} placeholder={byOffset ? '' : 'All'} {...field('partition')} />
+        <TextField label="Key" placeholder="Any" {...field('key')} />
+      </div>
+      <FilterEditor {...field('filter')} />
+      <Button type="submit" variant="primary" disabled={readJson(draft.filter).error !== undefined}>
+        Search
+      </Button>
+    </form>
+  );
+}

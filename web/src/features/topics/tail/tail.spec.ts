@@ -1,0 +1,35 @@
+import fc from 'fast-check';
+import type { EventPage } from '../event-page';
+import { advance, TAIL_ROWS } from './tail';
+
+function page(from: number, to: number, limit = TAIL_ROWS): EventPage {
+  const examined = Math.min(limit, to - from);
+  const stored = { messageId: 'm', topic: 't', partition: 0, storedAt: null, event: {} };
+  return {
+    data: Array.from({ length: examined }, (_, index) => ({ ...stored, offset: to - 1 - index })),
+    scanned: [{ partition: 0, toOffset: to, examined, remaining: to - from - examined }],
+    nextCursor: null,
+  };
+}
+
+describe('a tail', () => {
+  it('counts each new event once, and holds the newest ones without a hole', () => {
+    const steps = fc.array(fc.tuple(fc.nat(120), fc.integer({ min: 1, max: TAIL_ROWS })));
+    fc.assert(
+      fc.property(fc.nat(500), steps, (start, arrivals) => {
+        let tail = advance(undefined, page(0, start));
+        let end = start;
+        for (const [count, limit] of arrivals) tail = advance(tail, page(end, (end += count), limit));
+        expect(tail.received + tail.skipped).toBe(end - start);
+        expect(tail.from).toBe(`offset:0:${end}`);
+        expect(tail.rows.length).toBeLessThanOrEqual(TAIL_ROWS);
+        tail.rows.forEach(({ offset }, index) => expect(offset).toBe(end - 1 - index));
+      }),
+    );
+  });
+
+  it('forgets events that the log has lost', () => {
+    const { rows } = advance(advance(undefined, page(0, 5)), page(2, 2));
+    expect(rows.map(({ offset }) => offset)).toEqual([1, 0]);
+  });
+});

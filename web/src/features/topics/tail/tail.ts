@@ -1,0 +1,33 @@
+import { countOf, rowOf, unreadableOf, type EventPage, type EventRow } from '../event-page';
+
+/** The events that a tail holds, and the most that it fetches at once. */
+export const TAIL_ROWS = 50;
+
+/** The newest events of a topic, with counts since the tail began. */
+export interface Tail {
+  /** Newest first, and without a hole: a page that skips events replaces them. */
+  readonly rows: readonly EventRow[];
+  /** Where the next page ends its way back. */
+  readonly from: string;
+  /** Events that were fetched after the first page. */
+  readonly received: number;
+  /** Offsets that were not read. */
+  readonly skipped: number;
+}
+
+/** Adds a page in the order `newest`. The events before the first page do not count as skipped. */
+export function advance(tail: Tail | undefined, page: EventPage): Tail {
+  const rows = page.data.map(rowOf);
+  const from = `offset:${page.scanned.map(({ partition, toOffset }) => `${partition}:${toOffset}`)}`;
+  if (!tail) return { rows, from, received: 0, skipped: 0 };
+  const remaining = countOf(page, 'remaining');
+  // Offsets above the end belong to a log that was cut or created again.
+  const ends = new Map(page.scanned.map(({ partition, toOffset }) => [partition, toOffset]));
+  const kept = tail.rows.filter(({ partition, offset }) => offset < (ends.get(partition) ?? 0));
+  return {
+    rows: [...rows, ...(remaining > 0 ? [] : kept)].slice(0, TAIL_ROWS),
+    from,
+    received: tail.received + rows.length,
+    skipped: tail.skipped + remaining + unreadableOf(page),
+  };
+}

@@ -1,0 +1,67 @@
+import './topics.css';
+import { useQuery } from '@tanstack/react-query';
+import { Link, Outlet, useMatches } from '@tanstack/react-router';
+import { hasStatus, type Schemas } from '../../api/client';
+import { Empty, Failure, PageHeader, Tabs } from '../../components';
+import { plural } from '../../lib/format';
+import { useSession } from '../session/session';
+import { topicQuery, useTopicName } from './queries';
+import { TopicBadges } from './topic-badges';
+import { checkingOf, retentionOf } from './topic-words';
+
+const VIEWS = [
+  { to: '/topics/$topic', label: 'Live', scope: 'consume' },
+  { to: '/topics/$topic/search', label: 'Search', scope: 'consume' },
+  { to: '/topics/$topic/publish', label: 'Publish', scope: 'publish' },
+  { to: '/topics/$topic/subscriptions', label: 'Subscriptions', scope: 'manage' },
+  { to: '/topics/$topic/activity', label: 'Activity', scope: 'manage' },
+] as const;
+
+const summaryOf = (topic: Schemas['TopicView']) =>
+  `${plural(topic.partitions, 'partition')} · keeps events ${retentionOf(topic)} · schemas are ${checkingOf(topic)}`;
+
+function Views({ topic }: { topic: string }) {
+  const session = useSession();
+  const path = useMatches().at(-1)?.fullPath;
+  const { scope } = VIEWS.find(({ to }) => to === path) ?? VIEWS[0];
+  return (
+    <>
+      <Tabs label="Views of the topic">
+        {VIEWS.filter((view) => session.can(view.scope)).map(({ to, label }) => (
+          <Link key={to} to={to} params={{ topic }} activeOptions={{ exact: true, includeSearch: false }}>
+            {label}
+          </Link>
+        ))}
+      </Tabs>
+      {session.can(scope) ? <Outlet /> : <Empty title="Your key may not use this view.">It needs the scope {scope}.</Empty>}
+    </>
+  );
+}
+
+/** The frame around the views of one topic. It opens only those that the key may use. */
+export function TopicPage() {
+  const name = useTopicName();
+  const session = useSession();
+  const allowed = session.topics?.includes(name) ?? true;
+  const { data, error, refetch, isLoading } = useQuery({ ...topicQuery(name), enabled: allowed && session.can('manage') });
+  return (
+    <>
+      <PageHeader
+        title={name}
+        crumbs={<Link to="/topics" activeOptions={{ exact: true }}>Topics</Link>}
+        badges={data && <TopicBadges topic={data} />}
+        description={data ? summaryOf(data) : isLoading && '…'}
+      />
+      {!allowed ? (
+        <Empty title="Your key may not see this topic." />
+      ) : hasStatus(error, 404) ? (
+        <Empty title="This topic does not exist.">Check the name. Someone may have deleted it.</Empty>
+      ) : (
+        <>
+          <Failure title="Could not load the topic's settings." error={error} onRetry={refetch} />
+          <Views topic={name} />
+        </>
+      )}
+    </>
+  );
+}
