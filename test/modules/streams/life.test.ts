@@ -3,6 +3,7 @@ import { expire } from '../../support/expire.js';
 import { openTransaction } from '../../support/open-transaction.js';
 import { envelopes, SseConnection, type SseMessage } from '../../support/sse.js';
 import { StreamsApp, testBed, type TestBed } from './streams-app.js';
+import { newestFirstTests } from './newest-first.js';
 import { topicStreamTests } from './topic-streams.js';
 import { tryFilterTests } from './try-filter.js';
 
@@ -29,6 +30,7 @@ describe('a stream', () => {
   });
 
   topicStreamTests(() => app);
+  newestFirstTests(() => app);
   tryFilterTests(() => app);
 
   const streamOf = async (more: Record<string, unknown> = {}) => {

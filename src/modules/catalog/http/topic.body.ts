@@ -1,7 +1,8 @@
 import { ApiPropertyOptional } from '@nestjs/swagger';
 import { IsBoolean, IsIn, IsOptional } from 'class-validator';
 
-import { OptionalInteger } from '../../../common/http/fields.js';
+import { OptionalInteger, OptionalText } from '../../../common/http/fields.js';
+import { PageQuery } from '../../../common/http/page-query.js';
 import {
   topicInputLimits as limits,
   type TopicInput,
@@ -77,4 +78,10 @@ export class DeleteTopicQuery {
   @IsOptional()
   @IsIn(['delete'])
   readonly data?: 'delete';
+}
+
+/** Query of GET /v1/topics. */
+export class TopicListQuery extends PageQuery {
+  @OptionalText(255, { description: 'Only topics with this text in their name, in any case.' })
+  readonly q?: string;
 }

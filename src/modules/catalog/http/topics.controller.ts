@@ -17,7 +17,6 @@ import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
 import { etagOf } from '../../../common/etag.js';
-import { PageQuery } from '../../../common/http/page-query.js';
 import { DeclareScope } from '../../../common/http/route-access.js';
 import { mapPage } from '../../../common/paging.js';
 import type { Topic } from '../domain/topic.js';
@@ -25,7 +24,7 @@ import { DeleteTopic } from '../use-cases/delete-topic.js';
 import { GetTopic } from '../use-cases/get-topic.js';
 import { ListTopics } from '../use-cases/list-topics.js';
 import { PutTopic } from '../use-cases/put-topic.js';
-import { DeleteTopicQuery, TopicBody } from './topic.body.js';
+import { DeleteTopicQuery, TopicBody, TopicListQuery } from './topic.body.js';
 import { TopicPageView, TopicView, topicView } from './topic.view.js';
 
 const show = (reply: FastifyReply, topic: Topic): TopicView => {
@@ -49,9 +48,9 @@ export class TopicsController {
   @ApiResponse({ status: 200, type: TopicPageView })
   async list(
     @CurrentPrincipal() principal: Principal,
-    @Query() { limit, cursor }: PageQuery,
+    @Query() { limit, cursor, q }: TopicListQuery,
   ): Promise<TopicPageView> {
-    return mapPage(await this.listTopics.execute(principal, limit, cursor), topicView);
+    return mapPage(await this.listTopics.execute(principal, limit, cursor, q), topicView);
   }
 
   @Get(':topic')

@@ -13,6 +13,8 @@ const UNIQUE_VIOLATION = '23505';
 export interface TopicQuery {
   /** Null: all. */
   readonly names: readonly string[] | null;
+  /** Text in the name, in any case. */
+  readonly text?: string;
   readonly afterName?: string;
   readonly limit: number;
 }
@@ -39,6 +41,7 @@ export class TopicStore {
       .orderBy('t.name')
       .limit(query.limit);
     if (query.names !== null) rows.andWhere('t.name = ANY(:names)', { names: query.names });
+    if (query.text) rows.andWhere('strpos(lower(t.name), lower(:text)) > 0', { text: query.text });
     if (query.afterName !== undefined) rows.andWhere('t.name > :after', { after: query.afterName });
     return rows.getMany();
   }
