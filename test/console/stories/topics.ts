@@ -128,7 +128,7 @@ export const topicsStory: ConsoleStory = (world) => {
       ]);
       const key = await world.millrace.createKey({ scopes: ['consume'], tenant: 'acme' });
       const page = await world.open(`/topics/${topic}/publish`, { key });
-      await expectText(page, 'It needs the scope publish.');
+      await expectText(page, 'a key that has the scope publish.');
       await link(page, 'Live').click();
       await expectHostileAsText(page);
       expect(await types(page)).toEqual(['own']);

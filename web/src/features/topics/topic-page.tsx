@@ -4,6 +4,7 @@ import { Link, Outlet, useMatches } from '@tanstack/react-router';
 import { hasStatus, type Schemas } from '../../api/client';
 import { Empty, Failure, PageHeader, Tabs } from '../../components';
 import { plural } from '../../lib/format';
+import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { topicQuery, useTopicName } from './queries';
 import { TopicBadges } from './topic-badges';
@@ -33,7 +34,7 @@ function Views({ topic }: { topic: string }) {
           </Link>
         ))}
       </Tabs>
-      {session.can(scope) ? <Outlet /> : <Empty title="Your key may not use this view.">It needs the scope {scope}.</Empty>}
+      <NeedsScope scope={scope}><Outlet /></NeedsScope>
     </>
   );
 }
