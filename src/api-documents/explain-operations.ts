@@ -3,6 +3,7 @@ import type { OpenAPIObject } from '@nestjs/swagger';
 import type { OpenApiOperation } from '../common/openapi/openapi-registry.js';
 import { administration } from './operations/administration.js';
 import { cluster } from './operations/cluster.js';
+import { counters } from './operations/counters.js';
 import { deliveries } from './operations/deliveries.js';
 import { fate } from './operations/fate.js';
 import { jobs } from './operations/jobs.js';
@@ -17,6 +18,7 @@ import { pathValues } from './operations/samples.js';
 export const explanations: Explanations = {
   ...administration,
   ...cluster,
+  ...counters,
   ...deliveries,
   ...fate,
   ...jobs,

@@ -20,6 +20,7 @@ const knownVariables = [
   'MILLRACE_ATTEMPTS',
   'MILLRACE_ATTEMPTS_SECONDS',
   'MILLRACE_ATTEMPTS_BYTES',
+  'MILLRACE_NOTIFICATIONS_TOPIC',
   'MILLRACE_WEBHOOK_ALLOW_CIDRS',
   'MILLRACE_FILES_DIR',
   'MILLRACE_FILES_ALLOW_CIDRS',
@@ -78,6 +79,13 @@ function loadAttempts(variables: Variables): AttemptSettings {
     retentionSeconds: variables.integer('MILLRACE_ATTEMPTS_SECONDS', 3_600) ?? retentionSeconds,
     maxBytes: variables.integer('MILLRACE_ATTEMPTS_BYTES', 10_000_000) ?? maxBytes,
   };
+}
+
+function loadNotificationsTopic(variables: Variables): string {
+  const name = 'MILLRACE_NOTIFICATIONS_TOPIC';
+  const topic = variables.text(name, 'millrace-notifications');
+  if (/^(?!millrace\.|__|\.{1,2}$)[\w.-]{1,249}$/.test(topic)) return topic;
+  throw new SettingInvalid(name, `must be a topic name that starts with neither "millrace." nor "__", not "${topic}"`);
 }
 
 function isCidr(block: string): boolean {
@@ -149,6 +157,7 @@ export function loadSettings(
     databaseUrl: loadDatabaseUrl(variables),
     kafka: loadKafkaSettings(variables),
     attempts: loadAttempts(variables),
+    notificationsTopic: loadNotificationsTopic(variables),
     webhookAllowCidrs: loadAllowedCidrs(variables, 'MILLRACE_WEBHOOK_ALLOW_CIDRS'),
     filesDir: filesDir && resolve(filesDir),
     filesAllowCidrs: loadAllowedCidrs(variables, 'MILLRACE_FILES_ALLOW_CIDRS'),

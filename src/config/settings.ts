@@ -56,6 +56,8 @@ export interface Settings {
   readonly databaseUrl: string;
   readonly kafka: KafkaSettings;
   readonly attempts?: AttemptSettings;
+  /** The topic of the catalog that gets notifications; undefined: none. */
+  readonly notificationsTopic?: string;
   /** Private networks that webhooks may connect to, as CIDR blocks. */
   readonly webhookAllowCidrs?: readonly string[];
   /** The absolute path below which `file:` destinations lie; undefined: they are refused. */

@@ -1,4 +1,6 @@
 import type { Provider, Type } from '@nestjs/common';
+import type { DeadLettersAdded } from '../kafka/contracts/backlog.contracts.js';
+import type { EventContract } from '../kafka/contracts/contract.js';
 import type { AboutSubscription, DeliveryRequests } from '../kafka/contracts/delivery-requests.js';
 import type { ModuleName } from '../kafka/contracts/module-names.js';
 import type { SubscriptionKind } from '../kafka/contracts/subscriptions.contracts.js';
@@ -49,6 +51,8 @@ export interface DeliveryModuleOptions {
   readonly kind: SubscriptionKind;
   /** The requests that the module answers. */
   readonly requests: DeliveryRequests;
+  /** The domain event that announces new dead letters. */
+  readonly deadLettersAdded: EventContract<DeadLettersAdded>;
   /** How subscribers get their events. */
   readonly mode: PushMode | PullMode;
   /** The kind's own providers. They can inject everything that the delivery module provides. */

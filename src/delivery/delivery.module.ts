@@ -1,6 +1,8 @@
 import { Module, type DynamicModule, type Provider } from '@nestjs/common';
 import { defaultDeliveryLimits } from './engine/delivery-engine.js';
 import { DatabaseModule } from '../database/database.module.js';
+import { UnitOfWork } from '../kafka/transport/outbox/unit-of-work.js';
+import { unitOfWorkOf } from '../kafka/transport/tokens.js';
 import { transportMigrations } from '../kafka/transport/persistence/transport-migrations.js';
 import { TransportModule } from '../kafka/transport/transport.module.js';
 import {
@@ -16,12 +18,15 @@ import {
 import { DeliveryProcess } from './delivery-process.js';
 import { deliveryHandlers } from './kafka/delivery.handlers.js';
 import { deliveryMigrations } from './persistence/delivery-migrations.js';
+import { laneBacklogs } from './persistence/lane-backlogs.js';
+import { backlogProviders } from './persistence/backlog.provider.js';
 import { deliveryStores } from './persistence/delivery-stores.js';
 import { PlaceNames } from './place-names.js';
 import { PullDelivery, pullLimits } from './pull-delivery.js';
 import { PushDelivery } from './push-delivery.js';
 import { SubscriptionDirectory } from './subscription-directory.js';
 import { SubscriptionProgress } from './subscription-progress.js';
+import { AnnounceDeadLetters } from './use-cases/announce-dead-letters.js';
 import { DeleteDeadLetter } from './use-cases/delete-dead-letter.js';
 import { FindDeadLetter } from './use-cases/find-dead-letter.js';
 import { FindOperation } from './use-cases/find-operation.js';
@@ -77,6 +82,9 @@ export class DeliveryModule {
         ...('targets' in mode ? pushProviders(mode) : pullProviders(mode)),
         ...providers,
         ...deliveryStores(module),
+        { provide: UnitOfWork, useExisting: unitOfWorkOf(module) },
+        ...backlogProviders(module, options.kind, laneBacklogs),
+        AnnounceDeadLetters,
         DeleteDeadLetter,
         DeliveryProcess,
         FindDeadLetter,

@@ -70,6 +70,8 @@ const ROUTES = [
   ...['', '/topics', '/partitions', '/groups', '/groups/{group}', '/groups/{group}/partitions'].map(
     (part) => `GET /v1/cluster${part}`,
   ),
+  'GET /v1/activity/overview',
+  'GET /v1/activity/series',
   'POST GET /v1/batch-jobs',
   'GET DELETE /v1/batch-jobs/{id}',
   ...['slices', 'files', 'events'].map((list) => `GET /v1/batch-jobs/{id}/${list}`),

@@ -173,6 +173,10 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/cluster/groups/{group}': { scope: admin, limit: 'none' },
   'GET /v1/cluster/groups/{group}/partitions': { scope: admin, limit: 'none' },
 
+  // Their limits: see test/modules/activity/counters.test.ts.
+  'GET /v1/activity/overview': { scope: manage, limit: 'list' },
+  'GET /v1/activity/series': { scope: manage, limit: 'list' },
+
   'GET /v1/batch-jobs': { scope: manage, limit: 'list' },
   'POST /v1/batch-jobs': {
     scope: manage,

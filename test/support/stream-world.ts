@@ -73,6 +73,7 @@ export class World {
       limits,
       leases: this.leases,
       topics: {} as TopicWatch,
+      reporter: { countDelivered: () => undefined },
       names: { eventOf: (record: LogRecord) => fromRecord(record, placeId) },
       gaps: { record: (met: MetGap) => this.recordGap(met) } as unknown as GapStore,
       log: { read: (place) => this.read(place.partition, place.offset) } as EventLog,

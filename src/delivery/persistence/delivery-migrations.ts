@@ -5,6 +5,7 @@ import { KeepPauses1797720000000 } from './keep-pauses.migration.js';
 import { LaneBatches1798600000000 } from './lane-batches.migration.js';
 import { LaneStarts1798500000000 } from './lane-starts.migration.js';
 import { RedriveCounts1798810000000 } from './redrive-counts.migration.js';
+import { NewDeadLetters1798710000000 } from './new-dead-letters.migration.js';
 import { SeekOperations1798510000000 } from './seek-operations.migration.js';
 import { Seeks1798200000000 } from './seeks.migration.js';
 import { SettledOffsets1798100000000 } from './settled-offsets.migration.js';
@@ -21,4 +22,5 @@ export const deliveryMigrations = [
   SeekOperations1798510000000,
   LaneBatches1798600000000,
   RedriveCounts1798810000000,
+  NewDeadLetters1798710000000,
 ] as const;

@@ -6,6 +6,7 @@ import { DeadLetterStore } from './dead-letter.store.js';
 import { EndpointStore } from './endpoint.store.js';
 import { ExceptionSweep } from './exception-sweep.js';
 import { GapList } from './gap-list.js';
+import { NewDeadLetters } from './new-dead-letters.js';
 import { OperationStore } from './operation.store.js';
 import { PostgresCheckpointStore } from './checkpoint.store.js';
 import { ProgressQueries } from './progress-queries.js';
@@ -31,6 +32,7 @@ export const deliveryStores = (module: ModuleName): readonly Provider[] =>
     EndpointStore,
     ExceptionSweep,
     GapList,
+    NewDeadLetters,
     OperationStore,
     PostgresCheckpointStore,
     ProgressQueries,

@@ -6,6 +6,7 @@ import { OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
 import { NOT_TO_BE_TAKEN } from './exception-rows.js';
 import { recordParameters, statementParts } from './kept-records.js';
 import { lastOfEach } from './last-of-each.js';
+import { notingDeadLetters } from './new-dead-letters.js';
 
 /** An exception and its partition. */
 type PlacedWrite = ExceptionWrite & PartitionName;
@@ -30,7 +31,8 @@ export async function storeExceptions(
 }
 
 async function store(manager: EntityManager, writes: readonly PlacedWrite[]): Promise<void> {
-  await manager.query(STORE, [
+  const hasDeadLetters = writes.some(({ state }) => state === 'dead');
+  await manager.query(hasDeadLetters ? notingDeadLetters(STORE) : STORE, [
     ...columnsOf(
       writes,
       'topic',

@@ -3,6 +3,7 @@ import type { EntityManager } from 'typeorm';
 import { rememberDeleted } from './deleted-subscriptions.js';
 
 const REMOVED_AT_ONCE = 1_000;
+const SMALL_TABLES = ['lanes', 'gaps', 'operations', 'asked_retries', 'endpoints', 'seeks', 'dead_letter_announcements', 'new_dead_letters'];
 
 /**
  * Deletes everything stored about a deleted subscription; repeating this is safe. Owners that do
@@ -56,7 +57,7 @@ export function findOrphans(
 export async function removeRows(manager: EntityManager, subscriptionUid: string): Promise<void> {
   let removed = REMOVED_AT_ONCE;
   while (removed === REMOVED_AT_ONCE) removed = await removeExceptions(manager, subscriptionUid);
-  for (const table of ['lanes', 'gaps', 'operations', 'asked_retries', 'endpoints', 'seeks'])
+  for (const table of SMALL_TABLES)
     await manager.query(`DELETE FROM ${table} WHERE subscription_uid = $1`, [subscriptionUid]);
 }
 

@@ -58,10 +58,18 @@ export interface SubscriptionCounts {
   readonly durations: readonly number[];
 }
 
+/** The events of one tenant that a process has stored in a topic since it last reported them. */
+export interface TenantCount {
+  readonly topicUid: string;
+  readonly tenant: string;
+  readonly events: number;
+}
+
 /** The lists of a report. A process cuts long lists into several reports, and omits empty ones. */
 export interface ReportLists {
   readonly attempts?: readonly AttemptGroup[];
   readonly subscriptions?: readonly SubscriptionCounts[];
+  readonly published?: readonly TenantCount[];
 }
 
 /** What one process has done since its last report. */
@@ -130,6 +138,7 @@ export const activityReports = defineReport<ActivityReport>({
           file: string,
         },
       ),
+      published: listOf({ topicUid: string, tenant: string, events: count }),
       subscriptions: listOf({
         subscriptionUid: string,
         topicUid: string,

@@ -152,6 +152,12 @@ export interface CreateTopicOptions {
   readonly configs?: Readonly<Record<string, string>>;
 }
 
+/** An offset for each partition of one incarnation of a topic. */
+export interface TopicOffsets {
+  readonly topicId: string;
+  readonly offsets: ReadonlyMap<number, number>;
+}
+
 /** The end of a leader epoch. */
 export interface EpochEnd {
   readonly leaderEpoch: number;
@@ -193,6 +199,11 @@ export interface LogAdmin {
     at: 'earliest' | 'latest',
     partitions: readonly number[],
   ): Promise<ReadonlyMap<number, number>>;
+  /**
+   * Like `knownOffsets`, for all partitions of many topics, with one request per broker. The result
+   * lacks topics that do not exist or that Kafka refuses to describe.
+   */
+  offsetsOfTopics(topics: readonly string[], at: 'earliest' | 'latest'): Promise<ReadonlyMap<string, TopicOffsets>>;
   /**
    * Finds the highest epoch in the partition's log that is not above `leaderEpoch`, and its end
    * (OffsetForLeaderEpoch). Returns undefined if there is none, or if `leaderEpoch` is newer than

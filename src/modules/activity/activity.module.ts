@@ -6,6 +6,8 @@ import { TransportModule } from '../../kafka/transport/transport.module.js';
 import { attemptControllers, attemptMigrations, attemptProviders } from './attempts/attempts.parts.js';
 import { ConsoleModule } from './console/console.module.js';
 import { fateControllers, fateProviders } from './fate/fate.parts.js';
+import { counterControllers, counterMigrations, counterProviders } from './counters/counters.parts.js';
+import { notificationControllers, notificationMigrations, notificationProviders } from './notifications/notifications.parts.js';
 
 /** Shows what became of events: attempts, an event's fate, counters, and notifications. */
 @Module({
@@ -14,11 +16,11 @@ import { fateControllers, fateProviders } from './fate/fate.parts.js';
     DatabaseModule.forModule({
       module: 'activity',
       entities: [],
-      migrations: [...transportMigrations, ...attemptMigrations],
+      migrations: [...transportMigrations, ...attemptMigrations, ...counterMigrations, ...notificationMigrations],
     }),
     TransportModule.forModule({ module: 'activity', sendsRequests: true }),
   ],
-  controllers: [...attemptControllers, ...fateControllers, ],
-  providers: [...attemptProviders, ...fateProviders, ],
+  controllers: [...attemptControllers, ...counterControllers, ...fateControllers, ...notificationControllers, ],
+  providers: [...attemptProviders, ...counterProviders, ...fateProviders, ...notificationProviders, ],
 })
 export class ActivityModule {}

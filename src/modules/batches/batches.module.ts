@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '../../database/database.module.js';
+import { backlogProviders } from '../../delivery/persistence/backlog.provider.js';
 import { storeOf } from '../../delivery/persistence/delivery-stores.js';
 import { GapList } from '../../delivery/persistence/gap-list.js';
 import { OperationStore } from '../../delivery/persistence/operation.store.js';
@@ -12,6 +13,7 @@ import { destinationProviders } from './destinations/file-destinations.js';
 import { FileMetrics } from './file-metrics.js';
 import { jobControllers, jobMigrations, jobProviders } from './jobs/jobs.parts.js';
 import { BatchesHandlers } from './kafka/batches.handlers.js';
+import { batchBacklogs } from './persistence/batch-backlogs.js';
 import { FileStore } from './persistence/file.store.js';
 import { CreateBatches1798170000000 } from './persistence/migrations/1798170000000-create-batches.js';
 import { CreateDirectoryMarkers1798170300000 } from './persistence/migrations/1798170300000-create-directory-markers.js';
@@ -48,6 +50,7 @@ import { WritingProcess } from './writing/writing-process.js';
     ...jobProviders,
     ...destinationProviders,
     ...[BatchStandingStore, FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')),
+    ...backlogProviders('batches', 'batch', batchBacklogs),
     BatchDirectory,
     FileMetrics,
     FlushBatches,

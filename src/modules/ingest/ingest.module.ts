@@ -10,6 +10,7 @@ import { CreateSchemaFaults1798600000000 } from './persistence/migrations/179860
 import { SchemaFaultStore } from './persistence/schema-fault.store.js';
 import { CompiledSchemas } from './use-cases/compiled-schemas.js';
 import { CountSchemaFaults } from './use-cases/count-schema-faults.js';
+import { CountTenantEvents } from './use-cases/count-tenant-events.js';
 import { ListSchemaFaults } from './use-cases/list-schema-faults.js';
 import { PublishEvents } from './use-cases/publish-events.js';
 import { PublishMetrics } from './use-cases/publish-metrics.js';
@@ -31,6 +32,7 @@ import { PublishMetrics } from './use-cases/publish-metrics.js';
     PublishEvents,
     PublishHttpRoute,
     CountSchemaFaults,
+    CountTenantEvents,
     ListSchemaFaults,
     SchemaFaultStore,
   ],

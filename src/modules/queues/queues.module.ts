@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 
 import { SETTINGS, type Settings } from '../../config/settings.js';
 import { DeliveryModule } from '../../delivery/delivery.module.js';
+import { queueDeadLettersAdded } from '../../kafka/contracts/backlog.contracts.js';
 import { queueRequests } from '../../kafka/contracts/queues.contracts.js';
 import { Receipts } from './domain/receipt.js';
 import { PurgeController } from './http/purge.controller.js';
@@ -24,6 +25,7 @@ import { ReportResults } from './use-cases/report-results.js';
       module: 'queues',
       kind: 'queue',
       requests: queueRequests,
+      deadLettersAdded: queueDeadLettersAdded,
       mode: { policies: QueuePolicies, stats: CountMessages },
       controllers: [QueuesController, PurgeController, QueuesHandlers, OwnerHandlers],
       providers: [

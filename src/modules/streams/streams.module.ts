@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 
 import { readSilentPeers } from '../../common/net/silent-peers.js';
 import { DatabaseModule } from '../../database/database.module.js';
+import { backlogProviders } from '../../delivery/persistence/backlog.provider.js';
 import { storeOf } from '../../delivery/persistence/delivery-stores.js';
 import { GapList } from '../../delivery/persistence/gap-list.js';
 import { OperationStore } from '../../delivery/persistence/operation.store.js';
@@ -25,6 +26,7 @@ import { AddOperations1798510000000 } from './persistence/migrations/17985100000
 import { AddSoughtOffsets1798700000000 } from './persistence/migrations/1798700000000-add-sought-offsets.js';
 import { PositionStore } from './persistence/position.store.js';
 import { StreamStandingStore } from './persistence/standing.store.js';
+import { streamBacklogs } from './persistence/stream-backlogs.js';
 import { LeaseKeeper } from './reading/lease-keeper.js';
 import { LeaseProof } from './reading/lease-proof.js';
 import { LookStart } from './reading/look-start.js';
@@ -70,6 +72,7 @@ import { TryFilter } from './use-cases/try-filter.js';
     storeOf(StreamStandingStore, 'streams'),
     { provide: STREAM_LIMITS, useValue: defaultStreamLimits },
     { provide: SILENT_PEERS, useValue: readSilentPeers },
+    ...backlogProviders('streams', 'stream', streamBacklogs),
     CommitCursor,
     GapStore,
     GetEvent,

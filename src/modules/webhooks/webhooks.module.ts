@@ -4,6 +4,7 @@ import { AddressGuard } from '../../common/net/address-guard.js';
 import { Sealer } from '../../common/sealing/sealer.js';
 import { SETTINGS, type Settings } from '../../config/settings.js';
 import { DeliveryModule } from '../../delivery/delivery.module.js';
+import { webhookDeadLettersAdded } from '../../kafka/contracts/backlog.contracts.js';
 import { webhookRequests } from '../../kafka/contracts/webhooks.contracts.js';
 import { WebhooksHandlers } from './kafka/webhooks.handlers.js';
 import { WebhookSender } from './sending/webhook-sender.js';
@@ -20,6 +21,7 @@ import { WebhookReports } from './use-cases/webhook-reports.js';
       module: 'webhooks',
       kind: 'webhook',
       requests: webhookRequests,
+      deadLettersAdded: webhookDeadLettersAdded,
       mode: { targets: WebhookTargets, reporter: WebhookReports },
       controllers: [WebhooksHandlers],
       providers: [

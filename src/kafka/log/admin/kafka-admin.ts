@@ -16,6 +16,7 @@ import type {
   LogAdmin,
   OffsetAt,
   TopicDescription,
+  TopicOffsets,
   TopicPartition,
 } from '../event-log.js';
 import { committedOffset } from '../group/committed-offset.js';
@@ -118,6 +119,10 @@ export class KafkaAdmin implements LogAdmin {
     partitions: readonly number[],
   ): Promise<ReadonlyMap<number, number>> {
     return this.lookup.known(topic, at, partitions);
+  }
+
+  async offsetsOfTopics(topics: readonly string[], at: 'earliest' | 'latest'): Promise<ReadonlyMap<string, TopicOffsets>> {
+    return this.lookup.ofTopics(topics, at);
   }
 
   async epochEnd(

@@ -3,8 +3,8 @@ import { listOffsetsV7 } from '@platformatic/kafka';
 import { groupBy } from '../../../common/group-by.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { TopicDirectory } from '../cluster/topic-directory.js';
-import type { OffsetAt, PartitionDescription, TopicDescription } from '../event-log.js';
 import { LogPartitionOffline, LogTopicGone, LogUnavailable } from '../log.errors.js';
+import type { OffsetAt, PartitionDescription, TopicDescription, TopicOffsets } from '../event-log.js';
 import { errorName, ErrorCode } from '../../wire/error-codes.js';
 import { Isolation } from '../../wire/messages/constants.js';
 
@@ -21,6 +21,7 @@ const kafkaTime = (at: OffsetAt): bigint => {
 };
 
 interface PartitionOffset {
+  readonly topic: string;
   readonly partition: number;
   readonly errorCode: number;
   readonly offset: number;
@@ -28,6 +29,19 @@ interface PartitionOffset {
 
 const toMap = (offsets: readonly PartitionOffset[]): ReadonlyMap<number, number> =>
   new Map(offsets.map(({ partition, offset }) => [partition, offset]));
+
+/** The offsets that the leaders returned. A leader that is down does not hide those of others. */
+async function available(answers: readonly Promise<readonly PartitionOffset[]>[]): Promise<readonly PartitionOffset[]> {
+  const offsets = await Promise.all(
+    answers.map((answer) =>
+      answer.catch((error: unknown) => {
+        if (error instanceof LogUnavailable) return [];
+        throw error;
+      }),
+    ),
+  );
+  return offsets.flat().filter(({ errorCode }) => errorCode === ErrorCode.NONE);
+}
 
 /** Asks the leaders of partitions for offsets (ListOffsets). Does not retry. */
 export class OffsetLookup {
@@ -58,16 +72,19 @@ export class OffsetLookup {
   ): Promise<ReadonlyMap<number, number>> {
     const { partitions } = await this.describe(topic);
     const asked = partitions.filter(({ partition }) => wanted.includes(partition));
-    const answers = this.askLeaders(topic, asked, kafkaTime(at), this.cluster.isolation);
-    const offsets = await Promise.all(
-      answers.map((answer) =>
-        answer.catch((error: unknown) => {
-          if (error instanceof LogUnavailable) return [];
-          throw error;
-        }),
-      ),
-    );
-    return toMap(offsets.flat().filter(({ errorCode }) => errorCode === ErrorCode.NONE));
+    const topics = [{ name: topic, partitions: asked }];
+    return toMap(await available(this.askLeaders(topics, kafkaTime(at), this.cluster.isolation)));
+  }
+
+  /** See LogAdmin.offsetsOfTopics. */
+  async ofTopics(names: readonly string[], at: 'earliest' | 'latest'): Promise<ReadonlyMap<string, TopicOffsets>> {
+    if (names.length === 0) return new Map();
+    // One forbidden topic fails a request by names. The list of all topics leaves it out.
+    const described = await this.cluster.topics(names, TIMEOUT_MS).catch(() => this.cluster.topics(null, TIMEOUT_MS));
+    const topics = names.flatMap((name) => described.get(name) ?? []);
+    const offsets = await available(this.askLeaders(topics, kafkaTime(at), this.cluster.isolation));
+    const byTopic = groupBy(offsets, ({ topic }) => topic);
+    return new Map(topics.map(({ name, id }) => [name, { topicId: id, offsets: toMap(byTopic.get(name) ?? []) }]));
   }
 
   private async describe(topic: string): Promise<TopicDescription> {
@@ -82,7 +99,7 @@ export class OffsetLookup {
     timestamp: bigint,
     isolation: Isolation,
   ): Promise<ReadonlyMap<number, number>> {
-    const answers = this.askLeaders(topic, partitions, timestamp, isolation);
+    const answers = this.askLeaders([{ name: topic, partitions }], timestamp, isolation);
     const offsets = (await Promise.all(answers)).flat();
     const failed = offsets.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
     if (failed === undefined) return toMap(offsets);
@@ -93,23 +110,22 @@ export class OffsetLookup {
   }
 
   private askLeaders(
-    name: string,
-    partitions: readonly PartitionDescription[],
+    wanted: readonly Pick<TopicDescription, 'name' | 'partitions'>[],
     timestamp: bigint,
     isolation: Isolation,
   ): readonly Promise<readonly PartitionOffset[]>[] {
-    return [...groupBy(partitions, ({ leader }) => leader)].map(async ([leader, led]) => {
-      const asked = led.map(({ partition: partitionIndex }) => ({
-        partitionIndex,
-        currentLeaderEpoch: -1,
-        timestamp,
+    const all = wanted.flatMap(({ name, partitions }) => partitions.map(({ partition, leader }) => ({ name, partition, leader })));
+    return [...groupBy(all, ({ leader }) => leader)].map(async ([leader, led]) => {
+      const topics = [...groupBy(led, ({ name }) => name)].map(([name, asked]) => ({
+        name,
+        partitions: asked.map(({ partition }) => ({ partitionIndex: partition, currentLeaderEpoch: -1, timestamp })),
       }));
-      const topics = [{ name, partitions: asked }];
       const answer = await this.cluster
         .connection(leader, 'ask')
         .call(listOffsetsV7.api, [NOT_A_REPLICA, isolation, topics], TIMEOUT_MS);
       return answer.topics.flatMap((topic) =>
         topic.partitions.map(({ partitionIndex, errorCode, offset }) => ({
+          topic: topic.name,
           partition: partitionIndex,
           errorCode,
           offset: Number(offset),

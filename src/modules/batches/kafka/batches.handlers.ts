@@ -1,6 +1,8 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
+import { ListBacklogs } from '../../../delivery/use-cases/list-backlogs.js';
+import { listBatchBacklogs, type BacklogPage, type BacklogRequest } from '../../../kafka/contracts/backlog.contracts.js';
 import { GapList } from '../../../delivery/persistence/gap-list.js';
 import { OperationStore } from '../../../delivery/persistence/operation.store.js';
 import {
@@ -45,6 +47,7 @@ import { SeekBatches } from '../use-cases/seek-batches.js';
 export class BatchesHandlers {
   constructor(
     private readonly standingsUseCase: GetBatchStandings,
+    private readonly listBacklogs: ListBacklogs,
     private readonly statsUseCase: GetBatchStats,
     private readonly seekUseCase: SeekBatches,
     private readonly flushUseCase: FlushBatches,
@@ -59,6 +62,11 @@ export class BatchesHandlers {
     @Ctx() context: MessageContext,
   ): Promise<void> {
     if (kind === 'batch') await forgetSubscription(context.manager, uid);
+  }
+
+  @HandlesRequest(listBatchBacklogs)
+  backlogs(@Payload() request: BacklogRequest): Promise<BacklogPage> {
+    return this.listBacklogs.execute(request);
   }
 
   @HandlesRequest(getBatchStats)

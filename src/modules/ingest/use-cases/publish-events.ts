@@ -19,6 +19,7 @@ import { TopicUnknown } from '../domain/ingest.errors.js';
 import { storedEvents, type PublishOutcome } from '../domain/stored-events.js';
 import { CompiledSchemas } from './compiled-schemas.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
+import { CountTenantEvents } from './count-tenant-events.js';
 import { PublishMetrics } from './publish-metrics.js';
 
 /** Events to publish. */
@@ -50,6 +51,7 @@ export class PublishEvents {
     private readonly schemas: CompiledSchemas,
     private readonly metrics: PublishMetrics,
     private readonly faults: CountSchemaFaults,
+    private readonly tenants: CountTenantEvents,
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
   ) {
     this.topics = topics.indexBy(({ name }) => name);
@@ -74,6 +76,7 @@ export class PublishEvents {
     const outcomes = await this.log.publisher.publish(name, records);
     this.metrics.count(outcomes.length, failuresIn(outcomes));
     this.faults.execute(topic, accepted, outcomes);
+    this.tenants.execute(topic.uid, accepted, outcomes);
     return storedEvents(name, accepted, outcomes);
   }
 

@@ -1,6 +1,8 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
+import { ListBacklogs } from '../../../delivery/use-cases/list-backlogs.js';
+import { listQueueBacklogs, type BacklogPage, type BacklogRequest } from '../../../kafka/contracts/backlog.contracts.js';
 import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
@@ -28,9 +30,15 @@ const LONGEST_POLL_MS = 30_000;
 @Controller()
 export class QueuesHandlers {
   constructor(
+    private readonly listBacklogs: ListBacklogs,
     private readonly receiving: ReceiveMessages,
     private readonly reporting: ReportResults,
   ) {}
+
+  @HandlesRequest(listQueueBacklogs)
+  backlogs(@Payload() request: BacklogRequest): Promise<BacklogPage> {
+    return this.listBacklogs.execute(request);
+  }
 
   @HandlesRequest(receiveMessages)
   @RequireScope('consume')

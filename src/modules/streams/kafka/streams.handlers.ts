@@ -1,6 +1,8 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
+import { ListBacklogs } from '../../../delivery/use-cases/list-backlogs.js';
+import { listStreamBacklogs, type BacklogPage, type BacklogRequest } from '../../../kafka/contracts/backlog.contracts.js';
 import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';
@@ -40,6 +42,7 @@ import { SeekStream } from '../use-cases/seek-stream.js';
 @Controller()
 export class StreamsHandlers {
   constructor(
+    private readonly listBacklogs: ListBacklogs,
     private readonly commitUseCase: CommitCursor,
     private readonly standingsUseCase: GetStreamStandings,
     private readonly statsUseCase: GetStreamStats,
@@ -55,6 +58,11 @@ export class StreamsHandlers {
     @Ctx() context: MessageContext,
   ): Promise<void> {
     await this.positions.forget(context.manager, subscription.uid);
+  }
+
+  @HandlesRequest(listStreamBacklogs)
+  backlogs(@Payload() request: BacklogRequest): Promise<BacklogPage> {
+    return this.listBacklogs.execute(request);
   }
 
   @HandlesRequest(getStreamStats)

@@ -4,6 +4,7 @@ import { messageOf } from '../../../common/errors/message-of.js';
 import type { PlaceNames } from '../../../delivery/place-names.js';
 import type { SubscriptionState } from '../../../kafka/contracts/subscriptions.contracts.js';
 import type { EventLog, LogRecord } from '../../../kafka/log/event-log.js';
+import type { Reporter } from '../../../reports/reporter.js';
 import { cursorHead, type Cursor } from '../domain/cursor.js';
 import { placeOf } from '../../../events/event-envelope.js';
 import type { Gap, LogState, Reconciled } from '../../../kafka/log/position.js';
@@ -26,6 +27,7 @@ export interface ReaderServices extends RecoveryServices {
   readonly limits: StreamLimits;
   readonly leases: Pick<LeaseProof, 'stale'>;
   readonly names: Pick<PlaceNames, 'eventOf'>;
+  readonly reporter: Pick<Reporter, 'countDelivered'>;
 }
 
 /** The reader's id, key and start. */
@@ -201,11 +203,13 @@ export class Reader implements SourceOwner {
       .map((item) => ({ ...item, cursor: this.cursor }));
     const withheld = this.paused || this.endReason !== undefined || this.services.leases.stale;
     if (withheld) return { items, left: room, more: 'none' };
+    const news = items.length;
     const taken = this.sources.take(room, (record) => {
       const item = this.itemOf(record);
       if (item !== undefined) items.push(item);
       return item !== undefined;
     });
+    if (items.length > news) this.services.reporter.countDelivered(this.state, items.length - news);
     return { items, ...taken };
   }
 

@@ -8,6 +8,7 @@ import type { SubscriptionState } from '../../../kafka/contracts/subscriptions.c
 import { EVENT_LOG, type EventLog, type TopicDescription } from '../../../kafka/log/event-log.js';
 import { InjectStateTable } from '../../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateTable } from '../../../kafka/transport/state/state-table.js';
+import { Reporter } from '../../../reports/reporter.js';
 import { StreamsDraining, TooManyReaders } from '../domain/streams.errors.js';
 import { GapStore } from '../persistence/gap.store.js';
 import { LeaseKeeper } from './lease-keeper.js';
@@ -56,6 +57,7 @@ export class Readers implements OnModuleDestroy {
     private readonly gaps: GapStore,
     private readonly leases: LeaseProof,
     private readonly names: PlaceNames,
+    private readonly reporter: Reporter,
   ) {
     this.forgetChanges = [
       directory.onChange((uid, state) => this.onSubscription(uid, state)),
@@ -138,8 +140,8 @@ export class Readers implements OnModuleDestroy {
     identity: ReaderIdentity,
     own: Partial<ReaderServices> = {},
   ): Reader {
-    const { log, limits, topics, gaps, leases, names } = this;
-    const services = { log, limits, topics, gaps, leases, names, ...own };
+    const { log, limits, topics, gaps, leases, names, reporter } = this;
+    const services = { log, limits, topics, gaps, leases, names, reporter, ...own };
     const reader = new Reader(services, subscription, identity, topic.id);
     this.open.add(reader);
     return reader;

@@ -1,0 +1,68 @@
+import { defineEvent, defineRequest } from './contract.js';
+import type { ModuleName } from './module-names.js';
+import { replyWith } from './request-schemas.js';
+
+/** Why events wait for a subscription. docs/counters.md explains each reason. */
+export const lagReasons = ['paused', 'disabled', 'failing', 'no-reader', 'awaiting-workers', 'collecting', 'catching-up', 'retrying', 'busy'] as const;
+export type LagReason = (typeof lagReasons)[number];
+
+/** The events that a subscription has not finished. */
+export interface Backlog {
+  readonly uid: string;
+  /** Events of the topic (matching or not) from its floors or cursors to the end. */
+  readonly lag: number;
+  /** Scheduled retries and parked events. */
+  readonly waiting: number;
+  readonly deadLetters: number;
+  readonly reason: LagReason;
+  /** Set while its endpoint or destination fails. */
+  readonly failure: { readonly since: string; readonly message: string } | null;
+}
+
+/** Asks for the subscriptions after a uid; null: from the first. */
+export interface BacklogRequest {
+  readonly after: string | null;
+}
+
+/** Subscriptions without a backlog are left out, so a page before the last can be empty. */
+export interface BacklogPage {
+  readonly backlogs: readonly Backlog[];
+  readonly next: string | null;
+}
+
+const string = { type: 'string' } as const;
+const nullableString = { type: ['string', 'null'] } as const;
+
+const backlogRequest = (owner: ModuleName) =>
+  defineRequest<BacklogRequest, BacklogPage>({
+    name: `${owner}.backlogs.list.v1`,
+    owner,
+    access: 'internal',
+    description: `Lag, failures and dead letters of all subscriptions of ${owner}.`,
+    schema: replyWith({ after: nullableString }),
+    replySchema: replyWith({ backlogs: { type: 'array' }, next: nullableString }),
+  });
+
+export const listStreamBacklogs = backlogRequest('streams');
+export const listQueueBacklogs = backlogRequest('queues');
+export const listWebhookBacklogs = backlogRequest('webhooks');
+export const listBatchBacklogs = backlogRequest('batches');
+
+/** The dead letters that a subscription got since the last such event. */
+export interface DeadLettersAdded {
+  readonly subscriptionUid: string;
+  readonly count: number;
+  /** When the last one was stored. */
+  readonly at: string;
+}
+
+const deadLettersAdded = (owner: ModuleName) =>
+  defineEvent<DeadLettersAdded>({
+    name: `${owner}.dead-letters.added.v1`,
+    owner,
+    description: 'A subscription has new dead letters. At most one event a minute for each.',
+    schema: replyWith({ subscriptionUid: string, count: { type: 'integer' }, at: string }),
+  });
+
+export const queueDeadLettersAdded = deadLettersAdded('queues');
+export const webhookDeadLettersAdded = deadLettersAdded('webhooks');

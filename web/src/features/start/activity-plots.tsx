@@ -1,0 +1,78 @@
+import { useQuery } from '@tanstack/react-query';
+import { Button, Empty, ListChanged, Loaded, Panel, Table } from '../../components';
+import { useParam } from '../../hooks/use-param';
+import { useSteadyRows } from '../../hooks/use-steady-rows';
+import { useSession } from '../session/session';
+import { clockTime, show, subscriptionCharts, topicCharts, type Chart } from './charts';
+import { Plot } from './plot';
+import { seriesQuery, type Point } from './queries';
+import './start.css';
+
+const RANGES = [
+  { name: '15m', label: 'Last 15 minutes', seconds: 900 },
+  { name: '1h', label: 'Last hour', seconds: 3600 },
+  { name: '3h', label: 'Last 3 hours', seconds: 10_800 },
+  { name: '12h', label: 'Last 12 hours', seconds: 43_200 },
+] as const;
+
+interface ViewProps {
+  charts: readonly Chart[];
+  points: readonly Point[];
+}
+
+function Plots({ charts, points }: ViewProps) {
+  return (
+    <div className="columns plots">
+      {charts.map((chart) => <Plot key={chart.title} chart={chart} points={points} />)}
+    </div>
+  );
+}
+
+function Minutes({ charts, points }: ViewProps) {
+  const active = points.filter((point) => charts.some(({ lines }) => lines.some(({ field }) => point[field])));
+  const steady = useSteadyRows(active.toReversed(), ({ at }) => at, String(points.length));
+  const figures = charts.flatMap((chart) =>
+    chart.lines.map(({ field, label }) => ({ header: label, numeric: true, cell: (point: Point) => show(chart, point[field]) })),
+  );
+  return (
+    <>
+      <Table label="Minutes with activity" columns={[{ header: 'Minute', cell: ({ at }: Point) => clockTime(at) }, ...figures]} rows={steady.rows} rowKey={({ at }) => at} empty={<Empty title="No activity in this time." />} />
+      <ListChanged {...steady} />
+    </>
+  );
+}
+
+/**
+ * The panel "Activity": rates, latency and lag of a subscription, a topic, or everything. It uses
+ * the search parameters `range` and `plots`, and is absent for a key without the scope `manage`.
+ */
+export function ActivityPlots({ topic, subscription }: { topic?: string; subscription?: string }) {
+  const enabled = useSession().can('manage');
+  const [name, setRange] = useParam('range');
+  const [view, setView] = useParam('plots');
+  const range = RANGES.find((each) => each.name === name) ?? RANGES[1];
+  const filter = subscription ? { subscription } : { topic };
+  const series = useQuery({ ...seriesQuery({ ...filter, rangeSeconds: range.seconds }), enabled });
+  if (!enabled) return null;
+  const asTable = view === 'table';
+  const View = asTable ? Minutes : Plots;
+  const actions = (
+    <>
+      <select className="plot-range" aria-label="Time range" value={range.name} onChange={({ target }) => setRange(target.value)}>
+        {RANGES.map((each) => <option key={each.name} value={each.name}>{each.label}</option>)}
+      </select>
+      <Button onClick={() => setView(asTable ? undefined : 'table')}>
+        {asTable ? 'Show plots' : 'Show as table'}
+      </Button>
+    </>
+  );
+  return (
+    <Panel title="Activity" actions={actions}>
+      <div className="plots-room stack">
+        <Loaded query={series} what="the activity">
+          {({ data }) => <View charts={subscription ? subscriptionCharts : topicCharts} points={data} />}
+        </Loaded>
+      </div>
+    </Panel>
+  );
+}

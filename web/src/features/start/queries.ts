@@ -1,0 +1,27 @@
+import { keepPreviousData, queryOptions } from '@tanstack/react-query';
+import { api, type ResponseOf } from '../../api/client';
+
+/** What flows, fails and lags. */
+export type Overview = ResponseOf<'GET', '/v1/activity/overview'>;
+/** A subscription that needs attention. */
+export type Concern = Overview['failing']['data'][number];
+/** The figures of one minute. */
+export type Point = ResponseOf<'GET', '/v1/activity/series'>['data'][number];
+
+const REFRESH_MS = 3000;
+
+/** The overview, kept current. */
+export const overviewQuery = queryOptions({
+  queryKey: ['activity', 'overview'],
+  queryFn: ({ signal }) => api('GET', '/v1/activity/overview', { signal }),
+  refetchInterval: REFRESH_MS,
+});
+
+/** The minutes of a range, kept current. */
+export const seriesQuery = (query: { topic?: string; subscription?: string; rangeSeconds: number }) =>
+  queryOptions({
+    queryKey: ['activity', 'series', query],
+    queryFn: ({ signal }) => api('GET', '/v1/activity/series', { query, signal }),
+    refetchInterval: REFRESH_MS * Math.ceil(query.rangeSeconds / 3600),
+    placeholderData: keepPreviousData,
+  });
