@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { moduleNames } from '../../src/kafka/contracts/module-names.js';
 import type { Upstream } from '../../src/platform/gateway/upstreams.js';
 import { freshDatabase } from './fresh-database.js';
+import { notificationsTopicOf } from './notifications.js';
 import { OpenApiContract, type Exchange } from './openapi-contract.js';
 import { openApiOf, routesOf, type Route } from './routes-of.js';
 
@@ -97,6 +98,7 @@ export async function startInstallation(
         // Where Millrace has a way in of its own, with fewer rights than the tests' programs.
         KAFKA_BROKERS: process.env['MILLRACE_TEST_KAFKA_BROKERS'] ?? broker,
         MILLRACE_KAFKA_PREFIX: prefix,
+        MILLRACE_NOTIFICATIONS_TOPIC: notificationsTopicOf(prefix),
         MILLRACE_MODULES: modules,
         MILLRACE_HTTP_PORT: '0',
         MILLRACE_HTTP_ALLOW_ORIGINS: allowOrigins,

@@ -4,6 +4,7 @@ import { eventsStory } from './events.js';
 import { frameStory } from './frame.js';
 import { keysStory } from './keys.js';
 import { sessionStory } from './session.js';
+import { startStory } from './start.js';
 import { subscriptionFormStory } from './subscription-form.js';
 import { subscriptionListStory } from './subscription-list.js';
 import { topicsStory } from './topics.js';
@@ -11,6 +12,7 @@ import { topicsStory } from './topics.js';
 /** All stories of the console. */
 export const stories: readonly ConsoleStory[] = [
   frameStory,
+  startStory,
   eventsStory,
   clusterStory,
   subscriptionListStory,

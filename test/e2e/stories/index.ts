@@ -13,6 +13,7 @@ import { everyKindStory } from './every-kind.js';
 import { fateStory } from './fate.js';
 import { filesStory } from './files.js';
 import { keysStory } from './keys.js';
+import { overviewStory } from './overview.js';
 import { publishingStory } from './publishing.js';
 import { queueSettingsStory } from './queues-settings.js';
 import { queuesStory } from './queues.js';
@@ -60,6 +61,8 @@ export const storiesBetweenModules: readonly Story[] = [
   webhookSecretsStory,
   // `activity` asks the modules that deliver.
   fateStory,
+  // `activity` asks all kinds for their lag, and handles their events.
+  overviewStory,
   // `webhooks` makes `subscriptions` disable a webhook.
   webhookGoneStory,
 ];
