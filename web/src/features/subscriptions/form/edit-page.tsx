@@ -26,7 +26,7 @@ function EditForm({ opened }: { opened: Version }) {
   return (
     <SubscriptionForm
       form={form}
-      cancel={<Link className="button" {...back}>Cancel</Link>}
+      cancel={<Link className="button" {...back} activeOptions={{ exact: true }}>Cancel</Link>}
       conflict={hasStatus(form.save.error, 412) && <Conflict version={version} edits={form.draft.edits} onAdopt={adopt} />}
     />
   );
@@ -44,8 +44,8 @@ export function EditPage() {
   const { id } = route.useParams();
   const crumbs = (
     <>
-      <Link to="/subscriptions">Subscriptions</Link>
-      <Link to="/subscriptions/$id" params={{ id }}>{id}</Link>
+      <Link to="/subscriptions" activeOptions={{ exact: true }}>Subscriptions</Link>
+      <Link to="/subscriptions/$id" params={{ id }} activeOptions={{ exact: true }}>{id}</Link>
     </>
   );
   return (
