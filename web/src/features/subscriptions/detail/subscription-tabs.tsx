@@ -2,12 +2,12 @@ import { Link } from '@tanstack/react-router';
 import { Badge, Tabs } from '../../../components';
 import { formatCount } from '../../../lib/format';
 import { deadLettersOf } from './overview/findings';
-import { REFRESH_MS, useStats, useSubscription } from './use-subscription';
+import { useStats, useSubscription } from './use-subscription';
 
 /** The tabs that the subscription's kind has. They keep an operation's progress in view. */
 export function SubscriptionTabs({ operation }: { operation?: string }) {
   const { id, kind } = useSubscription();
-  const { data: stats } = useStats(REFRESH_MS);
+  const { data: stats } = useStats({ poll: true });
   const dead = stats ? deadLettersOf(stats) : 0;
   const link = { params: { id }, search: { operation }, resetScroll: false };
   return (

@@ -16,15 +16,15 @@ export const SubscriptionContext = createContext<Subscription | null>(null);
 /** The page's subscription. */
 export const useSubscription = (): Subscription => use(SubscriptionContext)!;
 
-/** The subscription's progress. A broken one has none. Only one caller sets `refetchInterval`. */
-export function useStats(refetchInterval?: number) {
+/** The subscription's progress. A broken one has none. Only one caller polls. */
+export function useStats({ poll = false } = {}) {
   const { id, uid, status } = useSubscription();
   return useQuery({
     queryKey: ['delivery', uid, 'stats'],
     queryFn: ({ signal }) => api('GET', '/v1/subscriptions/{id}/stats', { params: { id }, signal }),
     enabled: status !== 'broken',
     staleTime: REFRESH_MS,
-    refetchInterval,
+    refetchInterval: ({ state }) => (poll && state.data ? REFRESH_MS : false),
   });
 }
 

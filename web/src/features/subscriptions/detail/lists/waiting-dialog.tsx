@@ -1,17 +1,15 @@
 import { useQuery } from '@tanstack/react-query';
 import { api, hasStatus, type Schemas } from '../../../../api/client';
 import { Dialog, Empty, Facts, JsonView, Loaded, Notice, Time } from '../../../../components';
-import { useSession } from '../../../session/session';
+import { useRights } from '../../use-rights';
 import type { Closable } from '../actions/dialog-button';
 import { EventLink } from '../event-link';
 import { FaultView } from '../fault';
-import { useSeesTopic } from '../use-subscription';
 
 type Waiting = Schemas['WaitingEventView'];
 
 function Payload({ event: { topic, partition, offset, messageId } }: { event: Waiting }) {
-  const { can } = useSession();
-  const enabled = useSeesTopic() && can('consume');
+  const enabled = useRights().reads(topic);
   const params = { topic, partition, offset };
   const query = useQuery({
     queryKey: ['waiting-event', params, messageId],
