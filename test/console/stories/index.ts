@@ -5,6 +5,8 @@ import { frameStory } from './frame.js';
 import { keysStory } from './keys.js';
 import { sessionStory } from './session.js';
 import { startStory } from './start.js';
+import { subscriptionActionsStory } from './subscription-actions.js';
+import { subscriptionDeliveriesStory } from './subscription-deliveries.js';
 import { subscriptionFormStory } from './subscription-form.js';
 import { subscriptionListStory } from './subscription-list.js';
 import { topicsStory } from './topics.js';
@@ -17,6 +19,8 @@ export const stories: readonly ConsoleStory[] = [
   clusterStory,
   subscriptionListStory,
   subscriptionFormStory,
+  subscriptionActionsStory,
+  subscriptionDeliveriesStory,
   topicsStory,
   sessionStory,
   keysStory,

@@ -105,7 +105,7 @@ export const subscriptionActionsStory: ConsoleStory = (world) => {
       const path = `/v1/subscriptions/${id}`;
       const batch = { maxSeconds: 3_600, files: { url: 's3://lake', partitionBy: 'none', s3: s3.settings } };
       try {
-        await expire(world.millrace.installation.kafka.brokers, topic, 1);
+        await expire(topic, 1);
         await world.millrace.must('PUT', path, { json: { topic, kind: 'batch', batch, start: { offsets: { 0: 0 } } } });
         const page = await world.open(`/subscriptions/${id}`);
         await expectText(page, 'It collects events for the next files.');

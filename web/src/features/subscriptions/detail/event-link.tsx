@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router';
-import { useSeesTopic, useSubscription } from './use-subscription';
+import { useSession } from '../../session/session';
+import { useSubscription } from './use-subscription';
 
 interface PlacedEvent {
   partition: number;
@@ -10,12 +11,13 @@ interface PlacedEvent {
 /** Names an event, and links to its page if the key may open that. */
 export function EventLink({ event: { partition, offset, type } }: { event: PlacedEvent }) {
   const { topic } = useSubscription();
+  const { readsTopic } = useSession();
   const place = `partition ${partition}, offset ${offset}`;
   const params = { topic, partition: String(partition), offset: String(offset) };
   const name = type ?? place;
   return (
     <>
-      {useSeesTopic() ? <Link to="/topics/$topic/events/$partition/$offset" params={params}>{name}</Link> : name}
+      {readsTopic(topic) ? <Link to="/topics/$topic/events/$partition/$offset" params={params}>{name}</Link> : name}
       {type && <div className="muted small">{place}</div>}
     </>
   );

@@ -16,7 +16,7 @@ export const subscriptionDetailRoutes = [
     createRoute({
       getParentRoute,
       path: '/',
-      validateSearch: textParams('partitions'),
+      validateSearch: textParams('partitions', 'range', 'plots'),
       component: lazyRouteComponent(() => import('./overview/overview-tab'), 'OverviewTab'),
     }),
     createRoute({

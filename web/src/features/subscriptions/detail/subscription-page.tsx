@@ -8,7 +8,7 @@ import { StatusBadge } from '../status-badge';
 import { Actions } from './actions/actions';
 import { OperationPanel } from './actions/operation-panel';
 import { SubscriptionTabs } from './subscription-tabs';
-import { REFRESH_MS, SubscriptionContext, useSeesTopic, useSubscription } from './use-subscription';
+import { REFRESH_MS, SubscriptionContext, useSubscription } from './use-subscription';
 import './detail.css';
 
 const route = getRouteApi('/app/subscriptions/$id');
@@ -17,7 +17,7 @@ const crumbs = <Link to="/subscriptions" activeOptions={{ exact: true }}>Subscri
 function Header() {
   const subscription = useSubscription();
   const { id, kind, topic, tenant, status } = subscription;
-  const linked = useSeesTopic() && status !== 'broken';
+  const linked = useSession().readsTopic(topic) && status !== 'broken';
   return (
     <PageHeader
       title={id}

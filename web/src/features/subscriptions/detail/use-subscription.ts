@@ -1,7 +1,6 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { createContext, use } from 'react';
 import { api, type ResponseOf } from '../../../api/client';
-import { useSession } from '../../session/session';
 import type { Subscription } from '../queries';
 
 /** How often the page reads status, progress and lists again. */
@@ -33,10 +32,4 @@ export function useRefresh(): () => void {
   const { uid } = useSubscription();
   const client = useQueryClient();
   return () => void client.invalidateQueries({ queryKey: ['delivery', uid] });
-}
-
-/** Whether the key's limits include the subscription's topic. */
-export function useSeesTopic(): boolean {
-  const { topic } = useSubscription();
-  return useSession().topics?.includes(topic) ?? true;
 }
