@@ -1,11 +1,11 @@
 import { api, type Schemas } from '../../../../api/client';
-import { Button, Empty, Failure, ListChanged, Panel, Time, type Column } from '../../../../components';
+import { Button, Empty, Failure, ListChanged, Notice, Panel, Time, type Column } from '../../../../components';
 import { useParam, useSetParams } from '../../../../hooks/use-param';
 import { plural } from '../../../../lib/format';
 import { useOperation } from '../actions/use-operation';
 import { EventLink } from '../event-link';
 import { FaultCell } from '../fault';
-import { lagOf } from '../overview/findings';
+import { lagOf, offlineText } from '../overview/findings';
 import { useSubscription } from '../use-subscription';
 import { List, useList } from './list';
 import { WaitingDialog } from './waiting-dialog';
@@ -48,11 +48,13 @@ export function WaitingTab() {
       ),
     },
   ];
+  const offline = list.query.data?.offlinePartitions;
   const inTopic = list.query.data ? lagOf(list.query.data) : 0;
   return (
     <Panel title="Waiting events" description="Events that wait for their next attempt, or behind an earlier event of their key." actions={<><ListChanged {...list} />{retryButton('Retry all now', list.rows.length + inTopic === 0)}</>}>
       <Failure error={retry.error} title="Could not start the retry." />
       <List list={list} label="Waiting events" columns={columns} empty={<Empty title="No event waits for a retry.">An event appears here after a failed attempt.</Empty>} />
+      {offline && <Notice tone="warn">{offlineText(offline)} This list lacks the events there.</Notice>}
       {inTopic > 0 && <p className="muted">The topic holds up to {plural(inTopic, 'more event')} for this subscription.</p>}
       {opened && list.query.data && <WaitingDialog event={list.rows.find((event) => keyOf(event) === opened)} onClose={() => open()} />}
     </Panel>

@@ -23,6 +23,10 @@ const finding = (tone: Tone, title: string, advice: string, tab?: Finding['tab']
 const UP_TO_DATE = finding('good', 'It is up to date.', 'No event waits for this subscription.');
 const NO_ROOM = finding('bad', 'It has no room for more undelivered events.', 'New events wait in the topic until retries succeed, or you redrive or delete dead letters.');
 
+/** Names the partitions that nobody can read now. */
+export const offlineText = (partitions: readonly number[]): string =>
+  `Kafka has no leader for ${partitions.length === 1 ? 'partition' : 'partitions'} ${partitions.join(', ')}.`;
+
 /** The offsets that wait in all partitions. */
 export const lagOf = ({ partitions }: Lagging): number => partitions.reduce((sum, { lag }) => sum + lag, 0);
 
@@ -112,7 +116,7 @@ function* ofBatch(stats: StatsWith<'written'>, batch: NonNullable<Subscription['
 
 function ofKind({ queue, webhook, batch }: Subscription, stats: SubscriptionStats): Iterable<Finding> {
   if ('backlog' in stats) return ofQueue(stats, queue!);
-  if (stats.partitions.length === 0)
+  if (stats.partitions.length === 0 && !stats.offlinePartitions)
     return [finding('bad', 'Kafka does not have its topic.', 'Delivery continues when a topic of that name exists again.')];
   if ('readers' in stats) return ofStream(stats);
   return 'written' in stats ? ofBatch(stats, batch!) : ofWebhook(stats, webhook!);
@@ -122,6 +126,8 @@ function ofKind({ queue, webhook, batch }: Subscription, stats: SubscriptionStat
 export function findingsOf(subscription: Subscription, stats: SubscriptionStats): Finding[] {
   const active = subscription.status === 'active';
   const findings = active ? [...ofKind(subscription, stats)] : [];
+  if ('partitions' in stats && stats.offlinePartitions)
+    findings.unshift(finding('bad', offlineText(stats.offlinePartitions), 'Events there wait until a broker is back. The lag leaves them out.'));
   const dead = deadLettersOf(stats);
   if (dead > 0)
     findings.push(finding('warn', `It has ${plural(dead, 'dead letter')}.`, 'Millrace keeps them until you redrive or delete them.', 'dead-letters'));
