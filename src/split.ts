@@ -46,7 +46,7 @@ async function start(requested: RequestedSettings, logger: Logger): Promise<void
   process.stdout.write(
     `\nMillrace listens on ${gateway} and runs a process per module:\n\n${lines.join('')}\n  The admin key is in ${key}\n\n`,
   );
-  process.send?.({ gateway, urls: Object.fromEntries(modules.map(({ module, url }) => [module, url])) });
+  process.send?.({ url: gateway, urls: Object.fromEntries(modules.map(({ module, url }) => [module, url])) });
 }
 
 await runProgram({

@@ -1,6 +1,7 @@
 /** `npm run demo -- shop [--stay]`: see ../README.md. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bundlePackages } from '../../../scripts/bundle-packages.mjs';
+import { buildInBackground } from '../../../scripts/console-state.mjs';
 import { getReadyToRun } from '../../../scripts/ready-to-run.mjs';
 import { Customers } from './customers.js';
 import { badDay } from './story.js';
@@ -18,6 +19,8 @@ const shop = new Shop(run);
 const customers = new Customers(shop);
 
 async function stayOpen() {
+  await buildInBackground();
+  console.log(`\nThe console is at ${shop.url('millrace')}/console. Its key is in ${shop.keyFile}`);
   console.log(`\nThe shop stays open at ${shop.url('live')}. Try two tabs. Ctrl-C closes it.`);
   for (;;) {
     await customers.buy(1);

@@ -46,6 +46,9 @@ export class Shop {
   /** The address of Millrace or of a service. */
   url = (name) => `http://127.0.0.1:${this.#ports[name]}`;
 
+  /** The file with Millrace's admin key. */
+  keyFile = join(this.#folder, 'millrace/admin.key');
+
   /** Calls Millrace with the admin key. */
   request = (method, path, body) =>
     this.#admin.request(method, path, { body, signal: this.run.signal });
@@ -88,7 +91,7 @@ export class Shop {
       MILLRACE_LOG_LEVEL: 'warn',
     };
     await this.#start('millrace', 'dist/main.js', { env });
-    const key = await readFile(join(env.MILLRACE_DATA_DIR, 'admin.key'), 'utf8');
+    const key = await readFile(this.keyFile, 'utf8');
     this.#admin = new Millrace({ url: this.url('millrace'), apiKey: key.trim() });
   }
 

@@ -7,7 +7,6 @@ import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { Client } from 'pg';
 
-import type { ModuleName } from '../../../src/kafka/contracts/module-names.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
 import type { Layout } from '../../support/installation.js';
 import { call } from '../support/rest.js';
@@ -29,16 +28,6 @@ export interface Facts {
   readonly secret: string;
 }
 
-type Urls = Partial<Record<ModuleName, string>>;
-
-/** The module that serves a route. */
-function moduleOf(method: string, path: string): ModuleName {
-  if (path.startsWith('/v1/streams/')) return 'streams';
-  if (!path.startsWith('/v1/topics/')) return 'subscriptions';
-  if (path.endsWith('/schema-faults')) return 'ingest';
-  return method === 'POST' && path.includes('/events') ? 'ingest' : 'catalog';
-}
-
 async function restoreDatabase(folder: string): Promise<TestDatabase> {
   const database = await freshDatabase();
   const client = new Client({ connectionString: database.url });
@@ -56,8 +45,7 @@ export class Upgraded {
     private readonly database: TestDatabase,
     private readonly dataDir: string,
     private readonly child: ChildProcess,
-    private readonly urls: Urls,
-    private readonly together: string | undefined,
+    private readonly url: string,
   ) {}
 
   /** @param release a folder of `recorded` */
@@ -83,14 +71,13 @@ export class Upgraded {
         MILLRACE_LOG_LEVEL: process.env['MILLRACE_TEST_LOG_LEVEL'] ?? 'fatal',
       },
     });
-    const [message] = (await once(child, 'message')) as [{ url?: string; urls?: Urls }];
-    return new Upgraded(facts, database, dataDir, child, message.urls ?? {}, message.url);
+    const [message] = (await once(child, 'message')) as [{ url: string }];
+    return new Upgraded(facts, database, dataDir, child, message.url);
   }
 
   /** Calls REST; with the admin key unless told. Rejects for other answers than 2xx. */
   call<Body = unknown>(method: string, path: string, json?: unknown, key = this.facts.adminKey) {
-    const url = this.together ?? this.urls[moduleOf(method, path)]!;
-    return call<Body>({ url, adminKey: key }, method, path, json);
+    return call<Body>({ url: this.url, adminKey: key }, method, path, json);
   }
 
   async stop(): Promise<void> {
