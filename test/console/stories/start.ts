@@ -48,7 +48,7 @@ export const startStory: ConsoleStory = (world) => {
       try {
         receiver.respond(() => ({ status: 302, headers: { location: HOSTILE } }));
         const webhook = await tenant.createWebhook(topic, { url: receiver.url, retry: { scheduleSeconds: [] } });
-        await Promise.all([tenant.createStream(topic), tenant.createQueue(topic)]);
+        const [stream] = await Promise.all([tenant.createStream(topic), tenant.createQueue(topic)]);
         const foreign = await world.millrace.createStream(topic);
         await publishAll(tenant, topic, githubEvents('issues').slice(0, 2));
         await eventually(() => tenant.must<Overview>('GET', '/v1/activity/overview'), ({ deadLetters, lag, failed }) => deadLetters === 2 && failed === 2 && lag === 4);
@@ -59,6 +59,8 @@ export const startStory: ConsoleStory = (world) => {
         expect(await page.getByText(foreign).count()).toBe(0);
         await page.getByRole('figure', { name: 'Lag' }).locator('canvas').waitFor();
         await expectGoodLooks(page, 'start');
+        await tenant.must('DELETE', `/v1/subscriptions/${stream}`);
+        await expectText(page.getByRole('row', { name: stream }), 'No longer listed');
 
         await page.getByLabel('Time range').selectOption('3h');
         await page.waitForURL(/range=3h/);
