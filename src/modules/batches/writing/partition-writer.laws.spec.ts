@@ -62,14 +62,14 @@ function expectListed({ objects, files, contents }: WriterWorld): void {
   expect(files.map(({ events }) => events)).toEqual(contents.map(({ length }) => length));
 }
 
-/** The attempt log claims exactly the events of each file. */
+/** The attempt log claims exactly the events of each file. A file may have several attempts. */
 function expectLogged({ attempts, objects, log }: WriterWorld): void {
   const written = [...attempts.take().attempts].filter(({ status }) => status === 'delivered');
   for (const { file, ranges } of written) {
     const records = unpackRanges(Buffer.from(ranges, 'base64')).flatMap(({ offset, count }) =>
       log.history.filter((record) => record.offset >= offset && record.offset < offset + count),
     );
-    expect(records.map(labelOf)).toEqual(objects.get(file!));
+    expect(new Set(records.map(labelOf))).toEqual(new Set(objects.get(file!)));
   }
   expect(new Set(written.map(({ file }) => file))).toEqual(new Set(objects.keys()));
 }
