@@ -27,11 +27,14 @@ const shown = (page, selector) => page.evaluate(untilShown, [selector, PATIENCE_
 
 /** Opens a page with a session and an empty cache. A failed request fails the visit. */
 async function visit(browser, { origin, authorization }, path, measure) {
-  const context = await browser.newContext({ baseURL: origin });
+  const context = await browser.newContext({ baseURL: origin, locale: 'en-GB' });
   try {
     const failed = [];
     context.on('response', (response) => response.status() >= 400 && failed.push(response.url()));
-    await context.request.post('/v1/session', { headers: { authorization, origin }, failOnStatusCode: true });
+    await context.request.post('/v1/session', {
+      headers: { authorization, origin },
+      failOnStatusCode: true,
+    });
     await context.addInitScript(noteActions);
     const page = await context.newPage();
     await page.goto(`/console${path}`, { waitUntil: 'commit' });

@@ -5,6 +5,7 @@ import type { Form } from './use-form';
 const INPUTS = {
   // A password manager must not fill in the key of the login page.
   secret: { type: 'password', autoComplete: 'new-password' },
+  url: { inputMode: 'url' },
   number: { inputMode: 'decimal' },
   time: { type: 'datetime-local', step: 1 },
 } as const;
@@ -16,7 +17,15 @@ function defaultOf({ check, texts, stored }: Form, setting: Setting): string {
 }
 
 /** The control of one setting. `list` names a `datalist` with suggestions. */
-export function SettingField({ form, setting, list }: { form: Form; setting: Setting; list?: string }) {
+export function SettingField({
+  form,
+  setting,
+  list,
+}: {
+  form: Form;
+  setting: Setting;
+  list?: string;
+}) {
   const { path, label, hint, choices, type, required } = setting;
   const value = form.texts[path] ?? '';
   const onChange = (text: string) => form.edit(setting, text);
@@ -24,13 +33,26 @@ export function SettingField({ form, setting, list }: { form: Form; setting: Set
   const fallback = defaultOf(form, setting);
   if (!choices) {
     const input = INPUTS[type as keyof typeof INPUTS];
-    return <TextField {...field} {...input} list={list} placeholder={fallback} aria-required={required && !fallback} />;
+    return (
+      <TextField
+        {...field}
+        {...input}
+        list={list}
+        placeholder={fallback}
+        aria-required={required && !fallback}
+      />
+    );
   }
-  const options = { '': choices[fallback] ? `${choices[fallback]} (default)` : 'Default', ...choices };
+  const options = {
+    '': choices[fallback] ? `${choices[fallback]} (default)` : 'Default',
+    ...choices,
+  };
   return (
     <SelectField {...field}>
       {Object.entries(options).map(([choice, text]) => (
-        <option key={choice} value={choice}>{text}</option>
+        <option key={choice} value={choice}>
+          {text}
+        </option>
       ))}
     </SelectField>
   );

@@ -6,11 +6,16 @@ import { IdentityPanel } from './identity-panel';
 import type { Form } from './use-form';
 import './form.css';
 
-function verdictOf({ unchanged, missing, faults, failure, check, save }: Form): string {
+const labelsOf = (settings: Form['settings']) => settings.map(({ label }) => label).join(', ');
+
+function verdictOf({ settings, unchanged, missing, faults, failure, check, save }: Form): string {
   if (save.isPending) return 'Saving…';
   if (unchanged) return 'Nothing has changed.';
-  if (Object.values(faults).some(Boolean)) return 'Correct the marked fields.';
-  if (missing.length > 0) return `Still needed: ${missing.map(({ label }) => label).join(', ')}.`;
+  const faulty = settings.filter(({ path }) => faults[path]);
+  if (faulty.length > 0) return `To correct: ${labelsOf(faulty)}.`;
+  const other = Object.values(faults).find(Boolean);
+  if (other) return other;
+  if (missing.length > 0) return `Still needed: ${labelsOf(missing)}.`;
   if (failure) return '';
   return check.pending ? 'Checking…' : 'The settings are valid.';
 }
@@ -31,16 +36,35 @@ export function SubscriptionForm({ form, cancel, conflict }: SubscriptionFormPro
     element.current?.querySelector<HTMLElement>('[aria-invalid=true], .field-error')?.focus();
   }, [submits]);
   return (
-    <form ref={element} className="subscription-form stack" noValidate onSubmit={(event) => { event.preventDefault(); form.submit(); }}>
+    <form
+      ref={element}
+      className="subscription-form stack"
+      noValidate
+      onSubmit={(event) => {
+        event.preventDefault();
+        form.submit();
+      }}
+    >
       <div className="form-columns">
         <div className="stack">
-          {stored ? <Panel title="Basics" description="To change these, create another subscription."><Facts facts={{ Kind: stored.kind, Topic: stored.topic, Tenant: stored.tenant }} /></Panel> : <IdentityPanel form={form} />}
+          {stored ? (
+            <Panel title="Basics" description="To change these, create another subscription.">
+              <Facts facts={{ Kind: stored.kind, Topic: stored.topic, Tenant: stored.tenant }} />
+            </Panel>
+          ) : (
+            <IdentityPanel form={form} />
+          )}
           <DeliveryPanel form={form} />
         </div>
         <FilterPanel form={form} />
       </div>
       <div className="form-actions panel stack">
-        {conflict || <Failure error={form.failure} title={save.isError ? 'Saving has failed.' : 'The check has failed.'} />}
+        {conflict || (
+          <Failure
+            error={form.failure}
+            title={save.isError ? 'Saving has failed.' : 'The check has failed.'}
+          />
+        )}
         <div className="row">
           <Button type="submit" variant="primary" busy={save.isPending || form.unchanged}>
             {stored ? 'Save changes' : 'Create subscription'}

@@ -17,13 +17,18 @@ type Options = { query?: { dryRun: true }; headers?: Record<string, string>; sig
 
 /** Creates by POST: PUT would replace an existing subscription, and tenants cannot create with it. */
 function write(stored: Subscription | undefined, body: object, options: Options) {
-  if (stored) return api('PATCH', '/v1/subscriptions/{id}', { ...options, params: { id: stored.id }, body });
-  return api('POST', '/v1/subscriptions', { ...options, body: body as Schemas['CreateSubscriptionBody'] });
+  if (stored)
+    return api('PATCH', '/v1/subscriptions/{id}', { ...options, params: { id: stored.id }, body });
+  return api('POST', '/v1/subscriptions', {
+    ...options,
+    body: body as Schemas['CreateSubscriptionBody'],
+  });
 }
 
 function useSave(body: object, onSaved: (saved: Subscription) => unknown, version?: Version) {
   return useMutation({
-    mutationFn: () => write(version?.body, body, { headers: version && { 'if-match': version.etag } }),
+    mutationFn: () =>
+      write(version?.body, body, { headers: version && { 'if-match': version.etag } }),
     onSuccess: (saved) => {
       queryClient.setQueryData(subscriptionQuery(saved.id).queryKey, saved);
       return onSaved(saved);
@@ -43,7 +48,11 @@ function useSettings(draft: Draft, stored?: Subscription): Setting[] {
  * The state of the form: its input, Millrace's check of it, and the saving.
  * @param version the subscription to change; undefined: a new one
  */
-export function useForm(initial: Draft, onSaved: (saved: Subscription) => unknown, version?: Version) {
+export function useForm(
+  initial: Draft,
+  onSaved: (saved: Subscription) => unknown,
+  version?: Version,
+) {
   const stored = version?.body;
   const { ids } = useRights();
   const [draft, setDraft] = useState(initial);
@@ -52,11 +61,15 @@ export function useForm(initial: Draft, onSaved: (saved: Subscription) => unknow
   const texts = textsOf(draft, stored);
   const body = bodyOf(draft, stored);
   const unchanged = Object.keys(body).length === 0;
-  const missing = stored ? [] : settings.filter(({ path, required }) => required && !texts[path]?.trim());
+  const missing = stored
+    ? []
+    : settings.filter(({ path, required }) => required && !texts[path]?.trim());
   const typed = Object.keys(body).some((name) => name !== 'kind' && name !== 'topic');
+  // A check that can succeed returns the defaults.
+  const complete = !stored && missing.every(({ path }) => path === 'id');
   const check = useDryRun(
     version?.etag ?? 'new',
-    typed ? { id: stored?.id ?? ids?.[0] ?? STAND_IN_ID, ...body } : undefined,
+    typed || complete ? { id: stored?.id ?? ids?.[0] ?? STAND_IN_ID, ...body } : undefined,
     (input, signal) => write(stored, input, { query: { dryRun: true }, signal }),
   );
   const save = useSave(body, onSaved, version);

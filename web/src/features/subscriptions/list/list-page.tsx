@@ -7,6 +7,7 @@ import { NeedsScope } from '../../session/needs-scope';
 import { useRights } from '../use-rights';
 import { ListToolbar } from './list-toolbar';
 import { SubscriptionTable } from './subscription-table';
+import './list.css';
 
 type ListQuery = RequestOptions<'GET', '/v1/subscriptions'>['query'];
 
@@ -16,7 +17,12 @@ const TYPING_MS = 80;
 
 function NoSubscriptions({ narrowed }: { narrowed: boolean }) {
   if (narrowed)
-    return <Empty title="No subscription matches." action={<Link to="/subscriptions">Show all subscriptions</Link>} />;
+    return (
+      <Empty
+        title="No subscription matches."
+        action={<Link to="/subscriptions">Show all subscriptions</Link>}
+      />
+    );
   return (
     <Empty title="There are no subscriptions yet.">
       A subscription delivers a topic's events as webhooks, a queue, a stream or files.
@@ -45,7 +51,11 @@ function List() {
       <ListToolbar />
       <Loaded query={list} what="the subscriptions">
         {({ data, view }) => (
-          <SubscriptionTable latest={data} view={view} empty={<NoSubscriptions narrowed={view !== '{}'} />} />
+          <SubscriptionTable
+            latest={data}
+            view={view}
+            empty={<NoSubscriptions narrowed={view !== '{}'} />}
+          />
         )}
       </Loaded>
       <Pager nextCursor={list.data?.nextCursor} />
@@ -65,7 +75,9 @@ export function ListPage() {
     <>
       <PageHeader title="Subscriptions" actions={create} />
       <NeedsScope scope="manage">
-        <List />
+        <div className="subscription-list">
+          <List />
+        </div>
       </NeedsScope>
     </>
   );

@@ -4,7 +4,6 @@ import { ListChanged, Table, Time, type Column } from '../../../components';
 import { useSteadyRows } from '../../../hooks/use-steady-rows';
 import type { Subscription } from '../queries';
 import { StatusBadge } from '../status-badge';
-import './list.css';
 
 const REASONS: Record<string, string> = {
   gone: 'The endpoint answered 410 Gone.',
@@ -14,8 +13,10 @@ const REASONS: Record<string, string> = {
 function Name({ id, webhook, batch }: Subscription) {
   const url = webhook?.url ?? batch?.files.url;
   return (
-    <div className="list-cell">
-      <Link to="/subscriptions/$id" params={{ id }}>{id}</Link>
+    <div>
+      <Link to="/subscriptions/$id" params={{ id }}>
+        {id}
+      </Link>
       {url && <div className="list-note muted small">{url.split('?')[0]}</div>}
     </div>
   );
@@ -26,10 +27,18 @@ function Health(subscription: Subscription) {
   const began = status === 'active' ? failingSince : since;
   const cause = REASONS[reason ?? ''] ?? (failingSince && lastFailure?.error.message);
   return (
-    <div className="list-cell list-health">
+    <div className="list-health">
       <StatusBadge subscription={subscription} />{' '}
-      {began && <span className="muted small">began <Time value={began} relative /></span>}
-      {cause && <div className="list-note muted small" title={cause}>{cause}</div>}
+      {began && (
+        <span className="muted small">
+          began <Time value={began} relative />
+        </span>
+      )}
+      {cause && (
+        <div className="list-note muted small" title={cause}>
+          {cause}
+        </div>
+      )}
     </div>
   );
 }
@@ -38,23 +47,47 @@ const COLUMNS: Column<Subscription>[] = [
   { header: 'Subscription', cell: (row) => <Name {...row} /> },
   { header: 'Health', cell: (row) => <Health {...row} /> },
   { header: 'Kind', cell: ({ kind }) => kind },
-  { header: 'Topic', cell: ({ topic }) => <Link to="/topics/$topic" params={{ topic }}>{topic}</Link> },
+  {
+    header: 'Topic',
+    cell: ({ topic }) => (
+      <Link to="/topics/$topic" params={{ topic }}>
+        {topic}
+      </Link>
+    ),
+  },
 ];
 
 const TENANT: Column<Subscription> = {
   header: 'Tenant',
-  cell: ({ tenant }) => (tenant ? <Link to="/subscriptions" search={{ tenant }}>{tenant}</Link> : '–'),
+  cell: ({ tenant }) =>
+    tenant ? (
+      <Link to="/subscriptions" search={{ tenant }}>
+        {tenant}
+      </Link>
+    ) : (
+      '–'
+    ),
 };
 
 const uidOf = ({ uid }: Subscription) => uid;
 
 /** One page of subscriptions. Their health stays current, and the rows stay in place. */
-export function SubscriptionTable(props: { latest: readonly Subscription[]; view: string; empty: ReactNode }) {
+export function SubscriptionTable(props: {
+  latest: readonly Subscription[];
+  view: string;
+  empty: ReactNode;
+}) {
   const { rows, ...changes } = useSteadyRows(props.latest, uidOf, props.view);
   const columns = rows.some(({ tenant }) => tenant) ? [...COLUMNS, TENANT] : COLUMNS;
   return (
     <>
-      <Table label="Subscriptions" columns={columns} rows={rows} rowKey={uidOf} empty={props.empty} />
+      <Table
+        label="Subscriptions"
+        columns={columns}
+        rows={rows}
+        rowKey={uidOf}
+        empty={props.empty}
+      />
       <ListChanged {...changes} />
     </>
   );

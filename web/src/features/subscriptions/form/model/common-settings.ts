@@ -4,10 +4,32 @@ import type { Setting } from './setting';
 export const IDENTITY: readonly Setting[] = [
   { path: 'id', label: 'Id', hint: 'Its name in URLs, such as billing-orders.', required: true },
   { path: 'topic', label: 'Topic', required: true },
-  { path: 'tenant', label: 'Tenant', hint: "Only this tenant's events. Empty: all events." },
-  { path: 'start', label: 'Start', choices: { latest: 'New events only', earliest: 'The oldest event', time: 'A time', offsets: 'Offsets' } },
-  { path: 'start.time', label: 'Start time', type: 'time', required: true, when: ({ start }) => start === 'time' },
-  { path: 'start.offsets', label: 'Offsets by partition', hint: 'Such as {"0": 41}. Other partitions start at their oldest event.', type: 'json', required: true, when: ({ start }) => start === 'offsets' },
+  { path: 'tenant', label: 'Tenant', hint: "Only this tenant's events. Empty: all." },
+  {
+    path: 'start',
+    label: 'Start',
+    choices: {
+      '': 'New events only',
+      earliest: 'The oldest event',
+      time: 'A time',
+      offsets: 'Offsets',
+    },
+  },
+  {
+    path: 'start.time',
+    label: 'Start time',
+    type: 'time',
+    required: true,
+    when: ({ start }) => start === 'time',
+  },
+  {
+    path: 'start.offsets',
+    label: 'Offsets by partition',
+    hint: 'Such as {"0": 41}. Other partitions start at their oldest event.',
+    type: 'json',
+    required: true,
+    when: ({ start }) => start === 'offsets',
+  },
 ];
 
 /** The filter, which has its own panel. */

@@ -33,6 +33,7 @@ const number = (text: string) => (Number.isFinite(Number(text)) ? Number(text) :
 
 const READERS = {
   text: String,
+  url: String,
   secret: String,
   number,
   words,

@@ -5,26 +5,88 @@ const batched = (texts: Texts) => Boolean(texts['webhook.batch']);
 
 /** The settings of a webhook, except its request headers. */
 export const WEBHOOK: readonly Group[] = [
-  { settings: [
-    { path: 'webhook.url', label: 'URL', hint: 'Such as https://example.com/hook.', required: true },
-    { path: 'webhook.ordering', label: 'Order', choices: ORDERINGS },
-  ] },
-  { title: 'Retries and limits', settings: [
-    { path: 'webhook.retry.scheduleSeconds', label: 'Pauses before retries (seconds)', hint: 'Separated by commas, or "none". After the last retry, the event is a dead letter.', type: 'numbers' },
-    { path: 'webhook.retry.jitter', label: 'Jitter', hint: 'The share of a pause that is added at random.', type: 'number' },
-    { path: 'webhook.timeoutSeconds', label: 'Timeout (seconds)', type: 'number' },
-    { path: 'webhook.maxInFlight', label: 'Concurrent requests', hint: 'Empty: Millrace finds the limit.', type: 'number' },
-    { path: 'webhook.maxPerSecond', label: 'Requests per second', hint: 'Empty: no limit.', type: 'number' },
-  ] },
-  { title: 'Format of requests', settings: [
-    { path: 'webhook.payload', label: 'Payload', choices: { standard: 'Standard Webhooks', 'cloudevents-binary': 'CloudEvents, binary', 'cloudevents-structured': 'CloudEvents, structured' }, when: (texts) => !batched(texts) },
-    { path: 'webhook.secret', label: 'Signing secret', hint: 'Empty: Millrace generates one.', type: 'secret', fixed: true },
-    RECORD_HEADERS,
-  ] },
-  { title: 'Batches', settings: [
-    { path: 'webhook.batch', label: 'Events in a request', type: 'switch', choices: { '': 'One', on: 'Several' } },
-    { path: 'webhook.batch.maxEvents', label: 'Events per batch', type: 'number', when: batched },
-    { path: 'webhook.batch.maxBytes', label: 'Bytes per batch', type: 'number', when: batched },
-    { path: 'webhook.batch.maxSeconds', label: 'Longest wait (seconds)', type: 'number', when: batched },
-  ] },
+  {
+    settings: [
+      {
+        path: 'webhook.url',
+        label: 'URL',
+        type: 'url',
+        hint: 'Such as https://example.com/hook.',
+        required: true,
+      },
+      { path: 'webhook.ordering', label: 'Order', choices: ORDERINGS },
+    ],
+  },
+  {
+    title: 'Retries and limits',
+    settings: [
+      {
+        path: 'webhook.retry.scheduleSeconds',
+        label: 'Pauses before retries (seconds)',
+        hint: 'Separated by commas, or "none". After the last retry, the event is a dead letter.',
+        type: 'numbers',
+      },
+      {
+        path: 'webhook.retry.jitter',
+        label: 'Jitter',
+        hint: 'The share of a pause that is added at random.',
+        type: 'number',
+      },
+      { path: 'webhook.timeoutSeconds', label: 'Timeout (seconds)', type: 'number' },
+      {
+        path: 'webhook.maxInFlight',
+        label: 'Concurrent requests',
+        hint: 'Empty: Millrace finds the limit.',
+        type: 'number',
+      },
+      {
+        path: 'webhook.maxPerSecond',
+        label: 'Requests per second',
+        hint: 'Empty: no limit.',
+        type: 'number',
+      },
+    ],
+  },
+  {
+    title: 'Format of requests',
+    settings: [
+      {
+        path: 'webhook.payload',
+        label: 'Payload',
+        choices: {
+          standard: 'Standard Webhooks',
+          'cloudevents-binary': 'CloudEvents, binary',
+          'cloudevents-structured': 'CloudEvents, structured',
+        },
+        when: (texts) => !batched(texts),
+      },
+      {
+        path: 'webhook.secret',
+        label: 'Signing secret',
+        hint: 'Empty: Millrace generates one.',
+        type: 'secret',
+        fixed: true,
+      },
+      RECORD_HEADERS,
+    ],
+  },
+  {
+    title: 'Batches',
+    settings: [
+      {
+        path: 'webhook.batch',
+        label: 'Events in a request',
+        type: 'switch',
+        choices: { '': 'One', on: 'Several' },
+      },
+      { path: 'webhook.batch.maxEvents', label: 'Events per batch', type: 'number', when: batched },
+      { path: 'webhook.batch.maxBytes', label: 'Bytes per batch', type: 'number', when: batched },
+      {
+        path: 'webhook.batch.maxSeconds',
+        label: 'Longest wait (seconds)',
+        type: 'number',
+        when: batched,
+      },
+    ],
+  },
 ];
