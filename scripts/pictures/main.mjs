@@ -9,10 +9,10 @@ import { launchChromium } from '../../test/console/support/chromium.mjs';
 import { flow, publishIssue, seed, startReceiver } from './scene.mjs';
 
 const folder = join(import.meta.dirname, '../../docs/pictures');
-const minutes = Number(process.argv[2] ?? 10);
+const minutes = Number(process.argv[2] ?? 15);
 
 const picturesOf = ({ partition, offset }) => [
-  { name: 'start', path: '/?hours=1', height: 1000 },
+  { name: 'start', path: '/?range=15m', height: 1000 },
   { name: 'topic', path: '/topics/github', colorScheme: 'dark' },
   { name: 'event', path: `/topics/github/events/${partition}/${offset}`, height: 900 },
   { name: 'subscriptions', path: '/subscriptions' },

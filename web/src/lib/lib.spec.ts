@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatBytes, formatRelative, formatSeconds, fromLocalInput, toLocalInput } from './format';
 import { indentJson } from './json-tokens';
 import { parseSearch, stringifySearch } from './search-params';

@@ -47,6 +47,7 @@ export const topicRoutes = [
     createRoute({
       getParentRoute,
       path: 'activity',
+      validateSearch: textParams('range', 'plots'),
       component: lazyRouteComponent(() => import('./activity-view'), 'ActivityView'),
     }),
   ]),

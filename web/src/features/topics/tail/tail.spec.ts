@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EventPage } from '../event-page';
 import { advance, TAIL_ROWS } from './tail';
 
