@@ -17,7 +17,7 @@ describe("the states of an event's fate", () => {
   const publish = (...events: string[]) => publishLabels(millrace, topic, ...events);
   const reaches = (offset: number, id: string, expected: object) =>
     reachesFate(millrace, { topic, partition: 0, offset }, id, expected);
-  const post = (path: string, json: object = {}) => millrace.must('POST', path, { json });
+  const post = (path: string, json?: object) => millrace.must('POST', path, { json });
   const retry = { scheduleSeconds: [3_600], jitter: 0 };
 
   async function withDatabase(work: (database: Client) => Promise<unknown>): Promise<void> {
@@ -87,6 +87,8 @@ describe("the states of an event's fate", () => {
     await reaches(0, worker.id, { state: 'leased', next: { step: 'lease-end', at: expect.any(String) } });
     await worker.report('nack', messages, { delaySeconds: 600 });
     await reaches(0, worker.id, { state: 'retrying', next: { step: 'lease' } });
+    // A queue reads its topic only while workers ask.
+    await new QueueWorker(millrace, delayed).receive();
     await reaches(0, delayed, { state: 'delayed' });
     await worker.post('purge');
     await reaches(0, worker.id, { state: 'passed', beforeSeek: true, deliveredAt: null });

@@ -20,13 +20,16 @@ const JOINS = `
   LEFT JOIN partition_floors f
     ON f.topic = asked.topic AND f.partition = asked.partition AND f.topic_id = asked.topic_id
   LEFT JOIN lanes l ON l.subscription_uid = asked.uid AND l.partition = f.partition
+  LEFT JOIN endpoints p ON p.subscription_uid = asked.uid
   LEFT JOIN seeks s
     ON s.subscription_uid = asked.uid AND s.partition = asked.partition AND s.topic_id = asked.topic_id`;
 
+/** A lane keeps the reason `breaker` while it catches up after its endpoint has recovered. */
 const LANE = `
   s."offset"::float8 AS "requestedSeek",
   CASE WHEN l.subscription_uid IS NOT NULL THEN json_build_object(
-    'offset', coalesce(l.from_offset, f.floor), 'reason', l.reason,
+    'offset', coalesce(l.from_offset, f.floor),
+    'reason', CASE WHEN l.reason = 'breaker' AND p.failing_since IS NULL THEN 'full' ELSE l.reason END,
     'filterRevision', l.filter_revision, 'soughtOffset', CASE WHEN l.seek > 0 THEN l.put_at END,
     'hasSettled', coalesce(l.settled_by = f.owner_epoch AND asked."offset" < l.settled_until
       AND asked."offset" <> ALL (l.unsettled), false)) END AS lane`;

@@ -25,7 +25,7 @@ export const STATES: Words<SubscriptionFate['state'], [label: string, tone: Tone
 /** What comes next. */
 export const STEPS: Words<NonNullable<SubscriptionFate['next']>['step']> = {
   attempt: 'Next attempt',
-  lease: 'A worker can take it',
+  lease: 'Goes to a worker that asks',
   read: 'Waits for a reader to commit it',
   file: 'The next file closes',
   'lease-end': 'The lease ends',
