@@ -22,7 +22,9 @@ const PUBLISHERS = 128;
 const SOUGHT = 'wanted';
 
 const option = (value) => ({ type: 'string', default: String(value) });
-const { values } = parseArgs({ options: { rounds: option(5), subscriptions: option(10_000), rate: option(2_000) } });
+const { values } = parseArgs({
+  options: { rounds: option(5), subscriptions: option(10_000), rate: option(2_000) },
+});
 const say = (text) => process.stdout.write(`${text}\n`);
 const platforms = [];
 
@@ -33,7 +35,11 @@ async function install(bench, subscriptions) {
   const size = { subscriptions, topics: 1 + Math.ceil((subscriptions - 10) / 100), onFirst: 10 };
   const installation = new Installation(bench, platform, size);
   await installation.create();
-  await platform.call('POST', '/v1/subscriptions', { id: SOUGHT, topic: 'topic-0', kind: 'stream' });
+  await platform.call('POST', '/v1/subscriptions', {
+    id: SOUGHT,
+    topic: 'topic-0',
+    kind: 'stream',
+  });
   await installation.delivers();
   return installation;
 }
@@ -83,7 +89,9 @@ async function round(browser, small, large) {
 }
 
 await getReadyToRun();
-execFileSync(process.execPath, [join(import.meta.dirname, '../../scripts/console.mjs')], { stdio: 'inherit' });
+execFileSync(process.execPath, [join(import.meta.dirname, '../../scripts/console.mjs')], {
+  stdio: 'inherit',
+});
 const browser = await launchChromium();
 const bench = new Bench(undefined, 1);
 try {

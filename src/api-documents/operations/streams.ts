@@ -9,7 +9,10 @@ export const streams: Explanations = {
     summary: "Read a topic's events",
     description:
       'Reads from `from` up to `to`, without a subscription. `Accept` selects a page of JSON, or SSE or NDJSON, which follow the topic if `to` is missing.',
-    response: { ...page(stored), scanned: [{ partition: 0, toOffset: 42, examined: 1, remaining: 0 }] },
+    response: {
+      ...page(stored),
+      scanned: [{ partition: 0, toOffset: 42, examined: 1, remaining: 0 }],
+    },
     variants: streamed(stored),
   },
   'GET /v1/topics/{topic}/events/{partition}/{offset}': {
@@ -24,7 +27,14 @@ export const streams: Explanations = {
     request: { filter: { prefix: { type: 'order.' } }, limit: 20 },
     response: {
       events: [
-        { partition: 0, offset: 41, type: 'order.created', subject: null, storedAt: at, matches: true },
+        {
+          partition: 0,
+          offset: 41,
+          type: 'order.created',
+          subject: null,
+          storedAt: at,
+          matches: true,
+        },
       ],
     },
   },

@@ -46,7 +46,8 @@ export const subscriptions: Explanations = {
   },
   'GET /v1/subscriptions': {
     summary: 'List subscriptions',
-    description: 'Returns the subscriptions that the key may see, sorted by id. All conditions of the query must hold.',
+    description:
+      'Returns the subscriptions that the key may see, sorted by id. All conditions of the query must hold.',
     response: page(subscription),
   },
   'GET /v1/subscriptions/{id}': {

@@ -65,7 +65,13 @@ import { TryFilter } from './use-cases/try-filter.js';
     }),
     TransportModule.forModule({ module: 'streams' }),
   ],
-  controllers: [StreamsController, ReadTokensController, LookController, TryFilterController, StreamsHandlers],
+  controllers: [
+    StreamsController,
+    ReadTokensController,
+    LookController,
+    TryFilterController,
+    StreamsHandlers,
+  ],
   providers: [
     storeOf(GapList, 'streams'),
     storeOf(OperationStore, 'streams'),

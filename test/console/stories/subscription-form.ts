@@ -1,7 +1,15 @@
 import type { Page } from 'playwright-core';
 
 import { uniqueName } from '../../support/client.js';
-import { expectGoodLooks, expectHostileAsText, expectText, githubEvents, HOSTILE, publishAll, type ConsoleStory } from '../support/index.js';
+import {
+  expectGoodLooks,
+  expectHostileAsText,
+  expectText,
+  githubEvents,
+  HOSTILE,
+  publishAll,
+  type ConsoleStory,
+} from '../support/index.js';
 
 /** Chromium logs each check that rejects unfinished input. */
 const allowErrors = /status of (400|409).*(dryRun=true|try-filter)$|status of 412/;
@@ -20,7 +28,9 @@ async function fill(page: Page, texts: Record<string, string>): Promise<void> {
 /** Saves the changes, and returns the request's text and the response's status. */
 async function save(page: Page): Promise<[string | null, number]> {
   const [response] = await Promise.all([
-    page.waitForResponse((each) => each.request().method() === 'PATCH' && !each.url().includes('dryRun')),
+    page.waitForResponse(
+      (each) => each.request().method() === 'PATCH' && !each.url().includes('dryRun'),
+    ),
     press(page, 'Save changes'),
   ]);
   return [response.request().postData(), response.status()];
@@ -32,7 +42,8 @@ export const subscriptionFormStory: ConsoleStory = (world) => {
     let topic: string;
     const tenant = uniqueName('acme');
     const read = (path: string) => world.millrace.must('GET', `/v1/subscriptions/${path}`);
-    const openNew = (kind: string, key?: string) => world.open(`/new-subscription?topic=${topic}&kind=${kind}`, { key, allowErrors });
+    const openNew = (kind: string, key?: string) =>
+      world.open(`/new-subscription?topic=${topic}&kind=${kind}`, { key, allowErrors });
 
     async function create(page: Page): Promise<string> {
       const id = uniqueName('created');
@@ -44,7 +55,10 @@ export const subscriptionFormStory: ConsoleStory = (world) => {
 
     beforeAll(async () => {
       topic = await world.millrace.createTopic({ partitions: 2 }, uniqueName('github'));
-      await publishAll(world.millrace, topic, [...githubEvents('issues.').slice(0, 8), ...githubEvents('push').slice(0, 3)]);
+      await publishAll(world.millrace, topic, [
+        ...githubEvents('issues.').slice(0, 8),
+        ...githubEvents('push').slice(0, 3),
+      ]);
       await world.millrace.publish(topic, {}, { type: HOSTILE, tenant });
     });
 
@@ -75,7 +89,10 @@ export const subscriptionFormStory: ConsoleStory = (world) => {
       await page.keyboard.press('Enter');
       const secret = await page.getByText('whsec_').textContent();
       expect(await read(`${id}/secret`)).toMatchObject({ secrets: [{ secret }] });
-      expect(await read(id)).toMatchObject({ filter: { prefix: { type: 'issues.' } }, webhook: { url, timeoutSeconds: 7 } });
+      expect(await read(id)).toMatchObject({
+        filter: { prefix: { type: 'issues.' } },
+        webhook: { url, timeoutSeconds: 7 },
+      });
     });
 
     it("creates a tenant's queue with the tenant's key", async () => {
@@ -92,12 +109,20 @@ export const subscriptionFormStory: ConsoleStory = (world) => {
       await expectText(page, 'needs the scope consume');
       await field(page, 'Start').selectOption('time');
       await fill(page, { 'Start time': '2020-01-02T03:04' });
-      expect(await read(await create(page))).toMatchObject({ kind: 'stream', start: { time: '2020-01-02T03:04:00.000Z' } });
+      expect(await read(await create(page))).toMatchObject({
+        kind: 'stream',
+        start: { time: '2020-01-02T03:04:00.000Z' },
+      });
     });
 
     it('creates a batch subscription, and changes it without its credentials', async () => {
       const page = await openNew('batch');
-      await fill(page, { Destination: 's3://lake/events', 'S3 endpoint': 'http://127.0.0.1:1', 'Access key id': 'key', 'Secret access key': 'secret' });
+      await fill(page, {
+        Destination: 's3://lake/events',
+        'S3 endpoint': 'http://127.0.0.1:1',
+        'Access key id': 'key',
+        'Secret access key': 'secret',
+      });
       const id = await create(page);
       await page.goto(`/console/subscriptions/${id}/edit`);
       await fill(page, { Destination: 's3://other/events' });
@@ -112,13 +137,21 @@ export const subscriptionFormStory: ConsoleStory = (world) => {
 
     it("explains a conflict, and keeps the other user's change and the stored headers", async () => {
       const headers = { authorization: 'Bearer hidden', old: '1' };
-      const id = await world.millrace.createWebhook(topic, { url, headers }, { tenant, filter: { exact: { type: 'push' } } });
+      const id = await world.millrace.createWebhook(
+        topic,
+        { url, headers },
+        { tenant, filter: { exact: { type: 'push' } } },
+      );
       const page = await world.open(`/subscriptions/${id}/edit`, { allowErrors });
       await expectText(page, `matches 0 of 1 recent event of ${tenant}`);
       await unfold(page, 'Request headers');
       await press(page, 'Remove old');
       await press(page, 'Add a header');
-      await fill(page, { 'Header name': 'Mine', 'Header value': '2', Filter: '{"data":{"exact":{"closed":null,"id":1234567890123456789}}}' });
+      await fill(page, {
+        'Header name': 'Mine',
+        'Header value': '2',
+        Filter: '{"data":{"exact":{"closed":null,"id":1234567890123456789}}}',
+      });
       const json = { webhook: { timeoutSeconds: 9, headers: { theirs: '3' } } };
       await world.millrace.must('PATCH', `/v1/subscriptions/${id}`, { json });
       const [patch, status] = await save(page);
@@ -131,8 +164,14 @@ export const subscriptionFormStory: ConsoleStory = (world) => {
       expect(await save(page)).toEqual([patch, 200]);
       const saved = await read(id);
       expect(saved).toHaveProperty('webhook.timeoutSeconds', 9);
-      expect(saved).toHaveProperty('webhook.headers', { authorization: headers.authorization, mine: '2', theirs: '3' });
-      expect(saved['filter']).toEqual({ all: [{ data: { exact: { closed: null, id: { number: '1234567890123456789' } } } }] });
+      expect(saved).toHaveProperty('webhook.headers', {
+        authorization: headers.authorization,
+        mine: '2',
+        theirs: '3',
+      });
+      expect(saved['filter']).toEqual({
+        all: [{ data: { exact: { closed: null, id: { number: '1234567890123456789' } } } }],
+      });
     });
   });
 };

@@ -2,11 +2,20 @@ import type { Page } from 'playwright-core';
 
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
-import { expectGoodLooks, expectHostileAsText, expectText, HOSTILE, type ConsoleStory } from '../support/index.js';
+import {
+  expectGoodLooks,
+  expectHostileAsText,
+  expectText,
+  HOSTILE,
+  type ConsoleStory,
+} from '../support/index.js';
 
 const rowsOf = (page: Page) => page.locator('tbody td:first-child a');
 const expectRows = (page: Page, ids: readonly string[]) =>
-  eventually(() => rowsOf(page).allTextContents(), (shown) => shown.join() === ids.join());
+  eventually(
+    () => rowsOf(page).allTextContents(),
+    (shown) => shown.join() === ids.join(),
+  );
 
 /** The list of subscriptions. */
 export const subscriptionListStory: ConsoleStory = (world) => {
@@ -15,7 +24,10 @@ export const subscriptionListStory: ConsoleStory = (world) => {
       const { millrace } = world;
       const topic = await millrace.createTopic({ partitions: 1 });
       const stream = await millrace.createStream(topic, { tenant: HOSTILE });
-      const webhook = await millrace.createWebhook(topic, { url: 'http://127.0.0.1:1/closed', retry: { scheduleSeconds: [] } });
+      const webhook = await millrace.createWebhook(topic, {
+        url: 'http://127.0.0.1:1/closed',
+        retry: { scheduleSeconds: [] },
+      });
       const page = await world.open(`/subscriptions?topic=${topic}`);
       await expectHostileAsText(page);
       const queue = await millrace.createQueue(topic);
@@ -45,8 +57,12 @@ export const subscriptionListStory: ConsoleStory = (world) => {
       const tenant = uniqueName('tenant');
       const topic = await millrace.createTopic({ partitions: 1 });
       await millrace.createStream(topic);
-      const ids = await Promise.all(Array.from({ length: 51 }, () => millrace.createStream(topic, { tenant })));
-      const page = await world.open('/subscriptions', { key: await millrace.createKey({ scopes: ['manage'], tenant }) });
+      const ids = await Promise.all(
+        Array.from({ length: 51 }, () => millrace.createStream(topic, { tenant })),
+      );
+      const page = await world.open('/subscriptions', {
+        key: await millrace.createKey({ scopes: ['manage'], tenant }),
+      });
       await expectRows(page, ids.sort().slice(0, 50));
       await page.getByRole('button', { name: 'Next page' }).click();
       await expectRows(page, ids.slice(50));

@@ -28,7 +28,10 @@ export function tryFilterTests(app: () => StreamsApp): void {
 
     it("finds a tenant's events behind those of others, and shows no others", async () => {
       const { name } = await app().createTopic();
-      await app().publish(name, ['acme', 'other'].map((tenant) => ({ id: tenant, tenant })));
+      await app().publish(
+        name,
+        ['acme', 'other'].map((tenant) => ({ id: tenant, tenant })),
+      );
       await app().publishNumbers(name, 1, 200);
       const { key } = app().createKey({ tenant: 'acme' });
       for (const options of [{ json: { tenant: 'acme' } }, { key, json: { tenant: null } }])

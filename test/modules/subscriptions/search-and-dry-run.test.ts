@@ -7,7 +7,9 @@ let app: SubscriptionsApp;
 let topic: string;
 
 async function create(id: string, more: object, failingSince?: string | null): Promise<void> {
-  const { uid } = await app.client.must<{ uid: string }>('POST', LIST, { json: { id, topic, ...more } });
+  const { uid } = await app.client.must<{ uid: string }>('POST', LIST, {
+    json: { id, topic, ...more },
+  });
   if (failingSince === undefined) return;
   const error = { code: 'WEBHOOKS.STATUS', message: '\0 {"failingSince":"now"}' };
   const health = { failingSince, lastFailure: { at: '2026-01-01T00:00:00Z', error } };
@@ -26,7 +28,9 @@ afterAll(() => app.stop());
 
 describe('a search for subscriptions', () => {
   const found = async (query: string, client = app.client) =>
-    (await client.must<{ data: { id: string }[] }>('GET', `${LIST}?${query}`)).data.map(({ id }) => id);
+    (await client.must<{ data: { id: string }[] }>('GET', `${LIST}?${query}`)).data.map(
+      ({ id }) => id,
+    );
 
   it.each([
     ['q=COVER', ['recovered']],
@@ -68,7 +72,9 @@ describe('a dry run', () => {
   ])('of %s %s returns the result, and stores nothing', async (method, path, id) => {
     const before = await stored();
     const json = definition({ id, webhook: { ...webhook, maxInFlight: 3 } });
-    const { status, headers, body } = await app.client.call(method, `${LIST}${path}?dryRun=true`, { json });
+    const { status, headers, body } = await app.client.call(method, `${LIST}${path}?dryRun=true`, {
+      json,
+    });
     expect([status, headers.get('etag')]).toEqual([200, null]);
     expect(body).toMatchObject({ id, webhook: { maxInFlight: 3, timeoutSeconds: 15 } });
     expect(JSON.stringify(body)).not.toMatch(/whsec_|secret/i);
@@ -93,13 +99,18 @@ describe('a dry run', () => {
 
   it("does not reveal another tenant's id", async () => {
     const acme = app.as({ tenant: 'acme' });
-    const post = (id: string) => acme.call('POST', `${LIST}?dryRun=true`, { json: definition({ id }) });
+    const post = (id: string) =>
+      acme.call('POST', `${LIST}?dryRun=true`, { json: definition({ id }) });
     expect((await post('failing')).status).toBe(409);
     expect(await post('recovered')).toMatchObject({ status: 200, body: { tenant: 'acme' } });
-    expect((await acme.call('PATCH', `${LIST}/recovered?dryRun=true`, { json: {} })).status).toBe(404);
+    expect((await acme.call('PATCH', `${LIST}/recovered?dryRun=true`, { json: {} })).status).toBe(
+      404,
+    );
   });
 
   it.each(['dryRun=1', 'dryRun', 'dryrun=true'])('as ?%s is rejected', async (query) => {
-    expect((await app.client.call('POST', `${LIST}?${query}`, { json: definition() })).status).toBe(400);
+    expect((await app.client.call('POST', `${LIST}?${query}`, { json: definition() })).status).toBe(
+      400,
+    );
   });
 });

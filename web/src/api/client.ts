@@ -40,7 +40,10 @@ export async function getWithETag<P extends PathOf<'GET'>>(
   options: RequestOptions<'GET', P>,
 ): Promise<{ body: ResponseOf<'GET', P>; etag: string }> {
   let response: Response | undefined;
-  const client = new Millrace({ url: location.origin, fetch: async (url, init) => (response = await send(url, init)) });
+  const client = new Millrace({
+    url: location.origin,
+    fetch: async (url, init) => (response = await send(url, init)),
+  });
   const body = await client.request('GET', path, { ...options, retry: false });
   // A proxy that compresses responses marks their tags as weak.
   return { body, etag: response?.headers.get('etag')?.replace(/^W\//, '') ?? '' };

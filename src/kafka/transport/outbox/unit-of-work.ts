@@ -69,7 +69,10 @@ export class UnitOfWork {
     });
   }
 
-  private transactionOf(manager: EntityManager, outgoing: OutgoingMessage[]): UnitOfWorkTransaction {
+  private transactionOf(
+    manager: EntityManager,
+    outgoing: OutgoingMessage[],
+  ): UnitOfWorkTransaction {
     return {
       manager,
       publishState: <State>(

@@ -146,7 +146,8 @@ async function first(
     const record = await peekUntil(scan, timeUp);
     if (timeUp.aborted) return undefined;
     if (record === undefined) continue;
-    if (best === undefined || direction * (record.timestamp - best.record.timestamp) < 0) best = { scan, record };
+    if (best === undefined || direction * (record.timestamp - best.record.timestamp) < 0)
+      best = { scan, record };
   }
   return best;
 }

@@ -14,7 +14,12 @@ import {
   NotContains,
 } from 'class-validator';
 
-import { OptionalChoice, OptionalFlag, OptionalObject, OptionalText } from '../../../common/http/fields.js';
+import {
+  OptionalChoice,
+  OptionalFlag,
+  OptionalObject,
+  OptionalText,
+} from '../../../common/http/fields.js';
 import { IsEntityId } from '../../../common/http/entity-id.js';
 import { PageQuery } from '../../../common/http/page-query.js';
 import {

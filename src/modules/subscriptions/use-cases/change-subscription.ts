@@ -69,14 +69,19 @@ export class ChangeSubscription {
     requireSubscription(principal, id);
     const seen = requireVisible(id, await this.store.findById(id), principal);
     const from = await this.prepare(principal, seen, revision);
-    return this.writer.change(principal, id, async (tx, present, at) => {
-      requireIfMatch(revision.ifMatch, present);
-      requireSameIdentity(present, revision.identity);
-      const changed = this.changed(principal, present, revision, from);
-      requireNoneAdded(principal.tenant, present.recordHeaders, changed.recordHeaders);
-      if (changed === present) return present;
-      return this.writer.update(tx, changed, subscriptionUpdated, at);
-    }, revision.dryRun);
+    return this.writer.change(
+      principal,
+      id,
+      async (tx, present, at) => {
+        requireIfMatch(revision.ifMatch, present);
+        requireSameIdentity(present, revision.identity);
+        const changed = this.changed(principal, present, revision, from);
+        requireNoneAdded(principal.tenant, present.recordHeaders, changed.recordHeaders);
+        if (changed === present) return present;
+        return this.writer.update(tx, changed, subscriptionUpdated, at);
+      },
+      revision.dryRun,
+    );
   }
 
   /** The changed subscription, or the same object if nothing changes. */

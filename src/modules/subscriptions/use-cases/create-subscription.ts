@@ -1,6 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { requireSubscription, requireTopic, seesSubscription, tenantFor } from '../../../auth/permissions.js';
+import {
+  requireSubscription,
+  requireTopic,
+  seesSubscription,
+  tenantFor,
+} from '../../../auth/permissions.js';
 import type { Principal } from '../../../auth/principal.js';
 import { CLOCK, type Clock } from '../../../common/clock.js';
 import { newUid } from '../../../common/ids.js';
@@ -50,7 +55,12 @@ export class CreateSubscription {
    * TenantForbidden, FilterInvalid, RecordHeadersForbidden, LogUnavailable, and the errors of
    * SubscriptionSettings.create
    */
-  async execute(principal: Principal, id: string, input: SubscriptionInput, dryRun: boolean): Promise<Subscription> {
+  async execute(
+    principal: Principal,
+    id: string,
+    input: SubscriptionInput,
+    dryRun: boolean,
+  ): Promise<Subscription> {
     requireSubscription(principal, id);
     requireTopic(principal, input.topic);
     const subscription = await this.design(principal, id, input);

@@ -46,7 +46,12 @@ export class PutSubscription {
     if (principal.tenant !== null) throw new SubscriptionNotFound(id);
     requireIfMatch(options.ifMatch, undefined);
     try {
-      const subscription = await this.createSubscription.execute(principal, id, input, options.dryRun);
+      const subscription = await this.createSubscription.execute(
+        principal,
+        id,
+        input,
+        options.dryRun,
+      );
       return { subscription, created: true };
     } catch (error) {
       // With two concurrent PUTs, the second one finds the subscription of the first.

@@ -9,7 +9,9 @@ const TONES: Record<Subscription['status'], Tone> = {
 };
 
 /** The status in one word. An active subscription whose deliveries fail shows "failing". */
-export function StatusBadge(props: { subscription: Pick<Subscription, 'status' | 'failingSince'> }) {
+export function StatusBadge(props: {
+  subscription: Pick<Subscription, 'status' | 'failingSince'>;
+}) {
   const { status, failingSince } = props.subscription;
   if (status === 'active' && failingSince) return <Badge tone="bad">failing</Badge>;
   return <Badge tone={TONES[status]}>{status}</Badge>;

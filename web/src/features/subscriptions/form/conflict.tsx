@@ -22,7 +22,11 @@ function differences(old: Subscription, now: Subscription, edits: Texts): string
 }
 
 /** Explains why `If-Match` has failed, and offers to continue from the present version. */
-export function Conflict(props: { version: Version; edits: Texts; onAdopt: (newer: Version) => void }) {
+export function Conflict(props: {
+  version: Version;
+  edits: Texts;
+  onAdopt: (newer: Version) => void;
+}) {
   const { body: old, etag } = props.version;
   const query = useQuery(versionQuery(old.id, etag));
   const newer = query.data?.body.uid === old.uid ? query.data : undefined;
@@ -30,12 +34,18 @@ export function Conflict(props: { version: Version; edits: Texts; onAdopt: (newe
     <Notice
       tone="bad"
       title="Your changes are not saved, because the subscription has changed meanwhile."
-      action={newer && <Button onClick={() => props.onAdopt(newer)}>Load it and keep my changes</Button>}
+      action={
+        newer && <Button onClick={() => props.onAdopt(newer)}>Load it and keep my changes</Button>
+      }
     >
       <Loaded query={query} what="the other change">
         {({ body }) =>
           newer ? (
-            <ul>{differences(old, body, props.edits).map((line) => <li key={line}>{line}</li>)}</ul>
+            <ul>
+              {differences(old, body, props.edits).map((line) => (
+                <li key={line}>{line}</li>
+              ))}
+            </ul>
           ) : (
             'It was deleted and created again. Reload the page to change the new one.'
           )

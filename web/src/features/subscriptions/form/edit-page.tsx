@@ -26,8 +26,16 @@ function EditForm({ opened }: { opened: Version }) {
   return (
     <SubscriptionForm
       form={form}
-      cancel={<Link className="button" {...back} activeOptions={{ exact: true }}>Cancel</Link>}
-      conflict={hasStatus(form.save.error, 412) && <Conflict version={version} edits={form.draft.edits} onAdopt={adopt} />}
+      cancel={
+        <Link className="button" {...back} activeOptions={{ exact: true }}>
+          Cancel
+        </Link>
+      }
+      conflict={
+        hasStatus(form.save.error, 412) && (
+          <Conflict version={version} edits={form.draft.edits} onAdopt={adopt} />
+        )
+      }
     />
   );
 }
@@ -36,7 +44,11 @@ function LoadedForm({ id }: { id: string }) {
   const enabled = useRights().ids?.includes(id) ?? true;
   const query = useQuery({ ...versionQuery(id), enabled });
   if (!enabled) return <Empty title="Your key is limited to other subscriptions." />;
-  return <Loaded query={query} what="the subscription">{(version) => <EditForm opened={version} />}</Loaded>;
+  return (
+    <Loaded query={query} what="the subscription">
+      {(version) => <EditForm opened={version} />}
+    </Loaded>
+  );
 }
 
 /** Changes a subscription's filter and settings. */
@@ -44,8 +56,12 @@ export function EditPage() {
   const { id } = route.useParams();
   const crumbs = (
     <>
-      <Link to="/subscriptions" activeOptions={{ exact: true }}>Subscriptions</Link>
-      <Link to="/subscriptions/$id" params={{ id }} activeOptions={{ exact: true }}>{id}</Link>
+      <Link to="/subscriptions" activeOptions={{ exact: true }}>
+        Subscriptions
+      </Link>
+      <Link to="/subscriptions/$id" params={{ id }} activeOptions={{ exact: true }}>
+        {id}
+      </Link>
     </>
   );
   return (

@@ -19,7 +19,11 @@ function TopicSuggestions({ id, typed }: { id: string; typed?: string }) {
   });
   return (
     <>
-      <datalist id={id}>{data?.data.map(({ name }) => <option key={name}>{name}</option>)}</datalist>
+      <datalist id={id}>
+        {data?.data.map(({ name }) => (
+          <option key={name}>{name}</option>
+        ))}
+      </datalist>
       <Failure error={error} title="Could not suggest topics. Type the topic's name." />
     </>
   );
@@ -37,12 +41,24 @@ export function IdentityPanel({ form }: { form: Form }) {
     <Panel title="Basics" description="You cannot change these later.">
       <div className="form-grid kind-choice" role="radiogroup" aria-label="Kind">
         {Object.entries(KINDS).map(([kind, texts]) => (
-          <Checkbox key={kind} type="radio" name="kind" checked={kind === form.draft.kind} onChange={() => choose(kind as Draft['kind'])} {...texts} />
+          <Checkbox
+            key={kind}
+            type="radio"
+            name="kind"
+            checked={kind === form.draft.kind}
+            onChange={() => choose(kind as Draft['kind'])}
+            {...texts}
+          />
         ))}
       </div>
       <div className="form-grid">
         {IDENTITY.filter((setting) => form.settings.includes(setting)).map((setting) => (
-          <SettingField key={setting.path} form={form} setting={setting} list={setting.path === 'topic' ? topics : undefined} />
+          <SettingField
+            key={setting.path}
+            form={form}
+            setting={setting}
+            list={setting.path === 'topic' ? topics : undefined}
+          />
         ))}
       </div>
       <TopicSuggestions id={topics} typed={form.texts['topic']} />

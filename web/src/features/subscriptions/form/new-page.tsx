@@ -18,7 +18,16 @@ function NewForm() {
   );
   const created = form.save.data;
   if (created?.webhook) return <NewSecret id={created.id} />;
-  return <SubscriptionForm form={form} cancel={<Link className="button" to="/subscriptions">Cancel</Link>} />;
+  return (
+    <SubscriptionForm
+      form={form}
+      cancel={
+        <Link className="button" to="/subscriptions">
+          Cancel
+        </Link>
+      }
+    />
+  );
 }
 
 /** Creates a subscription. The URL may name its topic and kind. */
@@ -26,9 +35,16 @@ export function NewPage() {
   const { creates } = useRights();
   return (
     <>
-      <PageHeader title="New subscription" crumbs={<Link to="/subscriptions">Subscriptions</Link>} />
-      {creates ? <NewForm /> : (
-        <Empty title="Your key may not create subscriptions.">It needs the scope manage and access to a topic.</Empty>
+      <PageHeader
+        title="New subscription"
+        crumbs={<Link to="/subscriptions">Subscriptions</Link>}
+      />
+      {creates ? (
+        <NewForm />
+      ) : (
+        <Empty title="Your key may not create subscriptions.">
+          It needs the scope manage and access to a topic.
+        </Empty>
       )}
     </>
   );

@@ -10,18 +10,24 @@ const takeFocus = (link: HTMLElement | null) => link?.focus();
 export function NewSecret({ id }: { id: string }) {
   const query = useQuery({
     queryKey: ['new-secret', id],
-    queryFn: ({ signal }) => api('GET', '/v1/subscriptions/{id}/secret', { params: { id }, signal }),
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/subscriptions/{id}/secret', { params: { id }, signal }),
     gcTime: 0,
   });
   return (
     <>
       <Notice tone="good" title={`The webhook ${id} is active.`} />
-      <Panel title="Signing secret" description="Give it to the receiver, which checks each request's signature with it.">
+      <Panel
+        title="Signing secret"
+        description="Give it to the receiver, which checks each request's signature with it."
+      >
         <Loaded query={query} what="the secret">
           {({ secrets }) => <TextView label="Secret" text={secrets[0]!.secret} />}
         </Loaded>
         <div>
-          <Link ref={takeFocus} className="button primary" to="/subscriptions/$id" params={{ id }}>Open the subscription</Link>
+          <Link ref={takeFocus} className="button primary" to="/subscriptions/$id" params={{ id }}>
+            Open the subscription
+          </Link>
         </div>
       </Panel>
     </>

@@ -22,17 +22,26 @@ function EventList({ topic, events, label, tone }: Tried & { label: string; tone
         )}
       </div>
       <ul aria-label={label}>
-        {events.slice(0, all ? undefined : FIRST_ROWS).map(({ partition, offset, type, subject, storedAt }) => (
-          <li key={`${partition}/${offset}`}>
-            <span>
-              <Link to="/topics/$topic/events/$partition/$offset" params={{ topic, partition: String(partition), offset: String(offset) }} target="_blank" title="Opens the event in a new tab">
-                {type}
-              </Link>{' '}
-              <span className="muted small">{subject}</span>
-            </span>
-            <span className="muted small nowrap"><Time value={storedAt} relative /></span>
-          </li>
-        ))}
+        {events
+          .slice(0, all ? undefined : FIRST_ROWS)
+          .map(({ partition, offset, type, subject, storedAt }) => (
+            <li key={`${partition}/${offset}`}>
+              <span>
+                <Link
+                  to="/topics/$topic/events/$partition/$offset"
+                  params={{ topic, partition: String(partition), offset: String(offset) }}
+                  target="_blank"
+                  title="Opens the event in a new tab"
+                >
+                  {type}
+                </Link>{' '}
+                <span className="muted small">{subject}</span>
+              </span>
+              <span className="muted small nowrap">
+                <Time value={storedAt} relative />
+              </span>
+            </li>
+          ))}
       </ul>
     </div>
   );
@@ -42,7 +51,11 @@ function EventList({ topic, events, label, tone }: Tried & { label: string; tone
 export function TriedEvents({ topic, tenant, events }: Tried & { tenant?: string | null }) {
   const owner = tenant ? ` of ${tenant}` : '';
   if (events.length === 0)
-    return <Empty title={`Millrace found no recent events${owner}.`}>Publish one to try the filter.</Empty>;
+    return (
+      <Empty title={`Millrace found no recent events${owner}.`}>
+        Publish one to try the filter.
+      </Empty>
+    );
   const matching = events.filter(({ matches }) => matches);
   const summary = `The filter matches ${matching.length} of ${plural(events.length, 'recent event')}${owner}.`;
   return (

@@ -15,6 +15,7 @@ export interface Version {
 export const versionQuery = (id: string, after?: string) =>
   queryOptions({
     queryKey: ['subscription-version', id, after],
-    queryFn: ({ signal }): Promise<Version> => getWithETag('/v1/subscriptions/{id}', { params: { id }, signal }),
+    queryFn: ({ signal }): Promise<Version> =>
+      getWithETag('/v1/subscriptions/{id}', { params: { id }, signal }),
     gcTime: 0,
   });

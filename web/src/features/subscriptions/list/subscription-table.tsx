@@ -11,13 +11,14 @@ const REASONS: Record<string, string> = {
 };
 
 function Name({ id, webhook, batch }: Subscription) {
-  const url = webhook?.url ?? batch?.files.url;
+  // An endpoint's path may be secret.
+  const url = webhook ? webhook.url.split(/[/?]/)[2] : batch?.files.url;
   return (
     <div>
       <Link to="/subscriptions/$id" params={{ id }}>
         {id}
       </Link>
-      {url && <div className="list-note muted small">{url.split('?')[0]}</div>}
+      {url && <div className="list-note muted small">{url}</div>}
     </div>
   );
 }

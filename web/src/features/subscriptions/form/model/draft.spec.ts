@@ -5,7 +5,13 @@ import type { Texts } from './setting';
 const stored = {
   filter: { exact: { type: 'a', source: 'b' } },
   recordHeaders: [],
-  webhook: { url: 'https://example.com', timeoutSeconds: 15, retry: { scheduleSeconds: [5], jitter: 0.1 }, batch: { maxEvents: 10 }, headers: { kept: 'a', gone: 'b' } },
+  webhook: {
+    url: 'https://example.com',
+    timeoutSeconds: 15,
+    retry: { scheduleSeconds: [5], jitter: 0.1 },
+    batch: { maxEvents: 10 },
+    headers: { kept: 'a', gone: 'b' },
+  },
 } as unknown as Subscription;
 
 describe('the request of a draft', () => {
@@ -20,7 +26,10 @@ describe('the request of a draft', () => {
     [{ filter: '' }, { filter: null }],
     [{ filter: '{"exact":' }, { filter: '{"exact":' }],
     [{ filter: '{"exact":{"type":"a"}}' }, { filter: { exact: { type: 'a', source: null } } }],
-    [{ filter: '{"data":{"exact":{"a":null}}}' }, { filter: { exact: null, all: [{ data: { exact: { a: null } } }] } }],
+    [
+      { filter: '{"data":{"exact":{"a":null}}}' },
+      { filter: { exact: null, all: [{ data: { exact: { a: null } } }] } },
+    ],
   ])('for the edits %j is the patch %j', (edits, patch) => {
     expect(bodyOf(newDraft('webhook', edits), stored)).toEqual(patch);
   });
@@ -29,7 +38,8 @@ describe('the request of a draft', () => {
     const storedHeaders = new Map(Object.entries({ kept: '', gone: null }));
     const draft = { ...newDraft('webhook'), storedHeaders };
     expect(bodyOf(draft, stored)).toEqual({ webhook: { headers: { gone: null } } });
-    const adding = (name: string) => repeatedHeader({ ...draft, addedHeaders: [{ name, value: 'c' }] }, stored);
+    const adding = (name: string) =>
+      repeatedHeader({ ...draft, addedHeaders: [{ name, value: 'c' }] }, stored);
     expect([adding('Kept'), adding('Gone')]).toEqual(['kept', undefined]);
   });
 
@@ -42,6 +52,10 @@ describe('the request of a draft', () => {
       'batch.files.url': 'file:lake',
       'batch.files.s3.accessKeyId': 'key',
     });
-    expect(bodyOf(draft)).toEqual({ kind: 'batch', start: { offsets: { 0: 4 } }, batch: { files: { url: 'file:lake' } } });
+    expect(bodyOf(draft)).toEqual({
+      kind: 'batch',
+      start: { offsets: { 0: 4 } },
+      batch: { files: { url: 'file:lake' } },
+    });
   });
 });

@@ -24,14 +24,25 @@ export interface Draft {
 }
 
 /** A draft without changes of headers. */
-export const newDraft = (kind: Draft['kind'], edits: Texts = {}): Draft => ({ kind, edits, storedHeaders: new Map(), addedHeaders: [] });
+export const newDraft = (kind: Draft['kind'], edits: Texts = {}): Draft => ({
+  kind,
+  edits,
+  storedHeaders: new Map(),
+  addedHeaders: [],
+});
 
 /** The settings of a kind, apart from its identity. */
-export const settingsOf = (kind: Draft['kind']): Setting[] => [FILTER, ...GROUPS[kind].flatMap(({ settings }) => settings)];
+export const settingsOf = (kind: Draft['kind']): Setting[] => [
+  FILTER,
+  ...GROUPS[kind].flatMap(({ settings }) => settings),
+];
 
 /** The content of the controls: the stored values with the user's changes. */
 export function textsOf({ kind, edits }: Draft, stored?: Subscription): Texts {
-  const texts = settingsOf(kind).map((setting) => [setting.path, edits[setting.path] ?? textOf(setting, stored)]);
+  const texts = settingsOf(kind).map((setting) => [
+    setting.path,
+    edits[setting.path] ?? textOf(setting, stored),
+  ]);
   return { ...edits, ...Object.fromEntries(texts) };
 }
 
@@ -77,7 +88,9 @@ export function bodyOf(draft: Draft, stored?: Subscription): Record<string, unkn
 export function repeatedHeader(draft: Draft, stored?: Subscription): string | undefined {
   if (draft.kind !== 'webhook') return undefined;
   const names = [
-    ...Object.keys(stored?.webhook?.headers ?? {}).filter((name) => draft.storedHeaders.get(name) !== null),
+    ...Object.keys(stored?.webhook?.headers ?? {}).filter(
+      (name) => draft.storedHeaders.get(name) !== null,
+    ),
     ...draft.addedHeaders.map(({ name }) => name.trim().toLowerCase()),
   ];
   return names.find((name, index) => name && names.indexOf(name) < index);

@@ -39,12 +39,17 @@ function pathOf({ code, problem }: MillraceError, texts: Texts): string | undefi
 
 /** A message stands below its control, so it needs no name from the API as its subject. */
 const plain = (message: string): string =>
-  message.replaceAll('`', '').replace(/^[a-z][\w.]* (?=must|may)/, 'This ').replace(/\.?$/, '.');
+  message
+    .replaceAll('`', '')
+    .replace(/^[a-z][\w.]* (?=must|may)/, 'This ')
+    .replace(/\.?$/, '.');
 
 /** Millrace's objections by the path of their settings. Other errors have none. */
 export function faultsOf(error: unknown, texts: Texts): Texts {
   if (!(error instanceof MillraceError)) return {};
   const listed = error.problem['errors'] as { path: string; message: string }[] | undefined;
   const faults = listed ?? [{ path: pathOf(error, texts), message: error.message }];
-  return Object.fromEntries(faults.flatMap(({ path, message }) => (path ? [[path, plain(message)]] : [])));
+  return Object.fromEntries(
+    faults.flatMap(({ path, message }) => (path ? [[path, plain(message)]] : [])),
+  );
 }

@@ -1,6 +1,9 @@
 /** Whether a value is a JSON object. Arrays and long numbers are not. */
 export const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) && typeof (value as { toJSON?: unknown }).toJSON !== 'function';
+  typeof value === 'object' &&
+  value !== null &&
+  !Array.isArray(value) &&
+  typeof (value as { toJSON?: unknown }).toJSON !== 'function';
 
 const hasNull = (value: unknown): boolean =>
   isObject(value) && Object.values(value).some((member) => member === null || hasNull(member));

@@ -3,16 +3,51 @@ import type { Group } from './setting';
 
 /** The settings of a queue. */
 export const QUEUE: readonly Group[] = [
-  { settings: [
-    { path: 'queue.leaseSeconds', label: 'Lease (seconds)', hint: 'How long a worker has a message.', type: 'number' },
-    { path: 'queue.maxDeliveries', label: 'Deliveries per message', hint: 'After this many without an ack, it is a dead letter.', type: 'number' },
-    { path: 'queue.ordering', label: 'Order', choices: ORDERINGS },
-  ] },
-  { title: 'Delays, limits and headers', settings: [
-    { path: 'queue.delaySeconds', label: 'Delay (seconds)', hint: 'How long a new message is held back.', type: 'number' },
-    { path: 'queue.backoffSeconds', label: 'Pauses before retries (seconds)', hint: 'Separated by commas, or "none". The last one is repeated.', type: 'numbers' },
-    { path: 'queue.maxOutstanding', label: 'Outstanding messages', hint: 'The most that are leased or delayed.', type: 'number' },
-    { path: 'queue.maxPerSecond', label: 'Messages per second', hint: 'Empty: no limit.', type: 'number' },
-    RECORD_HEADERS,
-  ] },
+  {
+    settings: [
+      {
+        path: 'queue.leaseSeconds',
+        label: 'Lease (seconds)',
+        hint: 'How long a worker has a message.',
+        type: 'number',
+      },
+      {
+        path: 'queue.maxDeliveries',
+        label: 'Deliveries per message',
+        hint: 'After this many without an ack, it is a dead letter.',
+        type: 'number',
+      },
+      { path: 'queue.ordering', label: 'Order', choices: ORDERINGS },
+    ],
+  },
+  {
+    title: 'Delays, limits and headers',
+    settings: [
+      {
+        path: 'queue.delaySeconds',
+        label: 'Delay (seconds)',
+        hint: 'How long a new message is held back.',
+        type: 'number',
+      },
+      {
+        path: 'queue.backoffSeconds',
+        label: 'Pauses before retries (seconds)',
+        hint: 'Separated by commas, or "none". The last one is repeated.',
+        type: 'numbers',
+      },
+      {
+        path: 'queue.maxOutstanding',
+        label: 'Outstanding messages',
+        hint: 'The most that are leased or delayed.',
+        type: 'number',
+      },
+      {
+        path: 'queue.maxPerSecond',
+        label: 'Messages per second',
+        hint: 'Empty: no limit.',
+        type: 'number',
+      },
+      RECORD_HEADERS,
+    ],
+  },
 ];
