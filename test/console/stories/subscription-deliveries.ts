@@ -1,7 +1,22 @@
+import { QueueWorker } from '../../e2e/support/queue-worker.js';
 import { eventually } from '../../support/eventually.js';
 import { latch } from '../../support/labelled-receiver.js';
-import { expectGoodLooks, expectHostileAsText, expectText, githubEvents, HOSTILE, publishAll, type ConsoleStory } from '../support/index.js';
-import { expectRows, openTab, press, rowsOf, watchedWebhooks } from '../support/subscription-page.js';
+import {
+  expectGoodLooks,
+  expectHostileAsText,
+  expectText,
+  githubEvents,
+  HOSTILE,
+  publishAll,
+  type ConsoleStory,
+} from '../support/index.js';
+import {
+  expectRows,
+  openTab,
+  press,
+  rowsOf,
+  watchedWebhooks,
+} from '../support/subscription-page.js';
 
 /** The attempts, waiting events and dead letters of a subscription. */
 export const subscriptionDeliveriesStory: ConsoleStory = (world) => {
@@ -14,14 +29,27 @@ export const subscriptionDeliveriesStory: ConsoleStory = (world) => {
     async function failing(scheduleSeconds: number[]) {
       const { millrace } = world;
       const topic = await millrace.createTopic({ partitions: 1 });
-      const key = await millrace.createKey({ scopes: ['manage', 'consume', 'publish'], tenant: 'blue' });
-      const hook = await subscribe(topic, { ordering: 'none', retry: { scheduleSeconds } }, { tenant: 'blue' });
+      const key = await millrace.createKey({
+        scopes: ['manage', 'consume', 'publish'],
+        tenant: 'blue',
+      });
+      const hook = await subscribe(
+        topic,
+        { ordering: 'none', timeoutSeconds: 60, retry: { scheduleSeconds } },
+        { tenant: 'blue' },
+      );
       hook.respond(() => ({ status: 500, body: HOSTILE }));
-      const publish = (events: Parameters<typeof publishAll>[2]) => publishAll(millrace.as(key), topic, events);
+      const publish = (events: Parameters<typeof publishAll>[2]) =>
+        publishAll(millrace.as(key), topic, events);
       await publish([hostile, ...issues]);
       if (scheduleSeconds.length === 0) await hook.waitForDeadLetters(4);
-      else await eventually(() => hook.waiting(), ({ data }) => data.filter(({ error }) => error).length === 4);
-      const open = (tab: string, allowErrors?: RegExp) => world.open(`/subscriptions/${hook.id}${tab}`, { key, allowErrors });
+      else
+        await eventually(
+          () => hook.waiting(),
+          ({ data }) => data.filter(({ error }) => error).length === 4,
+        );
+      const open = (tab: string, allowErrors?: RegExp) =>
+        world.open(`/subscriptions/${hook.id}${tab}`, { key, allowErrors });
       return { topic, hook, publish, open };
     }
 
@@ -31,6 +59,10 @@ export const subscriptionDeliveriesStory: ConsoleStory = (world) => {
       await expectText(page, 'The endpoint has been failing since');
       await expectHostileAsText(page);
       await expectGoodLooks(page, 'subscription-webhook');
+      await press(page, 'Seek');
+      await press(page, 'Preview');
+      await expectText(page, 'This affects up to 4 unfinished events.');
+      await press(page, 'Cancel');
       await page.getByRole('link', { name: 'See the waiting events' }).click();
       const row = rowsOf(page, 'Waiting events').first();
       await row.waitFor();
@@ -53,7 +85,10 @@ export const subscriptionDeliveriesStory: ConsoleStory = (world) => {
       const { hook, topic, open } = await failing([3_600]);
       hook.respond(() => ({ status: 200 }));
       await hook.operate('retry-now');
-      await eventually(() => world.millrace.must<{ data: unknown[] }>('GET', `${hook.path}/attempts`), ({ data }) => data.length === 8);
+      await eventually(
+        () => world.millrace.must<{ data: unknown[] }>('GET', `${hook.path}/attempts`),
+        ({ data }) => data.length === 8,
+      );
       const page = await open('/attempts');
       await expectRows(page, 'Attempts', 8);
       await page.getByText('The receiver answered 500.').first().click();
@@ -83,8 +118,8 @@ export const subscriptionDeliveriesStory: ConsoleStory = (world) => {
       await press(page, 'Redrive all');
       await expectText(page, 'Millrace counted 4 dead letters.');
       await publish([{ type: 'late', data: 1 }]);
-      await expectGoodLooks(page, 'subscription-redrive');
       await expectText(page, 'Show changes');
+      await expectGoodLooks(page, 'subscription-redrive');
       expect(await page.locator('tbody tr').count()).toBe(4);
       const answer = latch();
       hook.respond(() => answer.opened.then(() => ({ status: 200 })));
@@ -103,7 +138,8 @@ export const subscriptionDeliveriesStory: ConsoleStory = (world) => {
       const letters = (await hook.deadLetters()).toSorted((a, b) => a.offset - b.offset);
       const page = await open(`/dead-letters/${letters[0]!.id}`, /404.*dead-letters/);
       const address = page.url();
-      const select = (index: number) => page.getByLabel(`Select dead letter ${letters[index]!.id}`, { exact: true }).check();
+      const select = (index: number) =>
+        page.getByLabel(`Select dead letter ${letters[index]!.id}`, { exact: true }).check();
       const redriveOne = async (left: number) => {
         await press(page, 'Redrive 1 dead letter');
         await expectRows(page, 'Dead letters', left);
@@ -118,7 +154,9 @@ export const subscriptionDeliveriesStory: ConsoleStory = (world) => {
       await press(page, 'Redrive selected');
       await redriveOne(2);
       await press(page, 'Redrive by filter');
-      await page.getByLabel('Filter', { exact: true }).fill(JSON.stringify({ exact: { id: letters[3]!.eventId } }));
+      await page
+        .getByLabel('Filter', { exact: true })
+        .fill(JSON.stringify({ exact: { id: letters[3]!.eventId } }));
       await press(page, 'Count');
       await redriveOne(1);
       await select(1);
@@ -128,6 +166,24 @@ export const subscriptionDeliveriesStory: ConsoleStory = (world) => {
       expect(await hook.takes(3)).toHaveLength(3);
       await page.goto(address);
       await expectText(page, 'There is no such dead letter.');
+    });
+
+    it("pages through a queue's dead letters, and counts those of all pages", async () => {
+      const { millrace } = world;
+      const topic = await millrace.createTopic({ partitions: 1 });
+      const worker = new QueueWorker(millrace, await millrace.createQueue(topic));
+      await publishAll(millrace, topic, githubEvents().slice(0, 52));
+      await worker.report('reject', await worker.lease(52), { reason: HOSTILE });
+      const page = await world.open(`/subscriptions/${worker.id}/dead-letters`);
+      await expectHostileAsText(page);
+      await press(page, 'Next page');
+      await expectRows(page, 'Dead letters', 2);
+      await page.getByLabel('Select this page').check();
+      await press(page, 'Redrive selected');
+      await expectText(page, 'Millrace counted 2 dead letters.');
+      await press(page, 'Cancel');
+      await press(page, 'Redrive all');
+      await expectText(page, 'Millrace counted 52 dead letters.');
     });
 
     it('shows a key only what it may see, and sends no forbidden request', async () => {

@@ -6,7 +6,15 @@ import { DeadLetterStore } from '../../../../src/delivery/persistence/dead-lette
 import { storeExceptions } from '../../../../src/delivery/persistence/exception-writes.js';
 import { KEPT_COUNTS, sweepCounts } from '../../../../src/delivery/persistence/redrive-counts.js';
 import { RedriveStore } from '../../../../src/delivery/persistence/redrive.store.js';
-import { checkpoint, claimOne, dead, freshPartitions, openDeliverySchema, retry, type DeliverySchema } from './delivery-schema.js';
+import {
+  checkpoint,
+  claimOne,
+  dead,
+  freshPartitions,
+  openDeliverySchema,
+  retry,
+  type DeliverySchema,
+} from './delivery-schema.js';
 
 describe('a redrive of counted dead letters', () => {
   let schema: DeliverySchema;
@@ -27,7 +35,9 @@ describe('a redrive of counted dead letters', () => {
     const uid = randomUUID();
     const partition = freshPartitions(1)[0]!;
     const { ownerEpoch } = await claimOne(store, partition);
-    const changes = (...writes: ExceptionWrite[]) => [checkpoint(partition, ownerEpoch, { writes })];
+    const changes = (...writes: ExceptionWrite[]) => [
+      checkpoint(partition, ownerEpoch, { writes }),
+    ];
     const write = (...writes: ExceptionWrite[]) => store.write(changes(...writes));
     const another = () => ({ id: randomUUID(), subscriptionUid: uid, type: 'redrive' }) as const;
     const take = async () => (await store.takeRedriven([partition])).map(({ offset }) => offset);
@@ -84,6 +94,12 @@ describe('a redrive of counted dead letters', () => {
     expect(await redrives.redriveCounted(operation)).toMatchObject({ total: 0, status: 'done' });
   });
 
+  it('redrives 10,000 letters within the time limit of a statement', async () => {
+    const { operation } = await buried(...Array.from({ length: 10_000 }, (_, offset) => offset));
+    await redrives.count(operation, null);
+    expect(await redrives.redriveCounted(operation)).toMatchObject({ total: 10_000 });
+  });
+
   it('starts once if it is confirmed twice at the same time', async () => {
     const { operation } = await buried(1, 2);
     await redrives.count(operation, null);
@@ -103,7 +119,9 @@ describe('a redrive of counted dead letters', () => {
   it('forgets a count after an hour', async () => {
     const { operation: old, another } = await buried(1);
     await redrives.count(old, null);
-    await schema.dataSource.query(`UPDATE redrive_counts SET counted_at = now() - interval '61 min'`);
+    await schema.dataSource.query(
+      `UPDATE redrive_counts SET counted_at = now() - interval '61 min'`,
+    );
     const young = another();
     await redrives.count(young, null);
     await sweepCounts(schema.dataSource);

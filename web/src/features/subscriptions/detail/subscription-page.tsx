@@ -8,23 +8,51 @@ import { StatusBadge } from '../status-badge';
 import { Actions } from './actions/actions';
 import { OperationPanel } from './actions/operation-panel';
 import { SubscriptionTabs } from './subscription-tabs';
-import { REFRESH_MS, SubscriptionContext, useSubscription } from './use-subscription';
+import { REFRESH_MS, SubscriptionContext, useStats, useSubscription } from './use-subscription';
 import './detail.css';
 
 const route = getRouteApi('/app/subscriptions/$id');
-const crumbs = <Link to="/subscriptions" activeOptions={{ exact: true }}>Subscriptions</Link>;
+const crumbs = (
+  <Link to="/subscriptions" activeOptions={{ exact: true }}>
+    Subscriptions
+  </Link>
+);
 
 function Header() {
   const subscription = useSubscription();
   const { id, kind, topic, tenant, status } = subscription;
+  const { data: stats } = useStats();
+  // The stats know of a failure before the subscription does.
+  const { failingSince } = stats && 'failingSince' in stats ? stats : subscription;
   const linked = useSession().readsTopic(topic) && status !== 'broken';
   return (
     <PageHeader
       title={id}
       crumbs={crumbs}
-      badges={<><Badge>{kind}</Badge><StatusBadge subscription={subscription} /></>}
-      description={<>Events of {linked ? <Link to="/topics/$topic" params={{ topic }}>{topic}</Link> : topic}{tenant && ` for the tenant ${tenant}`}</>}
-      actions={<Actions />}
+      badges={
+        <>
+          <Badge>{kind}</Badge>
+          <StatusBadge subscription={{ status, failingSince }} />
+        </>
+      }
+      description={
+        <>
+          Events of{' '}
+          {linked ? (
+            <Link to="/topics/$topic" params={{ topic }}>
+              {topic}
+            </Link>
+          ) : (
+            topic
+          )}
+          {tenant && ` for the tenant ${tenant}`}
+        </>
+      }
+      actions={
+        <div className="row subscription-actions">
+          <Actions />
+        </div>
+      }
     />
   );
 }
@@ -33,7 +61,9 @@ function Unavailable({ id, title, children }: { id: string; title: string; child
   return (
     <>
       <PageHeader title={id} crumbs={crumbs} />
-      <Panel><Empty title={title}>{children}</Empty></Panel>
+      <Panel>
+        <Empty title={title}>{children}</Empty>
+      </Panel>
     </>
   );
 }
@@ -47,12 +77,21 @@ export function SubscriptionPage() {
   const query = useQuery({
     ...subscriptionQuery(id),
     enabled: allowed,
-    refetchInterval: ({ state }) => state.data && !hasStatus(state.error, 404) ? REFRESH_MS : false,
+    refetchInterval: ({ state }) =>
+      state.data && !hasStatus(state.error, 404) ? REFRESH_MS : false,
   });
   if (!allowed)
-    return <Unavailable id={id} title="Your key may not open this subscription.">Sign in with a key that has the scope manage and is not limited to other subscriptions.</Unavailable>;
+    return (
+      <Unavailable id={id} title="Your key may not open this subscription.">
+        Sign in with a key that has the scope manage and is not limited to other subscriptions.
+      </Unavailable>
+    );
   if (hasStatus(query.error, 404))
-    return <Unavailable id={id} title="There is no such subscription.">It may have been deleted, or your key does not see it.</Unavailable>;
+    return (
+      <Unavailable id={id} title="There is no such subscription.">
+        It may have been deleted, or your key does not see it.
+      </Unavailable>
+    );
   return (
     <>
       {!query.data && <PageHeader title={id} crumbs={crumbs} />}

@@ -2,13 +2,15 @@ import type { Schemas } from '../../../../api/client';
 import { Notice, Table, type Column } from '../../../../components';
 import { formatCount, plural } from '../../../../lib/format';
 import type { Subscription } from '../../queries';
-import { useSubscription } from '../use-subscription';
+import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
 
 type Move = Schemas['SoughtPartitionView'];
 
 const EFFECTS: Record<Subscription['kind'], string> = {
-  webhook: 'Waiting retries end: Millrace does not send those before the new offsets. Dead letters stay.',
-  queue: 'Leases and delays end: workers do not get messages before the new offsets again. Dead letters stay.',
+  webhook:
+    'Dead letters stay. Waiting retries end: Millrace does not send those before the new offsets.',
+  queue:
+    'Dead letters stay. Leases and delays end: workers do not get messages before the new offsets again.',
   stream: 'Connected readers continue at the new offsets.',
   batch: 'Open batches are dropped. Files stay, and replayed events go into new files.',
 };
@@ -17,24 +19,53 @@ const columns: Column<Move>[] = [
   { header: 'Partition', cell: ({ partition }) => partition },
   { header: 'From', numeric: true, cell: ({ from }) => formatCount(from) },
   { header: 'To', numeric: true, cell: ({ to }) => formatCount(to) },
-  { header: 'Effect', numeric: true, cell: ({ from, to }) => from === to ? 'stays' : `${to < from ? 'replays' : 'skips'} ${formatCount(Math.abs(to - from))}` },
+  {
+    header: 'Effect',
+    numeric: true,
+    cell: ({ from, to }) =>
+      from === to
+        ? 'stays'
+        : `${to < from ? 'replays' : 'skips'} ${formatCount(Math.abs(to - from))}`,
+  },
 ];
+
+/** These events can lie before the position, so the offsets of a seek do not show them. */
+function unfinishedOf(stats: SubscriptionStats): number {
+  if ('exceptions' in stats) return stats.exceptions.retrying + stats.exceptions.parked;
+  return 'backlog' in stats ? stats.leased + stats.delayed + stats.blocked : 0;
+}
 
 /** The result of a seek's dry run, and its side effects. */
 export function SeekPreview({ partitions }: { partitions: readonly Move[] }) {
   const { kind, status, filter, tenant } = useSubscription();
+  const { data: stats } = useStats();
+  const waiting = stats ? unfinishedOf(stats) : 0;
   const back = partitions.reduce((sum, { from, to }) => sum + Math.max(0, from - to), 0);
   const ahead = partitions.reduce((sum, { from, to }) => sum + Math.max(0, to - from), 0);
-  const effects = [back > 0 && `replays ${plural(back, 'event')}`, ahead > 0 && `skips ${plural(ahead, 'event')}`];
+  const effects = [
+    back > 0 && `replays ${plural(back, 'event')}`,
+    ahead > 0 && `skips ${plural(ahead, 'event')}`,
+  ];
   const summary = effects.filter(Boolean).join(' and ') || 'changes no offset';
   return (
     <>
-      <Notice tone={ahead > 0 ? 'warn' : 'info'} title={`This seek ${summary}.`}>
+      <Notice tone={ahead + waiting > 0 ? 'warn' : 'info'} title={`This seek ${summary}.`}>
         {(filter || tenant) && 'The numbers include events that the subscription does not match. '}
         {EFFECTS[kind]}
+        {waiting > 0 && <strong> This affects up to {plural(waiting, 'unfinished event')}.</strong>}
       </Notice>
-      <Table label="Offsets of the seek" columns={columns} rows={partitions} rowKey={(move) => move.partition} />
-      {status === 'active' && <p className="muted small">The subscription keeps reading until you confirm, and may get those events twice. To prevent that, pause it first.</p>}
+      <Table
+        label="Offsets of the seek"
+        columns={columns}
+        rows={partitions}
+        rowKey={(move) => move.partition}
+      />
+      {status === 'active' && (
+        <p className="muted small">
+          The subscription keeps reading until you confirm, and may get those events twice. To
+          prevent that, pause it first.
+        </p>
+      )}
     </>
   );
 }

@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api, type Schemas } from '../../../../api/client';
-import { Badge, Checkbox, Empty, ListChanged, Panel, Time, type Column } from '../../../../components';
+import { Badge, Checkbox, Empty, Panel, Time, type Column } from '../../../../components';
 import { DialogButton } from '../actions/dialog-button';
 import { EventLink } from '../event-link';
 import { FaultCell } from '../fault';
@@ -26,41 +26,104 @@ const facts: Column<Letter>[] = [
 export function LettersTab() {
   const { id } = useSubscription();
   const [deletions, setDeletions] = useState(0);
-  const list = useList(['dead-letters', deletions], (request) => api('GET', '/v1/subscriptions/{id}/dead-letters', request), keyOf);
+  const list = useList(
+    ['dead-letters', deletions],
+    (request) => api('GET', '/v1/subscriptions/{id}/dead-letters', request),
+    keyOf,
+  );
   const [ticked, setTicked] = useState<string[]>([]);
   const present = list.rows.filter((letter) => !list.isGone(letter));
   const ids = present.filter((letter) => ticked.includes(keyOf(letter))).map((letter) => letter.id);
-  const tick = (key: string, on: boolean) => setTicked(on ? [...ticked, key] : ticked.filter((each) => each !== key));
+  const tick = (key: string, on: boolean) =>
+    setTicked(on ? [...ticked, key] : ticked.filter((each) => each !== key));
   const columns: Column<Letter>[] = [
     {
       header: 'Selection',
       hideHeader: true,
-      cell: (letter) => <input type="checkbox" className="letter-box" aria-label={`Select dead letter ${letter.id}`} disabled={list.isGone(letter)} checked={ids.includes(letter.id)} onChange={({ target }) => tick(keyOf(letter), target.checked)} />,
+      cell: (letter) => (
+        <input
+          type="checkbox"
+          className="letter-box"
+          aria-label={`Select dead letter ${letter.id}`}
+          disabled={list.isGone(letter)}
+          checked={ids.includes(letter.id)}
+          onChange={({ target }) => tick(keyOf(letter), target.checked)}
+        />
+      ),
     },
     ...facts,
     {
       header: 'Actions',
       hideHeader: true,
-      cell: (letter) => list.isGone(letter) ? <Badge>gone</Badge> : <Link className="button" to="/subscriptions/$id/dead-letters/$letter" params={{ id, letter: letter.id }}>Inspect</Link>,
+      cell: (letter) =>
+        list.isGone(letter) ? (
+          <Badge>gone</Badge>
+        ) : (
+          <Link
+            className="button"
+            to="/subscriptions/$id/dead-letters/$letter"
+            params={{ id, letter: letter.id }}
+          >
+            Inspect
+          </Link>
+        ),
     },
   ];
   const actions = list.rows.length > 0 && (
     <>
-      <ListChanged {...list} />
-      <DialogButton dialog={(close) => <RedriveDialog byFilter onClose={close} />}>Redrive by filter</DialogButton>
-      <DialogButton variant="primary" dialog={(close) => <RedriveDialog onClose={close} />}>Redrive all</DialogButton>
+      <DialogButton dialog={(close) => <RedriveDialog byFilter onClose={close} />}>
+        Redrive by filter
+      </DialogButton>
+      <DialogButton variant="primary" dialog={(close) => <RedriveDialog onClose={close} />}>
+        Redrive all
+      </DialogButton>
     </>
   );
   return (
-    <Panel title="Dead letters" description="Events that Millrace has given up, oldest first." actions={actions}>
+    <Panel
+      title="Dead letters"
+      description="Events that Millrace has given up, oldest first."
+      actions={actions}
+    >
       {list.rows.length > 0 && (
         <div className="row">
-          <Checkbox label="Select this page" checked={ids.length > 0 && ids.length === present.length} onChange={(on) => setTicked(on ? present.map(keyOf) : [])} />
-          <DialogButton disabled={ids.length === 0} dialog={(close) => <RedriveDialog ids={ids} onClose={close} />}>Redrive selected</DialogButton>
-          <DialogButton disabled={ids.length === 0} dialog={(close) => <DeleteLettersDialog ids={ids} onClose={close} onDeleted={() => setDeletions(deletions + 1)} />}>Delete selected</DialogButton>
+          <Checkbox
+            label="Select this page"
+            checked={ids.length > 0 && ids.length === present.length}
+            onChange={(on) => setTicked(on ? present.map(keyOf) : [])}
+          />
+          <div className="row">
+            <DialogButton
+              disabled={ids.length === 0}
+              dialog={(close) => <RedriveDialog ids={ids} onClose={close} />}
+            >
+              Redrive selected
+            </DialogButton>
+            <DialogButton
+              disabled={ids.length === 0}
+              dialog={(close) => (
+                <DeleteLettersDialog
+                  ids={ids}
+                  onClose={close}
+                  onDeleted={() => setDeletions(deletions + 1)}
+                />
+              )}
+            >
+              Delete selected
+            </DialogButton>
+          </div>
         </div>
       )}
-      <List list={list} label="Dead letters" columns={columns} empty={<Empty title="There are no dead letters.">An event appears here when it has used up its attempts.</Empty>} />
+      <List
+        list={list}
+        label="Dead letters"
+        columns={columns}
+        empty={
+          <Empty title="There are no dead letters.">
+            An event appears here when it has used up its attempts.
+          </Empty>
+        }
+      />
     </Panel>
   );
 }

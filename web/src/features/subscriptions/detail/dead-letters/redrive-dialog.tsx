@@ -8,53 +8,72 @@ import { plural } from '../../../../lib/format';
 import { readJson } from '../../../../lib/json';
 import type { Closable } from '../actions/dialog-button';
 import { isOutdated } from '../actions/use-operation';
-import { useSubscription } from '../use-subscription';
+import { useRefresh, useSubscription } from '../use-subscription';
 
 type Body = Schemas['RedriveBody'];
 
-const post = (id: string, body: Body) => api('POST', '/v1/subscriptions/{id}/dead-letters/redrive', { params: { id }, body });
+const post = (id: string, body: Body) =>
+  api('POST', '/v1/subscriptions/{id}/dead-letters/redrive', { params: { id }, body });
 
 function Counted({ total }: { total: number }) {
   const { status } = useSubscription();
+  if (status === 'broken') return <Notice>A broken subscription cannot deliver events.</Notice>;
   if (total === 0) return <Notice title="No dead letter matches." />;
   return (
     <Notice title={`Millrace counted ${plural(total, 'dead letter')}.`}>
-      It redrives only these, with all their attempts. Dead letters that appear after the count stay.
+      It redrives only these, with all their attempts. Dead letters that appear after the count
+      stay.
       {status !== 'active' && ` The events wait while the subscription is ${status}.`}
     </Notice>
   );
 }
 
 /** Counts dead letters: those in `ids`, those of a filter, or all. Then it redrives the counted ones. */
-export function RedriveDialog({ ids, byFilter, onClose }: Closable & { ids?: string[]; byFilter?: boolean }) {
-  const { id } = useSubscription();
+export function RedriveDialog({
+  ids,
+  byFilter,
+  onClose,
+}: Closable & { ids?: string[]; byFilter?: boolean }) {
+  const { id, status } = useSubscription();
   const navigate = useNavigate();
   const [cursor] = useParam('cursor');
   const [text, setText] = useState('');
   const filter = readJson(text);
   const count = useQuery({
     queryKey: ['redrive-count', useId(), text],
-    queryFn: () => post(id, { ids, filter: filter.value as Body['filter'], dryRun: true }) as Promise<Schemas['RedriveCountView']>,
+    queryFn: () =>
+      post(id, { ids, filter: filter.value as Body['filter'], dryRun: true }) as Promise<
+        Schemas['RedriveCountView']
+      >,
     enabled: !byFilter,
     // The number must not change unless the user asks.
     staleTime: Infinity,
     gcTime: 0,
   });
-  const redrive = useMutation({ mutationFn: (confirmation: string) => post(id, { confirmation }) as Promise<Schemas['OperationView']> });
-  const counted = count.isFetching || count.error || isOutdated(redrive.error) ? undefined : count.data;
+  const redrive = useMutation({
+    onSuccess: useRefresh(),
+    mutationFn: (confirmation: string) =>
+      post(id, { confirmation }) as Promise<Schemas['OperationView']>,
+  });
+  const counted =
+    count.isFetching || count.error || isOutdated(redrive.error) ? undefined : count.data;
   function recount() {
     redrive.reset();
     void count.refetch();
   }
   function onSuccess({ id: operation }: { id: string }) {
     onClose();
-    void navigate({ to: '/subscriptions/$id/dead-letters', params: { id }, search: { operation, cursor } });
+    void navigate({
+      to: '/subscriptions/$id/dead-letters',
+      params: { id },
+      search: { operation, cursor },
+    });
   }
   return (
     <Confirm
       title="Redrive dead letters"
       action={counted ? `Redrive ${plural(counted.total, 'dead letter')}` : 'Redrive'}
-      disabled={!counted?.total}
+      disabled={!counted?.total || status === 'broken'}
       busy={redrive.isPending}
       error={count.error ?? redrive.error}
       onConfirm={() => counted && redrive.mutate(counted.confirmation, { onSuccess })}
@@ -62,7 +81,15 @@ export function RedriveDialog({ ids, byFilter, onClose }: Closable & { ids?: str
     >
       {byFilter && <FilterEditor value={text} onChange={setText} />}
       {(byFilter || count.error || isOutdated(redrive.error)) && (
-        <div><Button disabled={filter.error !== undefined} busy={count.isFetching || redrive.isPending} onClick={recount}>{count.isFetched ? 'Count again' : 'Count'}</Button></div>
+        <div>
+          <Button
+            disabled={filter.error !== undefined}
+            busy={count.isFetching || redrive.isPending}
+            onClick={recount}
+          >
+            {count.isFetched ? 'Count again' : 'Count'}
+          </Button>
+        </div>
       )}
       {count.isFetching && <Loading what="the count" />}
       {counted && <Counted total={counted.total} />}

@@ -1,5 +1,5 @@
 import { api, type ResponseOf } from '../../../../api/client';
-import { CopyButton, Empty, ListChanged, Panel, Time, type Column } from '../../../../components';
+import { CopyButton, Empty, Panel, Time, type Column } from '../../../../components';
 import { formatBytes, formatCount } from '../../../../lib/format';
 import { List, useList } from './list';
 import { offsetRange } from './offset-range';
@@ -13,15 +13,32 @@ const columns: Column<WrittenFile>[] = [
   { header: 'Offsets', numeric: true, cell: offsetRange },
   { header: 'Events', numeric: true, cell: ({ events }) => formatCount(events) },
   { header: 'Size', numeric: true, cell: ({ sizeBytes }) => formatBytes(sizeBytes) },
-  { header: 'Copy', hideHeader: true, cell: ({ url }) => <CopyButton text={url} label="Copy the URL" /> },
+  {
+    header: 'Copy',
+    hideHeader: true,
+    cell: ({ url }) => <CopyButton text={url} label="Copy the URL" />,
+  },
 ];
 
 /** The files of a batch subscription. */
 export function FilesTab() {
-  const list = useList(['files'], (request) => api('GET', '/v1/subscriptions/{id}/files', request), (file: WrittenFile) => file.url);
+  const list = useList(
+    ['files'],
+    (request) => api('GET', '/v1/subscriptions/{id}/files', request),
+    (file: WrittenFile) => file.url,
+  );
   return (
-    <Panel title="Files" description="Oldest first." actions={<ListChanged {...list} />}>
-      <List list={list} label="Files" columns={columns} empty={<Empty title="There are no files yet.">Millrace writes a file when a batch reaches one of its limits, or when you flush.</Empty>} />
+    <Panel title="Files" description="Oldest first.">
+      <List
+        list={list}
+        label="Files"
+        columns={columns}
+        empty={
+          <Empty title="There are no files yet.">
+            Millrace writes a file when a batch reaches one of its limits, or when you flush.
+          </Empty>
+        }
+      />
     </Panel>
   );
 }

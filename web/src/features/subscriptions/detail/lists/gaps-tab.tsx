@@ -1,5 +1,5 @@
 import { api, type ResponseOf } from '../../../../api/client';
-import { Empty, ListChanged, Panel, Time, type Column } from '../../../../components';
+import { Empty, Panel, Time, type Column } from '../../../../components';
 import { List, useList } from './list';
 import { offsetRange } from './offset-range';
 
@@ -21,10 +21,26 @@ const columns: Column<Gap>[] = [
 
 /** The events that the subscription has missed. */
 export function GapsTab() {
-  const list = useList(['gaps'], (request) => api('GET', '/v1/subscriptions/{id}/gaps', request), (gap: Gap) => JSON.stringify(gap));
+  const list = useList(
+    ['gaps'],
+    (request) => api('GET', '/v1/subscriptions/{id}/gaps', request),
+    (gap: Gap) => JSON.stringify(gap),
+  );
   return (
-    <Panel title="Gaps" description="Events that were gone or unreadable when the subscription reached them, oldest first." actions={<ListChanged {...list} />}>
-      <List list={list} label="Gaps" columns={columns} empty={<Empty title="There are no gaps.">The topic had every event that the subscription has reached.</Empty>} />
+    <Panel
+      title="Gaps"
+      description="Events that were gone or unreadable when the subscription reached them, oldest first."
+    >
+      <List
+        list={list}
+        label="Gaps"
+        columns={columns}
+        empty={
+          <Empty title="There are no gaps.">
+            The topic had every event that the subscription has reached.
+          </Empty>
+        }
+      />
     </Panel>
   );
 }

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState, type ComponentProps, type ReactNode } from 'react';
-import { Empty, Loaded, Pager, Table, type Column } from '../../../../components';
+import { Empty, ListChanged, Loaded, Pager, Table, type Column } from '../../../../components';
 import { useParam } from '../../../../hooks/use-param';
 import { useSteadyRows } from '../../../../hooks/use-steady-rows';
 import { REFRESH_MS, useSubscription } from '../use-subscription';
@@ -21,7 +21,11 @@ interface PageRequest {
  * changes or starts an operation.
  * @param name identifies the list and its filters
  */
-export function useList<Row, More>(name: readonly unknown[], load: (request: PageRequest) => Promise<Page<Row> & More>, rowKey: (row: Row) => string) {
+export function useList<Row, More>(
+  name: readonly unknown[],
+  load: (request: PageRequest) => Promise<Page<Row> & More>,
+  rowKey: (row: Row) => string,
+) {
   const { id, uid } = useSubscription();
   const [cursor] = useParam('cursor');
   const [operation] = useParam('operation');
@@ -35,14 +39,17 @@ export function useList<Row, More>(name: readonly unknown[], load: (request: Pag
   const steady = useSteadyRows<Row>(query.data?.data ?? [], rowKey, view);
   // The next page must follow the rows that are shown, not the latest ones.
   const [nextCursor, setNextCursor] = useState<string | null>();
-  if (!steady.changed && nextCursor !== query.data?.nextCursor) setNextCursor(query.data?.nextCursor);
+  if (!steady.changed && nextCursor !== query.data?.nextCursor)
+    setNextCursor(query.data?.nextCursor);
   const present = new Set(query.data?.data.map(rowKey));
   const isGone = (row: Row) => !present.has(rowKey(row));
   return { ...steady, query, rowKey, cursor, nextCursor, isGone };
 }
 
 interface ListProps<Row> {
-  list: Pick<ReturnType<typeof useList<Row, unknown>>, 'rows' | 'rowKey' | 'cursor' | 'nextCursor'> & { query: ComponentProps<typeof Loaded>['query'] };
+  list: Omit<ReturnType<typeof useList<Row, unknown>>, 'query'> & {
+    query: ComponentProps<typeof Loaded>['query'];
+  };
   label: string;
   columns: readonly Column<Row>[];
   empty: ReactNode;
@@ -54,9 +61,20 @@ export function List<Row>({ list, label, columns, empty }: ListProps<Row>) {
   return (
     <>
       <Loaded query={list.query} what={`the ${label.toLowerCase()}`}>
-        {() => <Table label={label} columns={columns} rows={list.rows} rowKey={list.rowKey} empty={nothing} />}
+        {() => (
+          <Table
+            label={label}
+            columns={columns}
+            rows={list.rows}
+            rowKey={list.rowKey}
+            empty={nothing}
+          />
+        )}
       </Loaded>
       <Pager nextCursor={list.nextCursor} />
+      <div className="list-news">
+        <ListChanged {...list} />
+      </div>
     </>
   );
 }

@@ -1,5 +1,5 @@
 import { api, type Schemas } from '../../../../api/client';
-import { Button, Empty, Failure, ListChanged, Notice, Panel, Time, type Column } from '../../../../components';
+import { Button, Empty, Failure, Notice, Panel, Time, type Column } from '../../../../components';
 import { useParam, useSetParams } from '../../../../hooks/use-param';
 import { plural } from '../../../../lib/format';
 import { useOperation } from '../actions/use-operation';
@@ -25,18 +25,31 @@ function NextAttempt({ event }: { event: Waiting }) {
 /** The events that wait for another attempt. */
 export function WaitingTab() {
   const { id, status } = useSubscription();
-  const list = useList(['waiting'], (request) => api('GET', '/v1/subscriptions/{id}/waiting', request), keyOf);
-  const retry = useOperation((messageIds?: string[]) => api('POST', '/v1/subscriptions/{id}/retry-now', { params: { id }, body: { messageIds } }));
+  const list = useList(
+    ['waiting'],
+    (request) => api('GET', '/v1/subscriptions/{id}/waiting', request),
+    keyOf,
+  );
+  const retry = useOperation((messageIds?: string[]) =>
+    api('POST', '/v1/subscriptions/{id}/retry-now', { params: { id }, body: { messageIds } }),
+  );
   const [opened] = useParam('event');
   const setParams = useSetParams();
   const open = (event?: string) => setParams({ event, cursor: list.cursor });
   const retryButton = (label: string, disabled: boolean, messageIds?: string[]) =>
-    status === 'active' && <Button disabled={disabled} busy={retry.busy} onClick={() => retry.start(messageIds)}>{label}</Button>;
+    status === 'active' && (
+      <Button disabled={disabled} busy={retry.busy} onClick={() => retry.start(messageIds)}>
+        {label}
+      </Button>
+    );
   const columns: Column<Waiting>[] = [
     { header: 'Event', cell: (event) => <EventLink event={event} /> },
     { header: 'Last error', cell: ({ error }) => error && <FaultCell fault={error} /> },
     { header: 'Attempts', numeric: true, cell: ({ attempts }) => attempts },
-    { header: 'Next attempt', cell: (event) => (list.isGone(event) ? 'Has left this page' : <NextAttempt event={event} />) },
+    {
+      header: 'Next attempt',
+      cell: (event) => (list.isGone(event) ? 'Has left this page' : <NextAttempt event={event} />),
+    },
     {
       header: 'Actions',
       hideHeader: true,
@@ -51,12 +64,36 @@ export function WaitingTab() {
   const offline = list.query.data?.offlinePartitions;
   const inTopic = list.query.data ? lagOf(list.query.data) : 0;
   return (
-    <Panel title="Waiting events" description="Events that wait for their next attempt, or behind an earlier event of their key." actions={<><ListChanged {...list} />{retryButton('Retry all now', list.rows.length + inTopic === 0)}</>}>
+    <Panel
+      title="Waiting events"
+      description="Events that wait for their next attempt, or behind an earlier event of their key."
+      actions={retryButton('Retry all now', list.rows.length + inTopic === 0)}
+    >
       <Failure error={retry.error} title="Could not start the retry." />
-      <List list={list} label="Waiting events" columns={columns} empty={<Empty title="No event waits for a retry.">An event appears here after a failed attempt.</Empty>} />
-      {offline && <Notice tone="warn">{offlineText(offline)} This list lacks the events there.</Notice>}
-      {inTopic > 0 && <p className="muted">The topic holds up to {plural(inTopic, 'more event')} for this subscription.</p>}
-      {opened && list.query.data && <WaitingDialog event={list.rows.find((event) => keyOf(event) === opened)} onClose={() => open()} />}
+      <List
+        list={list}
+        label="Waiting events"
+        columns={columns}
+        empty={
+          <Empty title="No event waits for a retry.">
+            An event appears here after a failed attempt.
+          </Empty>
+        }
+      />
+      {offline && (
+        <Notice tone="warn">{offlineText(offline)} This list lacks the events there.</Notice>
+      )}
+      {inTopic > 0 && (
+        <p className="muted">
+          The topic holds up to {plural(inTopic, 'more event')} for this subscription.
+        </p>
+      )}
+      {opened && list.query.data && (
+        <WaitingDialog
+          event={list.rows.find((event) => keyOf(event) === opened)}
+          onClose={() => open()}
+        />
+      )}
     </Panel>
   );
 }

@@ -16,11 +16,12 @@ const BEHIND = {
   batch: 'Collects a batch',
 };
 
-const positionOf = (row: Partition) => ('floorOffset' in row ? row.floorOffset : row.committedOffset);
+const positionOf = (row: Partition) =>
+  'floorOffset' in row ? row.floorOffset : row.committedOffset;
 
 function stateOf(row: Partition): string {
   if ('leased' in row) return row.leased ? 'A reader has the lease' : 'No reader';
-  if (row.lag === 0) return 'Up to date';
+  if (row.lag === 0) return 'Read to the end';
   if (!('behind' in row)) return 'Not in a file yet';
   return row.behind ? BEHIND[row.behind.reason] : 'Follows the topic';
 }
@@ -40,13 +41,25 @@ export function PartitionsPanel() {
   if (!stats || !('partitions' in stats) || stats.partitions.length === 0) return null;
   const rows = [...stats.partitions].sort((a, b) => a.partition - b.partition);
   const worst = rows.reduce((a, b) => (b.lag > a.lag ? b : a));
-  const furthest = rows.length > 1 && worst.lag > 0 ? ` Partition ${worst.partition} is furthest behind.` : '';
+  const furthest =
+    rows.length > 1 && worst.lag > 0 ? ` Partition ${worst.partition} is furthest behind.` : '';
   const more = rows.length > SHOWN_AT_FIRST && (
-    <Button onClick={() => setAll(all ? undefined : 'all')}>{all ? 'Show fewer' : `Show all ${formatCount(rows.length)}`}</Button>
+    <Button onClick={() => setAll(all ? undefined : 'all')}>
+      {all ? 'Show fewer' : `Show all ${formatCount(rows.length)}`}
+    </Button>
   );
   return (
-    <Panel title="Partitions" description={`Lag also counts events that the subscription does not match.${furthest}`} actions={more}>
-      <Table label="Partitions" columns={columns} rows={all ? rows : rows.slice(0, SHOWN_AT_FIRST)} rowKey={(row) => row.partition} />
+    <Panel
+      title="Partitions"
+      description={`Lag also counts events that the subscription does not match.${furthest}`}
+      actions={more}
+    >
+      <Table
+        label="Partitions"
+        columns={columns}
+        rows={all ? rows : rows.slice(0, SHOWN_AT_FIRST)}
+        rowKey={(row) => row.partition}
+      />
     </Panel>
   );
 }
