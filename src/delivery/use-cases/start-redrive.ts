@@ -3,7 +3,11 @@ import { ReadEvent } from '../engine/read-event.js';
 import { RedriveStore, type DeadLetterSelection } from '../persistence/redrive.store.js';
 import { compileFilter } from '../../events/filter/compile-filter.js';
 import type { OperationRequest, RedriveRequest } from '../../kafka/contracts/delivery-requests.js';
-import type { ConfirmedRedrive, OperationState, RedriveCount } from '../../kafka/contracts/delivery-shapes.js';
+import type {
+  ConfirmedRedrive,
+  OperationState,
+  RedriveCount,
+} from '../../kafka/contracts/delivery-shapes.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { DeliveryProcess } from '../delivery-process.js';
 

@@ -2,7 +2,15 @@ import { QueueWorker } from '../../e2e/support/queue-worker.js';
 import { uniqueName } from '../../support/client.js';
 import { expire } from '../../support/expire.js';
 import { S3StandIn } from '../../support/s3-stand-in.js';
-import { expectGoodLooks, expectHostileAsText, expectText, githubEvents, HOSTILE, publishAll, type ConsoleStory } from '../support/index.js';
+import {
+  expectGoodLooks,
+  expectHostileAsText,
+  expectText,
+  githubEvents,
+  HOSTILE,
+  publishAll,
+  type ConsoleStory,
+} from '../support/index.js';
 import { expectRows, openTab, press, watchedWebhooks } from '../support/subscription-page.js';
 
 /** The health of each kind of subscription, and the actions on it. */
@@ -47,7 +55,9 @@ export const subscriptionActionsStory: ConsoleStory = (world) => {
       await press(page, 'Rotate the secret');
       await expectText(page, 'Also signs until');
       const secret = await page.getByText('whsec_').first().innerText();
-      expect(await world.millrace.must('GET', `${hook.path}/secret`)).toMatchObject({ secrets: [{ secret }, { secret: old }] });
+      expect(await world.millrace.must('GET', `${hook.path}/secret`)).toMatchObject({
+        secrets: [{ secret }, { secret: old }],
+      });
     });
 
     it('moves a stream to the previewed offsets, or asks for a new preview', async () => {
@@ -71,7 +81,9 @@ export const subscriptionActionsStory: ConsoleStory = (world) => {
       await publishAll(world.millrace, topic, events);
       await press(page, 'Move to these offsets');
       await expectText(page, '1 of 1 partition moved.');
-      expect(await world.millrace.must('GET', `${path}/stats`)).toMatchObject({ partitions: [{ committedOffset: 3, endOffset: 6 }] });
+      expect(await world.millrace.must('GET', `${path}/stats`)).toMatchObject({
+        partitions: [{ committedOffset: 3, endOffset: 6 }],
+      });
     });
 
     it('explains, purges and deletes a queue', async () => {
@@ -103,10 +115,15 @@ export const subscriptionActionsStory: ConsoleStory = (world) => {
       const s3 = await S3StandIn.start();
       const id = uniqueName('batch');
       const path = `/v1/subscriptions/${id}`;
-      const batch = { maxSeconds: 3_600, files: { url: 's3://lake', partitionBy: 'none', s3: s3.settings } };
+      const batch = {
+        maxSeconds: 3_600,
+        files: { url: 's3://lake', partitionBy: 'none', s3: s3.settings },
+      };
       try {
         await expire(topic, 1);
-        await world.millrace.must('PUT', path, { json: { topic, kind: 'batch', batch, start: { offsets: { 0: 0 } } } });
+        await world.millrace.must('PUT', path, {
+          json: { topic, kind: 'batch', batch, start: { offsets: { 0: 0 } } },
+        });
         const page = await world.open(`/subscriptions/${id}`);
         await expectText(page, 'It collects events for the next files.');
         await openTab(page, 'Files');

@@ -18,7 +18,10 @@ export const press = (within: Page | Locator, name: string): Promise<void> =>
 
 /** Opens a tab of a subscription's page. */
 export const openTab = (page: Page, name: string): Promise<void> =>
-  page.getByRole('navigation', { name: 'Views of the subscription' }).getByRole('link', { name }).click();
+  page
+    .getByRole('navigation', { name: 'Views of the subscription' })
+    .getByRole('link', { name })
+    .click();
 
 /** The rows of a table, without its header. */
 export const rowsOf = (page: Page, name: string): Locator =>
@@ -26,4 +29,6 @@ export const rowsOf = (page: Page, name: string): Locator =>
 
 /** Waits until a table has exactly this many rows. */
 export const expectRows = (page: Page, name: string, count: number): Promise<void> =>
-  rowsOf(page, name).and(page.locator(`:nth-child(${count}):last-child`)).waitFor();
+  rowsOf(page, name)
+    .and(page.locator(`:nth-child(${count}):last-child`))
+    .waitFor();

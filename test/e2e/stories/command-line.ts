@@ -163,7 +163,9 @@ export function commandLineStory(millrace: () => MillraceClient): void {
       expect(await must(`dead-letters list ${hook.id}`)).toContain('answered 500');
       expect((await start(`dead-letters redrive ${hook.id} --wait`).ended).code).toBe(1);
       hook.respond(() => ({ status: 200 }));
-      const [count, next] = (await must(`dead-letters redrive ${hook.id} --dry-run`)).split('\nmillrace ');
+      const [count, next] = (await must(`dead-letters redrive ${hook.id} --dry-run`)).split(
+        '\nmillrace ',
+      );
       expect(count).toContain('Dead letters: 1.');
       expect(await must(`${next!.trim()} --wait`)).toBe('Delivered 1 of 1.\n');
     });

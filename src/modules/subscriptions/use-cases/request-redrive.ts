@@ -54,7 +54,10 @@ export class RequestRedrive {
       : this.askDelivery.start(principal, id, 'redrive', { ids, filter });
   }
 
-  private async count({ uid, kind }: Subscription, letters: Pick<RedriveRequest, 'ids' | 'filter'>) {
+  private async count(
+    { uid, kind }: Subscription,
+    letters: Pick<RedriveRequest, 'ids' | 'filter'>,
+  ) {
     const plan = { operationId: newOperationId(kind) };
     const request = { subscriptionUid: uid, ...plan, ...letters };
     const { total } = await this.kinds.ask(kind, 'countRedrive', request);

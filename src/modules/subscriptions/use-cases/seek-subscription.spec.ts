@@ -34,7 +34,12 @@ async function previewed(to: unknown, change: object) {
 describe('a confirmed seek', () => {
   it.each([
     ['events and partitions were added', 'latest', { ends: { 0: 130, 1: 5 } }, 100],
-    ['its time has another offset now', { time: '2030-01-01T00:00:00Z' }, { ends: { 0: 130 } }, 100],
+    [
+      'its time has another offset now',
+      { time: '2030-01-01T00:00:00Z' },
+      { ends: { 0: 130 } },
+      100,
+    ],
     ['the subscription has passed it', 'latest', { ends: { 0: 130 }, position: 120 }, 100],
     ['the subscription has moved back to it', { offsets: { 0: 10 } }, { position: 10 }, 10],
   ])('goes to the previewed offset although %s', async (_, to, change, offset) => {

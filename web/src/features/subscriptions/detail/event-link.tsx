@@ -17,7 +17,13 @@ export function EventLink({ event: { partition, offset, type } }: { event: Place
   const name = type ?? place;
   return (
     <>
-      {readsTopic(topic) ? <Link to="/topics/$topic/events/$partition/$offset" params={params}>{name}</Link> : name}
+      {readsTopic(topic) ? (
+        <Link to="/topics/$topic/events/$partition/$offset" params={params}>
+          {name}
+        </Link>
+      ) : (
+        name
+      )}
       {type && <div className="muted small">{place}</div>}
     </>
   );

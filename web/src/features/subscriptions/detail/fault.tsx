@@ -7,7 +7,9 @@ type Fault = Schemas['AttemptFaultView'];
 export function FaultView({ fault }: { fault: Fault }) {
   return (
     <div className="stack">
-      <p>{fault.message} <code className="muted">{fault.code}</code></p>
+      <p>
+        {fault.message} <code className="muted">{fault.code}</code>
+      </p>
       {fault.answer && <TextView label="The receiver's answer" text={fault.answer} />}
     </div>
   );

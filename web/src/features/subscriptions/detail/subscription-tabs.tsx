@@ -12,16 +12,32 @@ export function SubscriptionTabs({ operation }: { operation?: string }) {
   const link = { params: { id }, search: { operation }, resetScroll: false };
   return (
     <Tabs label="Views of the subscription">
-      <Link to="/subscriptions/$id" {...link} activeOptions={{ exact: true, includeSearch: false }}>Overview</Link>
-      {kind !== 'stream' && <Link to="/subscriptions/$id/attempts" {...link}>Attempts</Link>}
+      <Link to="/subscriptions/$id" {...link} activeOptions={{ exact: true, includeSearch: false }}>
+        Overview
+      </Link>
+      {kind !== 'stream' && (
+        <Link to="/subscriptions/$id/attempts" {...link}>
+          Attempts
+        </Link>
+      )}
       {(kind === 'webhook' || kind === 'queue') && (
         <>
-          <Link to="/subscriptions/$id/waiting" {...link}>Waiting</Link>
-          <Link to="/subscriptions/$id/dead-letters" {...link}>Dead letters {dead > 0 && <Badge tone="bad">{formatCount(dead)}</Badge>}</Link>
+          <Link to="/subscriptions/$id/waiting" {...link}>
+            Waiting
+          </Link>
+          <Link to="/subscriptions/$id/dead-letters" {...link}>
+            Dead letters {dead > 0 && <Badge tone="bad">{formatCount(dead)}</Badge>}
+          </Link>
         </>
       )}
-      {kind === 'batch' && <Link to="/subscriptions/$id/files" {...link}>Files</Link>}
-      <Link to="/subscriptions/$id/gaps" {...link}>Gaps</Link>
+      {kind === 'batch' && (
+        <Link to="/subscriptions/$id/files" {...link}>
+          Files
+        </Link>
+      )}
+      <Link to="/subscriptions/$id/gaps" {...link}>
+        Gaps
+      </Link>
     </Tabs>
   );
 }

@@ -25,8 +25,18 @@ function StatusButton({ id, status }: { id: string; status: keyof typeof TURNS }
   });
   return (
     <>
-      <Button variant={status === 'active' ? undefined : 'primary'} busy={turn.isPending} onClick={() => turn.mutate()}>{label}</Button>
-      {turn.error && <Dialog title="Could not change the status" onClose={turn.reset}><Failure error={turn.error} /></Dialog>}
+      <Button
+        variant={status === 'active' ? undefined : 'primary'}
+        busy={turn.isPending}
+        onClick={() => turn.mutate()}
+      >
+        {label}
+      </Button>
+      {turn.error && (
+        <Dialog title="Could not change the status" onClose={turn.reset}>
+          <Failure error={turn.error} />
+        </Dialog>
+      )}
     </>
   );
 }
@@ -35,16 +45,26 @@ function StatusButton({ id, status }: { id: string; status: keyof typeof TURNS }
 export function Actions() {
   const { id, kind, status } = useSubscription();
   const { can } = useSession();
-  const remove = <DialogButton dialog={(close) => <DeleteDialog onClose={close} />}>Delete</DialogButton>;
+  const remove = (
+    <DialogButton dialog={(close) => <DeleteDialog onClose={close} />}>Delete</DialogButton>
+  );
   if (status === 'broken') return remove;
   return (
     <>
       <StatusButton id={id} status={status} />
-      {kind === 'webhook' && <DialogButton dialog={(close) => <TestDialog onClose={close} />}>Send a test</DialogButton>}
-      {kind === 'batch' && status === 'active' && <DialogButton dialog={(close) => <FlushDialog onClose={close} />}>Flush</DialogButton>}
+      {kind === 'webhook' && (
+        <DialogButton dialog={(close) => <TestDialog onClose={close} />}>Send a test</DialogButton>
+      )}
+      {kind === 'batch' && status === 'active' && (
+        <DialogButton dialog={(close) => <FlushDialog onClose={close} />}>Flush</DialogButton>
+      )}
       <DialogButton dialog={(close) => <SeekDialog onClose={close} />}>Seek</DialogButton>
-      {kind === 'queue' && can('consume') && <DialogButton dialog={(close) => <PurgeDialog onClose={close} />}>Purge</DialogButton>}
-      <Link className="button" to="/subscriptions/$id/edit" params={{ id }}>Edit</Link>
+      {kind === 'queue' && can('consume') && (
+        <DialogButton dialog={(close) => <PurgeDialog onClose={close} />}>Purge</DialogButton>
+      )}
+      <Link className="button" to="/subscriptions/$id/edit" params={{ id }}>
+        Edit
+      </Link>
       {remove}
     </>
   );

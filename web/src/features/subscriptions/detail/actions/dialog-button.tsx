@@ -7,7 +7,10 @@ export interface Closable {
 }
 
 /** A button that opens a dialog. The dialog starts afresh each time. */
-export function DialogButton({ dialog, ...button }: ComponentProps<typeof Button> & { dialog: (close: () => void) => ReactNode }) {
+export function DialogButton({
+  dialog,
+  ...button
+}: ComponentProps<typeof Button> & { dialog: (close: () => void) => ReactNode }) {
   const [open, setOpen] = useState(false);
   return (
     <>

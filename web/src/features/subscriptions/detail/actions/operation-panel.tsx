@@ -36,11 +36,17 @@ function Outcome({ operation }: { operation: Operation }) {
   const failures = failed > 0 ? `, ${formatCount(failed)} failed` : '';
   const figures = `${formatCount(delivered)} of ${plural(total, unit)} ${done}${failures}.`;
   if (status === 'done')
-    return <Notice tone={failed > 0 ? 'warn' : 'good'} title={`The ${type} is done.`} action={hide}>{total === 0 ? 'Nothing was left to do.' : figures}</Notice>;
+    return (
+      <Notice tone={failed > 0 ? 'warn' : 'good'} title={`The ${type} is done.`} action={hide}>
+        {total === 0 ? 'Nothing was left to do.' : figures}
+      </Notice>
+    );
   return (
     <Notice title={`The ${type} is running.`} action={hide}>
       <Progress label={figures} value={delivered + failed} max={total} />
-      <span className="small">It continues if you leave this page. <Patience type={type} /></span>
+      <span className="small">
+        It continues if you leave this page. <Patience type={type} />
+      </span>
     </Notice>
   );
 }
@@ -57,7 +63,9 @@ export function OperationPanel({ id }: { id: string }) {
       return operation;
     },
     // Most operations end within a second, but a redrive can take days.
-    refetchInterval: ({ state }) => state.data?.status === 'running' && Math.min(REFRESH_MS, FIRST_POLL_MS * state.dataUpdateCount),
+    refetchInterval: ({ state }) =>
+      state.data?.status === 'running' &&
+      Math.min(REFRESH_MS, FIRST_POLL_MS * state.dataUpdateCount),
   });
   const ref = useRef<HTMLDivElement>(null);
   // The button that started the operation may be far below, or gone with its row.
@@ -65,7 +73,13 @@ export function OperationPanel({ id }: { id: string }) {
   return (
     <div ref={ref} tabIndex={-1} className="operation stack">
       <Loaded query={query} what="the operation">
-        {(operation) => operation.subscriptionUid === uid ? <Outcome operation={operation} /> : <Notice>The operation in this address belongs to another subscription.</Notice>}
+        {(operation) =>
+          operation.subscriptionUid === uid ? (
+            <Outcome operation={operation} />
+          ) : (
+            <Notice>The operation in this address belongs to another subscription.</Notice>
+          )
+        }
       </Loaded>
     </div>
   );

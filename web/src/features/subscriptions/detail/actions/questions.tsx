@@ -23,8 +23,20 @@ export function DeleteDialog({ onClose }: Closable) {
     },
   });
   return (
-    <Confirm title={`Delete ${id}?`} action="Delete the subscription" danger disabled={typed.trim() !== id} busy={remove.isPending} error={remove.error} onConfirm={remove.mutate} onClose={onClose}>
-      <p>Delivery ends, and Millrace deletes its position, waiting events, dead letters and gaps. You cannot undo this. The topic keeps its events.</p>
+    <Confirm
+      title={`Delete ${id}?`}
+      action="Delete the subscription"
+      danger
+      disabled={typed.trim() !== id}
+      busy={remove.isPending}
+      error={remove.error}
+      onConfirm={remove.mutate}
+      onClose={onClose}
+    >
+      <p>
+        Delivery ends, and Millrace deletes its position, waiting events, dead letters and gaps. You
+        cannot undo this. The topic keeps its events.
+      </p>
       <TextField label="Type its id to confirm" value={typed} onChange={setTyped} />
     </Confirm>
   );
@@ -34,13 +46,30 @@ export function DeleteDialog({ onClose }: Closable) {
 export function PurgeDialog({ onClose }: Closable) {
   const { id } = useSubscription();
   const { data: stats } = useStats();
-  const { start, busy, error } = useOperation(() => api('POST', '/v1/queues/{id}/purge', { params: { id } }), onClose);
+  const { start, busy, error } = useOperation(
+    () => api('POST', '/v1/queues/{id}/purge', { params: { id } }),
+    onClose,
+  );
   return (
-    <Confirm title={`Purge ${id}?`} action="Purge the queue" danger busy={busy} error={error} onConfirm={start} onClose={onClose}>
+    <Confirm
+      title={`Purge ${id}?`}
+      action="Purge the queue"
+      danger
+      busy={busy}
+      error={error}
+      onConfirm={start}
+      onClose={onClose}
+    >
       {stats && 'backlog' in stats && (
-        <p>The queue has {stats.unread > 0 && 'up to '}<strong>{plural(stats.backlog + stats.delayed + stats.blocked, 'message')}</strong> now.</p>
+        <p>
+          The queue has {stats.unread > 0 && 'up to '}
+          <strong>{plural(stats.backlog + stats.delayed + stats.blocked, 'message')}</strong> now.
+        </p>
       )}
-      <p>A purge drops all messages: also leased, delayed and redriven ones, and those that arrive until you confirm. Dead letters stay. To skip a fixed range, use a seek.</p>
+      <p>
+        A purge drops all messages: also leased, delayed and redriven ones, and those that arrive
+        until you confirm. Dead letters stay. To skip a fixed range, use a seek.
+      </p>
     </Confirm>
   );
 }
@@ -48,9 +77,19 @@ export function PurgeDialog({ onClose }: Closable) {
 /** Writes the open batches of a batch subscription. */
 export function FlushDialog({ onClose }: Closable) {
   const { id } = useSubscription();
-  const { start, busy, error } = useOperation(() => api('POST', '/v1/subscriptions/{id}/flush', { params: { id } }), onClose);
+  const { start, busy, error } = useOperation(
+    () => api('POST', '/v1/subscriptions/{id}/flush', { params: { id } }),
+    onClose,
+  );
   return (
-    <Confirm title="Write the open batches now?" action="Write the files" busy={busy} error={error} onConfirm={start} onClose={onClose}>
+    <Confirm
+      title="Write the open batches now?"
+      action="Write the files"
+      busy={busy}
+      error={error}
+      onConfirm={start}
+      onClose={onClose}
+    >
       <p>Millrace writes all waiting events. These files may be smaller than usual.</p>
     </Confirm>
   );

@@ -30,8 +30,25 @@ function TargetFields({ draft, change }: { draft: Draft; change: (part: Partial<
         <option value="latest">The end of the topic</option>
         <option value="offsets">Offsets</option>
       </SelectField>
-      {draft.place === 'time' && <TextField label="Time" hint="In your time zone." type="datetime-local" step={1} value={draft.time} onChange={(time) => change({ time })} />}
-      {draft.place === 'offsets' && <JsonEditor label="Offsets by partition" hint='Such as {"0": 41}. Other partitions stay where they are.' rows={2} value={draft.offsets} onChange={(offsets) => change({ offsets })} />}
+      {draft.place === 'time' && (
+        <TextField
+          label="Time"
+          hint="In your time zone."
+          type="datetime-local"
+          step={1}
+          value={draft.time}
+          onChange={(time) => change({ time })}
+        />
+      )}
+      {draft.place === 'offsets' && (
+        <JsonEditor
+          label="Offsets by partition"
+          hint='Such as {"0": 41}. Other partitions stay where they are.'
+          rows={2}
+          value={draft.offsets}
+          onChange={(offsets) => change({ offsets })}
+        />
+      )}
     </>
   );
 }
@@ -39,10 +56,18 @@ function TargetFields({ draft, change }: { draft: Draft; change: (part: Partial<
 /** Shows where a seek leads, and then moves the subscription to exactly those offsets. */
 export function SeekDialog({ onClose }: Closable) {
   const { id } = useSubscription();
-  const [draft, setDraft] = useState<Draft>(() => ({ place: 'time', time: toLocalInput(new Date(Date.now() - HOUR_MS).toISOString()), offsets: '' }));
+  const [draft, setDraft] = useState<Draft>(() => ({
+    place: 'time',
+    time: toLocalInput(new Date(Date.now() - HOUR_MS).toISOString()),
+    offsets: '',
+  }));
   const to = targetOf(draft);
-  const post = (body: Schemas['SeekBody']) => api('POST', '/v1/subscriptions/{id}/seek', { params: { id }, body });
-  const seek = useOperation((confirmation: string) => post({ confirmation }) as Promise<Schemas['StartedSeekView']>, onClose);
+  const post = (body: Schemas['SeekBody']) =>
+    api('POST', '/v1/subscriptions/{id}/seek', { params: { id }, body });
+  const seek = useOperation(
+    (confirmation: string) => post({ confirmation }) as Promise<Schemas['StartedSeekView']>,
+    onClose,
+  );
   const dryRun = useMutation({
     mutationFn: () => post({ to, dryRun: true }) as Promise<Schemas['SeekPreviewView']>,
     onMutate: seek.reset,
@@ -65,7 +90,14 @@ export function SeekDialog({ onClose }: Closable) {
     >
       <TargetFields draft={draft} change={change} />
       <div className="row">
-        <Button variant={preview ? undefined : 'primary'} disabled={!to} busy={dryRun.isPending || seek.busy} onClick={() => dryRun.mutate()}>Preview</Button>
+        <Button
+          variant={preview ? undefined : 'primary'}
+          disabled={!to}
+          busy={dryRun.isPending || seek.busy}
+          onClick={() => dryRun.mutate()}
+        >
+          Preview
+        </Button>
         <span className="muted small">A preview changes nothing.</span>
       </div>
       {preview && <SeekPreview partitions={preview.partitions} />}

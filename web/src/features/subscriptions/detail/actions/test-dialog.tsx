@@ -15,9 +15,13 @@ const MARGIN_SECONDS = 30;
 function Result({ delivered, status, durationMs, error }: Schemas['TestDeliveryView']) {
   const duration = formatSeconds(durationMs / 1000);
   return delivered ? (
-    <Notice tone="good" title="The receiver accepted the test.">It answered {status} after {duration}.</Notice>
+    <Notice tone="good" title="The receiver accepted the test.">
+      It answered {status} after {duration}.
+    </Notice>
   ) : (
-    <Notice tone="bad" title={`The test failed after ${duration}.`}>{error && <FaultView fault={error} />}</Notice>
+    <Notice tone="bad" title={`The test failed after ${duration}.`}>
+      {error && <FaultView fault={error} />}
+    </Notice>
   );
 }
 
@@ -27,16 +31,34 @@ export function TestDialog({ onClose }: Closable) {
   const [text, setText] = useState(SAMPLE);
   const { value, error } = readJson(text);
   const send = useMutation({
-    mutationFn: () => api('POST', '/v1/subscriptions/{id}/test', {
-      params: { id },
-      body: { event: value as Schemas['TestBody']['event'] },
-      timeoutMs: (webhook!.timeoutSeconds + MARGIN_SECONDS) * 1000,
-    }),
+    mutationFn: () =>
+      api('POST', '/v1/subscriptions/{id}/test', {
+        params: { id },
+        body: { event: value as Schemas['TestBody']['event'] },
+        timeoutMs: (webhook!.timeoutSeconds + MARGIN_SECONDS) * 1000,
+      }),
   });
   return (
-    <Confirm title="Send a test" action="Send" disabled={error !== undefined} busy={send.isPending} error={send.error} onConfirm={send.mutate} onClose={onClose}>
-      <p>Millrace sends one signed request to <code>{webhook!.url}</code>. It does not store or retry the event.</p>
-      <JsonEditor label="Event" hint="A CloudEvent. Millrace adds missing attributes." rows={6} value={text} onChange={setText} />
+    <Confirm
+      title="Send a test"
+      action="Send"
+      disabled={error !== undefined}
+      busy={send.isPending}
+      error={send.error}
+      onConfirm={send.mutate}
+      onClose={onClose}
+    >
+      <p>
+        Millrace sends one signed request to <code>{webhook!.url}</code>. It does not store or retry
+        the event.
+      </p>
+      <JsonEditor
+        label="Event"
+        hint="A CloudEvent. Millrace adds missing attributes."
+        rows={6}
+        value={text}
+        onChange={setText}
+      />
       {send.data && <Result {...send.data} />}
     </Confirm>
   );

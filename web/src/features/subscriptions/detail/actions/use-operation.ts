@@ -3,7 +3,10 @@ import { MillraceError } from '../../../../api/client';
 import { useParam, useSetParams } from '../../../../hooks/use-param';
 
 /** Starts an operation, and puts its id into the URL, so that the page shows its progress. */
-export function useOperation<Input = void>(start: (input: Input) => Promise<{ id: string }>, onStarted?: () => void) {
+export function useOperation<Input = void>(
+  start: (input: Input) => Promise<{ id: string }>,
+  onStarted?: () => void,
+) {
   const setParams = useSetParams();
   const [cursor] = useParam('cursor');
   const { mutate, isPending, error, reset } = useMutation({ mutationFn: start });

@@ -10,9 +10,12 @@ import { useRefresh, useSubscription } from '../use-subscription';
 async function deleteAll(id: string, letters: readonly string[]): Promise<void> {
   for (const deadLetterId of letters) {
     try {
-      await api('DELETE', '/v1/subscriptions/{id}/dead-letters/{deadLetterId}', { params: { id, deadLetterId } });
+      await api('DELETE', '/v1/subscriptions/{id}/dead-letters/{deadLetterId}', {
+        params: { id, deadLetterId },
+      });
     } catch (error) {
-      if (!(error instanceof MillraceError && error.code.endsWith('.DEAD_LETTER_NOT_FOUND'))) throw error;
+      if (!(error instanceof MillraceError && error.code.endsWith('.DEAD_LETTER_NOT_FOUND')))
+        throw error;
     }
   }
 }
@@ -24,7 +27,15 @@ export function DeleteLettersDialog(props: Closable & { ids: string[]; onDeleted
   const remove = useMutation({ mutationFn: () => deleteAll(id, ids), onSettled: useRefresh() });
   const action = `Delete ${plural(ids.length, 'dead letter')}`;
   return (
-    <Confirm title={`${action}?`} action={action} danger busy={remove.isPending} error={remove.error} onConfirm={() => remove.mutate(undefined, { onSuccess: props.onDeleted })} onClose={props.onClose}>
+    <Confirm
+      title={`${action}?`}
+      action={action}
+      danger
+      busy={remove.isPending}
+      error={remove.error}
+      onConfirm={() => remove.mutate(undefined, { onSuccess: props.onDeleted })}
+      onClose={props.onClose}
+    >
       <p>You cannot redrive a deleted dead letter. The topic does not change.</p>
     </Confirm>
   );

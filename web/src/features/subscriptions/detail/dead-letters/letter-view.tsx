@@ -14,15 +14,19 @@ const route = getRouteApi('/app/subscriptions/$id/dead-letters/$letter');
 function Contents({ letter }: { letter: Schemas['DeadLetterWithEventView'] }) {
   return (
     <>
-      <Facts facts={{
-        Event: <EventLink event={letter} />,
-        'Message id': <code>{letter.messageId}</code>,
-        Key: letter.key,
-        Attempts: letter.attempts,
-        'Dead since': <Time value={letter.deadAt} />,
-        'Last error': <FaultView fault={letter.error} />,
-        'Kafka headers': letter.headers.length > 0 && <JsonView label="Kafka headers" value={letter.headers} />,
-      }} />
+      <Facts
+        facts={{
+          Event: <EventLink event={letter} />,
+          'Message id': <code>{letter.messageId}</code>,
+          Key: letter.key,
+          Attempts: letter.attempts,
+          'Dead since': <Time value={letter.deadAt} />,
+          'Last error': <FaultView fault={letter.error} />,
+          'Kafka headers': letter.headers.length > 0 && (
+            <JsonView label="Kafka headers" value={letter.headers} />
+          ),
+        }}
+      />
       <JsonView label="The event" value={letter.event} />
     </>
   );
@@ -35,22 +39,41 @@ export function LetterView() {
   const navigate = useNavigate();
   const query = useQuery({
     queryKey: ['dead-letter', uid, deadLetterId],
-    queryFn: ({ signal }) => api('GET', '/v1/subscriptions/{id}/dead-letters/{deadLetterId}', { params: { id, deadLetterId }, signal }),
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/subscriptions/{id}/dead-letters/{deadLetterId}', {
+        params: { id, deadLetterId },
+        signal,
+      }),
     gcTime: 0,
   });
   if (hasStatus(query.error, 404))
-    return <Panel><Empty title="There is no such dead letter.">It may have been redriven or deleted.</Empty></Panel>;
+    return (
+      <Panel>
+        <Empty title="There is no such dead letter.">It may have been redriven or deleted.</Empty>
+      </Panel>
+    );
   const ids = [deadLetterId];
   const toList = () => navigate({ to: '/subscriptions/$id/dead-letters', params: { id } });
   const actions = (
     <>
-      <DialogButton dialog={(close) => <DeleteLettersDialog ids={ids} onClose={close} onDeleted={toList} />}>Delete the dead letter</DialogButton>
-      <DialogButton variant="primary" dialog={(close) => <RedriveDialog ids={ids} onClose={close} />}>Redrive</DialogButton>
+      <DialogButton
+        dialog={(close) => <DeleteLettersDialog ids={ids} onClose={close} onDeleted={toList} />}
+      >
+        Delete the dead letter
+      </DialogButton>
+      <DialogButton
+        variant="primary"
+        dialog={(close) => <RedriveDialog ids={ids} onClose={close} />}
+      >
+        Redrive
+      </DialogButton>
     </>
   );
   return (
     <Panel title={`Dead letter ${deadLetterId}`} actions={actions}>
-      <Loaded query={query} what="the dead letter">{(letter) => <Contents letter={letter} />}</Loaded>
+      <Loaded query={query} what="the dead letter">
+        {(letter) => <Contents letter={letter} />}
+      </Loaded>
     </Panel>
   );
 }

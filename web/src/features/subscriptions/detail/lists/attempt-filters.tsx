@@ -11,15 +11,27 @@ export function AttemptFilters({ chosen }: { chosen: Filters }) {
   const { kind } = useSubscription();
   const setParams = useSetParams();
   const [edits, setEdits] = useState<Filters>({});
-  const draft = { ...chosen, since: toLocalInput(chosen.since), until: toLocalInput(chosen.until), ...edits };
-  const field = (name: keyof Filters) => ({ value: draft[name] ?? '', onChange: (value: string) => setEdits({ ...edits, [name]: value }) });
+  const draft = {
+    ...chosen,
+    since: toLocalInput(chosen.since),
+    until: toLocalInput(chosen.until),
+    ...edits,
+  };
+  const field = (name: keyof Filters) => ({
+    value: draft[name] ?? '',
+    onChange: (value: string) => setEdits({ ...edits, [name]: value }),
+  });
   const place = { type: 'number', min: 0, required: Boolean(draft.partition || draft.offset) };
   return (
     <form
       className="toolbar attempt-filters"
       onSubmit={(event) => {
         event.preventDefault();
-        setParams({ ...draft, since: fromLocalInput(draft.since), until: fromLocalInput(draft.until) });
+        setParams({
+          ...draft,
+          since: fromLocalInput(draft.since),
+          until: fromLocalInput(draft.until),
+        });
         setEdits({});
       }}
     >

@@ -2,16 +2,39 @@ import type { Subscription } from '../../queries';
 import type { SubscriptionStats } from '../use-subscription';
 import { findingsOf } from './findings';
 
-const settings = { webhook: { maxPerSecond: 5 }, queue: { maxOutstanding: 10 }, batch: { maxSeconds: 60 } };
+const settings = {
+  webhook: { maxPerSecond: 5 },
+  queue: { maxOutstanding: 10 },
+  batch: { maxSeconds: 60 },
+};
 const failingSince = '2026-03-01T10:00:00Z';
 const none = { retrying: 0, parked: 0, deadLetters: 0 };
 
-const webhook = (lag: number, reason?: string, more = {}) => ({ partitions: [{ lag, behind: reason && { reason } }], exceptions: none, maxExceptions: 100, ...more });
-const queue = (counts: object) => ({ backlog: 0, ready: 0, unread: 0, leased: 0, delayed: 0, blocked: 0, deadLetters: 0, ...counts });
-const stream = (readers: number, ...leases: boolean[]) => ({ readers, partitions: leases.map((leased) => ({ lag: 2, leased })) });
+const webhook = (lag: number, reason?: string, more = {}) => ({
+  partitions: [{ lag, behind: reason && { reason } }],
+  exceptions: none,
+  maxExceptions: 100,
+  ...more,
+});
+const queue = (counts: object) => ({
+  backlog: 0,
+  ready: 0,
+  unread: 0,
+  leased: 0,
+  delayed: 0,
+  blocked: 0,
+  deadLetters: 0,
+  ...counts,
+});
+const stream = (readers: number, ...leases: boolean[]) => ({
+  readers,
+  partitions: leases.map((leased) => ({ lag: 2, leased })),
+});
 
 const explain = (stats: object, status = 'active') =>
-  findingsOf({ ...settings, status } as Subscription, stats as SubscriptionStats).map(({ title, advice }) => `${title} ${advice}`).join('\n');
+  findingsOf({ ...settings, status } as Subscription, stats as SubscriptionStats)
+    .map(({ title, advice }) => `${title} ${advice}`)
+    .join('\n');
 
 describe('findings', () => {
   it.each<[RegExp, object]>([
@@ -20,8 +43,14 @@ describe('findings', () => {
     [/^It is catching up on 9 events/, webhook(9, 'breaker')],
     [/faster than.*5 requests per second/, webhook(9, 'full')],
     [/normal for a webhook that sends batches/, webhook(9, 'batch')],
-    [/no room.*\nIt has 100 dead letters/, webhook(9, 'full', { exceptions: { ...none, deadLetters: 100 } })],
-    [/^3 events wait, 2 of them behind/, webhook(0, undefined, { exceptions: { ...none, retrying: 1, parked: 2 } })],
+    [
+      /no room.*\nIt has 100 dead letters/,
+      webhook(9, 'full', { exceptions: { ...none, deadLetters: 100 } }),
+    ],
+    [
+      /^3 events wait, 2 of them behind/,
+      webhook(0, undefined, { exceptions: { ...none, retrying: 1, parked: 2 } }),
+    ],
     [/no worker has a lease/, queue({ ready: 3 })],
     [/limit of 10 outstanding/, queue({ ready: 3, delayed: 10 })],
     [/leased 2 messages/, queue({ ready: 3, leased: 2 })],

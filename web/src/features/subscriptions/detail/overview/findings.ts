@@ -18,17 +18,27 @@ type Lagging = { partitions: readonly { partition: number; lag: number }[] };
 /** A queue stores this many rows more than its `maxOutstanding`. */
 const QUEUE_ROWS = 10_000;
 
-const finding = (tone: Tone, title: string, advice: string, tab?: Finding['tab']): Finding => ({ tone, title, advice, tab });
+const finding = (tone: Tone, title: string, advice: string, tab?: Finding['tab']): Finding => ({
+  tone,
+  title,
+  advice,
+  tab,
+});
 
 const UP_TO_DATE = finding('good', 'It is up to date.', 'No event waits for this subscription.');
-const NO_ROOM = finding('bad', 'It has no room for more undelivered events.', 'New events wait in the topic until retries succeed, or you redrive or delete dead letters.');
+const NO_ROOM = finding(
+  'bad',
+  'It has no room for more undelivered events.',
+  'New events wait in the topic until retries succeed, or you redrive or delete dead letters.',
+);
 
 /** Names the partitions that nobody can read now. */
 export const offlineText = (partitions: readonly number[]): string =>
   `Kafka has no leader for ${partitions.length === 1 ? 'partition' : 'partitions'} ${partitions.join(', ')}.`;
 
 /** The offsets that wait in all partitions. */
-export const lagOf = ({ partitions }: Lagging): number => partitions.reduce((sum, { lag }) => sum + lag, 0);
+export const lagOf = ({ partitions }: Lagging): number =>
+  partitions.reduce((sum, { lag }) => sum + lag, 0);
 
 /** The number of dead letters; 0 for a kind that has none. */
 export function deadLettersOf(stats: SubscriptionStats): number {
@@ -41,9 +51,21 @@ export function statusFinding({ status, since }: Subscription): Finding | undefi
   const kept = 'Events wait for as long as the topic keeps them.';
   return {
     active: undefined,
-    paused: finding('warn', `It was paused at ${formatTime(since)}.`, `${kept} Resume it to continue.`),
-    disabled: finding('bad', 'It is disabled, because the receiver answered 410 Gone.', `${kept} Fix the receiver or change the URL, then enable it.`),
-    broken: finding('bad', 'Its topic was deleted.', 'It cannot get events again. Delete it, and create another subscription.'),
+    paused: finding(
+      'warn',
+      `It was paused at ${formatTime(since)}.`,
+      `${kept} Resume it to continue.`,
+    ),
+    disabled: finding(
+      'bad',
+      'It is disabled, because the receiver answered 410 Gone.',
+      `${kept} Fix the receiver or change the URL, then enable it.`,
+    ),
+    broken: finding(
+      'bad',
+      'Its topic was deleted.',
+      'It cannot get events again. Delete it, and create another subscription.',
+    ),
   }[status];
 }
 
@@ -51,32 +73,74 @@ function* ofStream(stats: StatsWith<'readers'>): Generator<Finding> {
   const lag = lagOf(stats);
   const unread = stats.partitions.filter((each) => !each.leased && each.lag > 0).length;
   if (stats.readers === 0)
-    yield finding(lag > 0 ? 'warn' : 'info', 'No reader is connected.', 'Events wait until a reader connects and commits. Readers with a read token do not count.');
+    yield finding(
+      lag > 0 ? 'warn' : 'info',
+      'No reader is connected.',
+      'Events wait until a reader connects and commits. Readers with a read token do not count.',
+    );
   else if (unread > 0)
-    yield finding('warn', `No reader holds ${plural(unread, 'partition')} with waiting events.`, 'This is brief while readers join or leave.');
+    yield finding(
+      'warn',
+      `No reader holds ${plural(unread, 'partition')} with waiting events.`,
+      'This is brief while readers join or leave.',
+    );
   else if (lag > 0) {
-    const more = stats.readers < stats.partitions.length ? 'More readers would share the partitions.' : 'More readers would not help: each partition already has its own.';
-    yield finding('info', `Its readers have not committed ${plural(lag, 'event')} yet.`, `If the number grows, they are too slow or do not commit. ${more}`);
+    const more =
+      stats.readers < stats.partitions.length
+        ? 'More readers would share the partitions.'
+        : 'More readers would not help: each partition already has its own.';
+    yield finding(
+      'info',
+      `Its readers have not committed ${plural(lag, 'event')} yet.`,
+      `If the number grows, they are too slow or do not commit. ${more}`,
+    );
   }
 }
 
-function* ofQueue(stats: StatsWith<'backlog'>, queue: NonNullable<Subscription['queue']>): Generator<Finding> {
+function* ofQueue(
+  stats: StatsWith<'backlog'>,
+  queue: NonNullable<Subscription['queue']>,
+): Generator<Finding> {
   const { ready, unread, leased, delayed, blocked, deadLetters } = stats;
   const limit = queue.maxPerSecond ? ` The queue allows ${queue.maxPerSecond} per second.` : '';
   if (deadLetters >= queue.maxOutstanding + QUEUE_ROWS) yield NO_ROOM;
   else if (leased + delayed >= queue.maxOutstanding)
-    yield finding('warn', `It has reached its limit of ${plural(queue.maxOutstanding, 'outstanding message')}.`, 'Workers get new messages when they finish leased or delayed ones.');
+    yield finding(
+      'warn',
+      `It has reached its limit of ${plural(queue.maxOutstanding, 'outstanding message')}.`,
+      'Workers get new messages when they finish leased or delayed ones.',
+    );
   else if (ready > 0 && leased === 0)
-    yield finding('warn', 'Messages are ready, but no worker has a lease.', `Check that workers run and ask this queue.${limit}`);
+    yield finding(
+      'warn',
+      'Messages are ready, but no worker has a lease.',
+      `Check that workers run and ask this queue.${limit}`,
+    );
   else if (leased > 0)
-    yield finding('info', `Workers have leased ${plural(leased, 'message')}.`, `If the number of ready messages grows, add workers.${limit}`);
+    yield finding(
+      'info',
+      `Workers have leased ${plural(leased, 'message')}.`,
+      `If the number of ready messages grows, add workers.${limit}`,
+    );
   else if (unread > 0)
-    yield finding('info', `Millrace has not read ${plural(unread, 'event')} yet.`, 'They become ready if they match the filter.');
+    yield finding(
+      'info',
+      `Millrace has not read ${plural(unread, 'event')} yet.`,
+      'They become ready if they match the filter.',
+    );
   if (delayed + blocked > 0)
-    yield finding('info', `Millrace holds back ${plural(delayed + blocked, 'message')}.`, 'They wait for their time, or for an earlier message of their key.', 'waiting');
+    yield finding(
+      'info',
+      `Millrace holds back ${plural(delayed + blocked, 'message')}.`,
+      'They wait for their time, or for an earlier message of their key.',
+      'waiting',
+    );
 }
 
-function webhookPace(stats: StatsWith<'exceptions'>, webhook: NonNullable<Subscription['webhook']>): Finding {
+function webhookPace(
+  stats: StatsWith<'exceptions'>,
+  webhook: NonNullable<Subscription['webhook']>,
+): Finding {
   const reasons = new Set(stats.partitions.map(({ behind }) => behind?.reason));
   const events = plural(lagOf(stats), 'event');
   const limits = [
@@ -85,13 +149,32 @@ function webhookPace(stats: StatsWith<'exceptions'>, webhook: NonNullable<Subscr
     webhook.ordering === 'key' && 'Events with the same key go one at a time.',
   ];
   const pace = limits.filter(Boolean).join(' ') || "The receiver's speed sets the pace.";
-  if (reasons.has('full')) return finding('warn', 'Events have arrived faster than Millrace could send them.', pace, 'attempts');
-  if ([...reasons].some((reason) => reason && reason !== 'batch')) return finding('info', `It is catching up on ${events}.`, pace);
-  if (reasons.has('batch')) return finding('good', 'It collects events for the next request.', 'Some lag is normal for a webhook that sends batches.');
-  return finding('info', `Millrace is working on the newest ${events}.`, 'Some lag is normal while events flow. If it keeps growing, look for an open Kafka transaction.');
+  if (reasons.has('full'))
+    return finding(
+      'warn',
+      'Events have arrived faster than Millrace could send them.',
+      pace,
+      'attempts',
+    );
+  if ([...reasons].some((reason) => reason && reason !== 'batch'))
+    return finding('info', `It is catching up on ${events}.`, pace);
+  if (reasons.has('batch'))
+    return finding(
+      'good',
+      'It collects events for the next request.',
+      'Some lag is normal for a webhook that sends batches.',
+    );
+  return finding(
+    'info',
+    `Millrace is working on the newest ${events}.`,
+    'Some lag is normal while events flow. If it keeps growing, look for an open Kafka transaction.',
+  );
 }
 
-function* ofWebhook(stats: StatsWith<'exceptions'>, webhook: NonNullable<Subscription['webhook']>): Generator<Finding> {
+function* ofWebhook(
+  stats: StatsWith<'exceptions'>,
+  webhook: NonNullable<Subscription['webhook']>,
+): Generator<Finding> {
   const { retrying, parked, deadLetters } = stats.exceptions;
   const full = retrying + parked + deadLetters >= stats.maxExceptions;
   if (full) yield NO_ROOM;
@@ -99,25 +182,56 @@ function* ofWebhook(stats: StatsWith<'exceptions'>, webhook: NonNullable<Subscri
     const advice = stats.partitions.some(({ behind }) => behind?.reason === 'breaker')
       ? 'Its breaker has opened: Millrace sends single probes until one succeeds. Other events wait, and use up no attempts.'
       : 'An event that uses up its attempts becomes a dead letter.';
-    yield finding('bad', `The endpoint has been failing since ${formatTime(stats.failingSince)}.`, advice, 'attempts');
+    yield finding(
+      'bad',
+      `The endpoint has been failing since ${formatTime(stats.failingSince)}.`,
+      advice,
+      'attempts',
+    );
   } else if (!full && lagOf(stats) > 0) yield webhookPace(stats, webhook);
   if (retrying + parked > 0) {
-    const behind = parked > 0 ? `, ${formatCount(parked)} of them behind an earlier event of their key` : '';
-    yield finding('warn', `${plural(retrying + parked, 'event waits', 'events wait')}${behind}.`, 'An attempt has failed or is slow. You can retry them now.', 'waiting');
+    const behind =
+      parked > 0 ? `, ${formatCount(parked)} of them behind an earlier event of their key` : '';
+    yield finding(
+      'warn',
+      `${plural(retrying + parked, 'event waits', 'events wait')}${behind}.`,
+      'An attempt has failed or is slow. You can retry them now.',
+      'waiting',
+    );
   }
 }
 
-function* ofBatch(stats: StatsWith<'written'>, batch: NonNullable<Subscription['batch']>): Generator<Finding> {
+function* ofBatch(
+  stats: StatsWith<'written'>,
+  batch: NonNullable<Subscription['batch']>,
+): Generator<Finding> {
   if (stats.failingSince)
-    yield finding('bad', `The destination has been failing since ${formatTime(stats.failingSince)}.`, 'Millrace keeps trying. Events wait for as long as the topic keeps them.');
+    yield finding(
+      'bad',
+      `The destination has been failing since ${formatTime(stats.failingSince)}.`,
+      'Millrace keeps trying. Events wait for as long as the topic keeps them.',
+    );
   else if (lagOf(stats) > 0)
-    yield finding('good', 'It collects events for the next files.', `Millrace writes a file when it is full, or after ${formatSeconds(batch.maxSeconds)}. Flush to write it now.`);
+    yield finding(
+      'good',
+      'It collects events for the next files.',
+      `Millrace writes a file when it is full, or after ${formatSeconds(batch.maxSeconds)}. Flush to write it now.`,
+    );
 }
 
-function ofKind({ queue, webhook, batch }: Subscription, stats: SubscriptionStats): Iterable<Finding> {
+function ofKind(
+  { queue, webhook, batch }: Subscription,
+  stats: SubscriptionStats,
+): Iterable<Finding> {
   if ('backlog' in stats) return ofQueue(stats, queue!);
   if (stats.partitions.length === 0 && !stats.offlinePartitions)
-    return [finding('bad', 'Kafka does not have its topic.', 'Delivery continues when a topic of that name exists again.')];
+    return [
+      finding(
+        'bad',
+        'Kafka does not have its topic.',
+        'Delivery continues when a topic of that name exists again.',
+      ),
+    ];
   if ('readers' in stats) return ofStream(stats);
   return 'written' in stats ? ofBatch(stats, batch!) : ofWebhook(stats, webhook!);
 }
@@ -127,9 +241,22 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
   const active = subscription.status === 'active';
   const findings = active ? [...ofKind(subscription, stats)] : [];
   if ('partitions' in stats && stats.offlinePartitions)
-    findings.unshift(finding('bad', offlineText(stats.offlinePartitions), 'Events there wait until a broker is back. The lag leaves them out.'));
+    findings.unshift(
+      finding(
+        'bad',
+        offlineText(stats.offlinePartitions),
+        'Events there wait until a broker is back. The lag leaves them out.',
+      ),
+    );
   const dead = deadLettersOf(stats);
   if (dead > 0)
-    findings.push(finding('warn', `It has ${plural(dead, 'dead letter')}.`, 'Millrace keeps them until you redrive or delete them.', 'dead-letters'));
+    findings.push(
+      finding(
+        'warn',
+        `It has ${plural(dead, 'dead letter')}.`,
+        'Millrace keeps them until you redrive or delete them.',
+        'dead-letters',
+      ),
+    );
   return active && findings.length === 0 ? [UP_TO_DATE] : findings;
 }

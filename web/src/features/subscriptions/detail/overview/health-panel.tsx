@@ -5,7 +5,11 @@ import { FaultView } from '../fault';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
 import { findingsOf, lagOf, statusFinding, type Finding } from './findings';
 
-const LINKS = { attempts: 'See the attempts', waiting: 'See the waiting events', 'dead-letters': 'See the dead letters' };
+const LINKS = {
+  attempts: 'See the attempts',
+  waiting: 'See the waiting events',
+  'dead-letters': 'See the dead letters',
+};
 
 function figuresOf(stats: SubscriptionStats): Record<string, number | string> {
   if ('backlog' in stats)
@@ -20,7 +24,11 @@ function figuresOf(stats: SubscriptionStats): Record<string, number | string> {
   const Lag = lagOf(stats);
   if ('readers' in stats) {
     const leased = stats.partitions.filter((each) => each.leased).length;
-    return { Lag, Readers: stats.readers, 'Leased partitions': `${leased} of ${stats.partitions.length}` };
+    return {
+      Lag,
+      Readers: stats.readers,
+      'Leased partitions': `${leased} of ${stats.partitions.length}`,
+    };
   }
   if ('written' in stats) {
     const { files, events, sizeBytes } = stats.written;
@@ -32,21 +40,39 @@ function figuresOf(stats: SubscriptionStats): Record<string, number | string> {
 
 function FindingNotice({ tone, title, advice, tab }: Finding) {
   const { id } = useSubscription();
-  const link = tab && <Link className="button" to={`/subscriptions/$id/${tab}`} params={{ id }}>{LINKS[tab]}</Link>;
-  return <Notice tone={tone} title={title} action={link}>{advice}</Notice>;
+  const link = tab && (
+    <Link className="button" to={`/subscriptions/$id/${tab}`} params={{ id }}>
+      {LINKS[tab]}
+    </Link>
+  );
+  return (
+    <Notice tone={tone} title={title} action={link}>
+      {advice}
+    </Notice>
+  );
 }
 
 function Diagnosis({ stats }: { stats: SubscriptionStats }) {
   const findings = findingsOf(useSubscription(), stats);
   return (
     <>
-      {findings.map((each, index) => <FindingNotice key={index} {...each} />)}
+      {findings.map((each, index) => (
+        <FindingNotice key={index} {...each} />
+      ))}
       <Stats>
-        {Object.entries(figuresOf(stats)).map(([label, value]) => <Stat key={label} label={label} value={typeof value === 'number' ? formatCount(value) : value} />)}
+        {Object.entries(figuresOf(stats)).map(([label, value]) => (
+          <Stat
+            key={label}
+            label={label}
+            value={typeof value === 'number' ? formatCount(value) : value}
+          />
+        ))}
       </Stats>
       {'lastFailure' in stats && stats.lastFailure && (
         <details open={stats.failingSince !== null}>
-          <summary>Last failure: <Time value={stats.lastFailure.at} relative /></summary>
+          <summary>
+            Last failure: <Time value={stats.lastFailure.at} relative />
+          </summary>
           <FaultView fault={stats.lastFailure.error} />
         </details>
       )}
@@ -62,7 +88,11 @@ export function HealthPanel() {
   return (
     <Panel title="Health">
       {halted && <FindingNotice {...halted} />}
-      {subscription.status !== 'broken' && <Loaded query={query} what="the progress">{(stats) => <Diagnosis stats={stats} />}</Loaded>}
+      {subscription.status !== 'broken' && (
+        <Loaded query={query} what="the progress">
+          {(stats) => <Diagnosis stats={stats} />}
+        </Loaded>
+      )}
     </Panel>
   );
 }

@@ -1,7 +1,15 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api } from '../../../../api/client';
-import { Button, Confirm, CopyButton, Loaded, Panel, SelectField, Time } from '../../../../components';
+import {
+  Button,
+  Confirm,
+  CopyButton,
+  Loaded,
+  Panel,
+  SelectField,
+  Time,
+} from '../../../../components';
 import { DialogButton, type Closable } from '../actions/dialog-button';
 import { useSubscription } from '../use-subscription';
 
@@ -9,19 +17,30 @@ function Secrets() {
   const { id, uid } = useSubscription();
   const query = useQuery({
     queryKey: ['secrets', uid],
-    queryFn: ({ signal }) => api('GET', '/v1/subscriptions/{id}/secret', { params: { id }, signal }),
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/subscriptions/{id}/secret', { params: { id }, signal }),
     // A hidden secret does not stay in the cache.
     gcTime: 0,
   });
   return (
     <Loaded query={query} what="the secret">
-      {({ secrets }) => secrets.map(({ secret, expiresAt }) => (
-        <div key={secret} className="row">
-          <code>{secret}</code>
-          <CopyButton text={secret} label="Copy the secret" />
-          <span className="muted small">{expiresAt ? <>Also signs until <Time value={expiresAt} /></> : 'Current'}</span>
-        </div>
-      ))}
+      {({ secrets }) =>
+        secrets.map(({ secret, expiresAt }) => (
+          <div key={secret} className="row">
+            <code>{secret}</code>
+            <CopyButton text={secret} label="Copy the secret" />
+            <span className="muted small">
+              {expiresAt ? (
+                <>
+                  Also signs until <Time value={expiresAt} />
+                </>
+              ) : (
+                'Current'
+              )}
+            </span>
+          </div>
+        ))
+      }
     </Loaded>
   );
 }
@@ -31,7 +50,11 @@ function RotateDialog({ onClose, onRotated }: Closable & { onRotated: () => void
   const [seconds, setSeconds] = useState(86_400);
   const client = useQueryClient();
   const rotate = useMutation({
-    mutationFn: () => api('POST', '/v1/subscriptions/{id}/secret/rotate', { params: { id }, body: { previousExpiresInSeconds: seconds } }),
+    mutationFn: () =>
+      api('POST', '/v1/subscriptions/{id}/secret/rotate', {
+        params: { id },
+        body: { previousExpiresInSeconds: seconds },
+      }),
     gcTime: 0,
     onSuccess: async () => {
       await client.resetQueries({ queryKey: ['secrets', uid] });
@@ -40,9 +63,24 @@ function RotateDialog({ onClose, onRotated }: Closable & { onRotated: () => void
     },
   });
   return (
-    <Confirm title="Rotate the secret?" action="Rotate the secret" danger={seconds === 0} busy={rotate.isPending} error={rotate.error} onConfirm={rotate.mutate} onClose={onClose}>
-      <p>Millrace generates a new secret. Give it to the receiver before the old one expires, or the receiver will reject requests.</p>
-      <SelectField label="The old secret expires" value={seconds} onChange={(value) => setSeconds(Number(value))}>
+    <Confirm
+      title="Rotate the secret?"
+      action="Rotate the secret"
+      danger={seconds === 0}
+      busy={rotate.isPending}
+      error={rotate.error}
+      onConfirm={rotate.mutate}
+      onClose={onClose}
+    >
+      <p>
+        Millrace generates a new secret. Give it to the receiver before the old one expires, or the
+        receiver will reject requests.
+      </p>
+      <SelectField
+        label="The old secret expires"
+        value={seconds}
+        onChange={(value) => setSeconds(Number(value))}
+      >
         <option value={0}>Now</option>
         <option value={3_600}>In 1 hour</option>
         <option value={86_400}>In 1 day</option>
@@ -58,11 +96,19 @@ export function SecretPanel() {
   const actions = (
     <>
       <Button onClick={() => setShown(!shown)}>{shown ? 'Conceal' : 'Reveal'}</Button>
-      <DialogButton dialog={(close) => <RotateDialog onClose={close} onRotated={() => setShown(true)} />}>Rotate</DialogButton>
+      <DialogButton
+        dialog={(close) => <RotateDialog onClose={close} onRotated={() => setShown(true)} />}
+      >
+        Rotate
+      </DialogButton>
     </>
   );
   return (
-    <Panel title="Signing secret" description="The receiver uses it to check that a request comes from Millrace." actions={actions}>
+    <Panel
+      title="Signing secret"
+      description="The receiver uses it to check that a request comes from Millrace."
+      actions={actions}
+    >
       {shown && <Secrets />}
     </Panel>
   );

@@ -45,7 +45,11 @@ const batchFacts = ({ files, ...batch }: Schemas['BatchView']) => ({
 
 function startOf(start: Subscription['start']) {
   if (typeof start === 'string') return start === 'latest' ? 'New events only' : 'The oldest event';
-  return 'time' in start ? <Time value={start.time} /> : <code>{JSON.stringify(start.offsets)}</code>;
+  return 'time' in start ? (
+    <Time value={start.time} />
+  ) : (
+    <code>{JSON.stringify(start.offsets)}</code>
+  );
 }
 
 /** The subscription's definition. */
@@ -57,12 +61,18 @@ export function SettingsPanel() {
         {webhook && <Facts facts={webhookFacts(webhook)} />}
         {queue && <Facts facts={queueFacts(queue)} />}
         {batch && <Facts facts={batchFacts(batch)} />}
-        <Facts facts={{
-          Created: <Time value={createdAt} />,
-          Start: startOf(start),
-          'Kafka headers': recordHeaders.join(', ') || null,
-          Filter: filter ? <JsonView label="Filter" value={filter} /> : 'None: every event matches',
-        }} />
+        <Facts
+          facts={{
+            Created: <Time value={createdAt} />,
+            Start: startOf(start),
+            'Kafka headers': recordHeaders.join(', ') || null,
+            Filter: filter ? (
+              <JsonView label="Filter" value={filter} />
+            ) : (
+              'None: every event matches'
+            ),
+          }}
+        />
       </div>
     </Panel>
   );
