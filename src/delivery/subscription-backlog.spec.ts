@@ -4,8 +4,18 @@ import { backlogOf, type BacklogFacts } from './subscription-backlog.js';
 const at = (...offsets: number[]) => ({ topicId: 'log', offsets: new Map(offsets.entries()) });
 
 function backlog(facts: Partial<BacklogFacts>, more: object = {}, starts = at(0, 0)) {
-  const state = { kind: 'webhook', status: 'active', kafkaTopicId: 'log', start: { 0: 4 }, ...more };
-  return backlogOf(state as unknown as SubscriptionState, { uid: 'a', ...facts }, { starts, ends: at(10, 100) });
+  const state = {
+    kind: 'webhook',
+    status: 'active',
+    kafkaTopicId: 'log',
+    start: { 0: 4 },
+    ...more,
+  };
+  return backlogOf(
+    state as unknown as SubscriptionState,
+    { uid: 'a', ...facts },
+    { starts, ends: at(10, 100) },
+  );
 }
 
 describe("a subscription's backlog", () => {
@@ -24,7 +34,10 @@ describe("a subscription's backlog", () => {
     expect(backlog({ positions })).toBeUndefined();
     expect(backlog({}, { status: 'broken' })).toBeUndefined();
     expect(backlog({ positions, deadLetters: 2 })).toMatchObject({ lag: 0, deadLetters: 2 });
-    expect(backlog({ positions, failingSince: new Date(), failure: { message: 'No.' } })?.failure?.message).toBe('No.');
+    expect(
+      backlog({ positions, failingSince: new Date(), failure: { message: 'No.' } })?.failure
+        ?.message,
+    ).toBe('No.');
   });
 
   it.each([

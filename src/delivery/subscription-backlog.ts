@@ -25,12 +25,22 @@ export interface TopicBounds {
 }
 
 /** Events that retention has removed do not count. A recreated topic is read from its start. */
-function lagOf(state: SubscriptionState, { positions }: BacklogFacts, { starts, ends }: TopicBounds): number {
+function lagOf(
+  state: SubscriptionState,
+  { positions }: BacklogFacts,
+  { starts, ends }: TopicBounds,
+): number {
   if (ends === undefined || state.status === 'broken') return 0;
   let lag = 0;
   for (const [partition, end] of ends.offsets) {
-    const [topicId, offset] = positions?.[partition] ?? [state.kafkaTopicId, state.start[partition] ?? 0];
-    const from = Math.max(topicId === ends.topicId ? offset : 0, starts?.offsets.get(partition) ?? 0);
+    const [topicId, offset] = positions?.[partition] ?? [
+      state.kafkaTopicId,
+      state.start[partition] ?? 0,
+    ];
+    const from = Math.max(
+      topicId === ends.topicId ? offset : 0,
+      starts?.offsets.get(partition) ?? 0,
+    );
     lag += Math.max(0, end - from);
   }
   return lag;
@@ -53,7 +63,11 @@ function reasonOf({ status, kind }: SubscriptionState, facts: BacklogFacts): Lag
 }
 
 /** Compares a subscription with its topic. Pure. @returns undefined if nothing waits or fails */
-export function backlogOf(state: SubscriptionState, facts: BacklogFacts, bounds: TopicBounds): Backlog | undefined {
+export function backlogOf(
+  state: SubscriptionState,
+  facts: BacklogFacts,
+  bounds: TopicBounds,
+): Backlog | undefined {
   const { uid, failingSince } = facts;
   const lag = lagOf(state, facts, bounds);
   const waiting = facts.waiting ?? 0;

@@ -9,7 +9,11 @@ interface Notification {
 export const notificationsTopicOf = (prefix: string): string => `topic-${prefix}notifications`;
 
 /** The notifications about a subscription that a client may read, oldest first. */
-export async function notificationsAbout(client: MillraceClient, topic: string, id: string): Promise<readonly Notification[]> {
+export async function notificationsAbout(
+  client: MillraceClient,
+  topic: string,
+  id: string,
+): Promise<readonly Notification[]> {
   const path = `/v1/topics/${topic}/events?from=earliest&key=${id}`;
   return (await client.must<{ data: Notification[] }>('GET', path)).data;
 }

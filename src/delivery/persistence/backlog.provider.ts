@@ -8,14 +8,24 @@ import type { BacklogFacts } from '../subscription-backlog.js';
 import { ListBacklogs, BACKLOG_SOURCE, type BacklogSource } from '../use-cases/list-backlogs.js';
 
 /** Reads the facts about subscriptions from a module's schema. */
-export type BacklogQuery = (dataSource: DataSource, uids: readonly string[]) => Promise<readonly BacklogFacts[]>;
+export type BacklogQuery = (
+  dataSource: DataSource,
+  uids: readonly string[],
+) => Promise<readonly BacklogFacts[]>;
 
 /** Provides ListBacklogs for a delivery kind. */
-export const backlogProviders = (module: ModuleName, kind: SubscriptionKind, query: BacklogQuery): readonly Provider[] => [
+export const backlogProviders = (
+  module: ModuleName,
+  kind: SubscriptionKind,
+  query: BacklogQuery,
+): readonly Provider[] => [
   ListBacklogs,
   {
     provide: BACKLOG_SOURCE,
-    useFactory: (dataSource: DataSource): BacklogSource => ({ kind, of: (uids) => query(dataSource, uids) }),
+    useFactory: (dataSource: DataSource): BacklogSource => ({
+      kind,
+      of: (uids) => query(dataSource, uids),
+    }),
     inject: [getDataSourceToken(module)],
   },
 ];

@@ -1,7 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import type { BacklogPage, BacklogRequest } from '../../kafka/contracts/backlog.contracts.js';
-import { subscriptionsState, type SubscriptionKind, type SubscriptionState } from '../../kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionKind,
+  type SubscriptionState,
+} from '../../kafka/contracts/subscriptions.contracts.js';
 import { EVENT_LOG, type EventLog } from '../../kafka/log/event-log.js';
 import { InjectStateTable } from '../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateTable } from '../../kafka/transport/state/state-table.js';

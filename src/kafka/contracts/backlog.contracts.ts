@@ -3,7 +3,17 @@ import type { ModuleName } from './module-names.js';
 import { replyWith } from './request-schemas.js';
 
 /** Why events wait for a subscription. docs/counters.md explains each reason. */
-export const lagReasons = ['paused', 'disabled', 'failing', 'no-reader', 'awaiting-workers', 'collecting', 'catching-up', 'retrying', 'busy'] as const;
+export const lagReasons = [
+  'paused',
+  'disabled',
+  'failing',
+  'no-reader',
+  'awaiting-workers',
+  'collecting',
+  'catching-up',
+  'retrying',
+  'busy',
+] as const;
 export type LagReason = (typeof lagReasons)[number];
 
 /** The events that a subscription has not finished. */

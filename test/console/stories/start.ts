@@ -4,7 +4,15 @@ import type { Overview } from '../../../src/modules/activity/counters/use-cases/
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { Receiver } from '../../support/receiver.js';
-import { expectGoodLooks, expectHostileAsText, expectText, githubEvents, HOSTILE, publishAll, type ConsoleStory } from '../support/index.js';
+import {
+  expectGoodLooks,
+  expectHostileAsText,
+  expectText,
+  githubEvents,
+  HOSTILE,
+  publishAll,
+  type ConsoleStory,
+} from '../support/index.js';
 
 const scopes = ['publish', 'consume', 'manage'];
 const panel = (page: Page, name: string) => page.getByRole('region', { name, exact: true });
@@ -16,8 +24,12 @@ const HOUR = Array.from({ length: 60 }, (_, minute) => {
   const isDown = minute > 20 && minute < 40;
   return {
     at: new Date(Date.UTC(2026, 2, 1, 12, minute)).toISOString(),
-    published, delivered: isDown ? published / 2 : published * 2, failed: isDown ? 7_000 : 0, deadLettered: 0,
-    p50Seconds: 0.02, p99Seconds: isDown ? 0.9 : 0.15,
+    published,
+    delivered: isDown ? published / 2 : published * 2,
+    failed: isDown ? 7_000 : 0,
+    deadLettered: 0,
+    p50Seconds: 0.02,
+    p99Seconds: isDown ? 0.9 : 0.15,
     lag: minute < 5 ? null : Number(isDown) * Math.abs(minute - 20) * 1_000,
   };
 });
@@ -28,7 +40,9 @@ export const startStory: ConsoleStory = (world) => {
     it('guides a newcomer, and shows the first events without a reload', async () => {
       const { millrace } = world;
       const topic = uniqueName('github');
-      const page = await world.open('/', { key: await millrace.createKey({ scopes, topics: [topic] }) });
+      const page = await world.open('/', {
+        key: await millrace.createKey({ scopes, topics: [topic] }),
+      });
       await expectText(panel(page, 'First steps'), 'Create a topic');
       await millrace.createTopic({}, topic);
       await publishAll(millrace, topic, githubEvents('push').slice(0, 3));
@@ -47,11 +61,17 @@ export const startStory: ConsoleStory = (world) => {
       const receiver = await Receiver.listen();
       try {
         receiver.respond(() => ({ status: 302, headers: { location: HOSTILE } }));
-        const webhook = await tenant.createWebhook(topic, { url: receiver.url, retry: { scheduleSeconds: [] } });
+        const webhook = await tenant.createWebhook(topic, {
+          url: receiver.url,
+          retry: { scheduleSeconds: [] },
+        });
         const [stream] = await Promise.all([tenant.createStream(topic), tenant.createQueue(topic)]);
         const foreign = await world.millrace.createStream(topic);
         await publishAll(tenant, topic, githubEvents('issues').slice(0, 2));
-        await eventually(() => tenant.must<Overview>('GET', '/v1/activity/overview'), ({ deadLetters, lag, failed }) => deadLetters === 2 && failed === 2 && lag === 4);
+        await eventually(
+          () => tenant.must<Overview>('GET', '/v1/activity/overview'),
+          ({ deadLetters, lag, failed }) => deadLetters === 2 && failed === 2 && lag === 4,
+        );
         const page = await world.open('/', { key });
         await expectHostileAsText(page);
         await expectText(panel(page, 'Lagging'), 'No reader is connected.');
@@ -82,7 +102,9 @@ export const startStory: ConsoleStory = (world) => {
         allowErrors: /503.*activity\/series/,
         prepare: async (opened) => {
           await opened.route('**/activity/series*', (route) => route.fulfill(series));
-          await opened.route('**/activity/overview', (route) => route.fulfill({ json: { ...overview, topics: 1, unavailable: ['queue'] } }));
+          await opened.route('**/activity/overview', (route) =>
+            route.fulfill({ json: { ...overview, topics: 1, unavailable: ['queue'] } }),
+          );
         },
       });
       await expectText(panel(page, 'Activity'), 'Could not load the activity.');
@@ -90,8 +112,14 @@ export const startStory: ConsoleStory = (world) => {
       await panel(page, 'Busiest topics').waitFor();
       series = { json: { data: HOUR } };
       const rates = page.getByRole('figure', { name: 'Events per minute' });
-      await rates.locator('.u-over').hover();
-      await expectText(rates, 'Failed 7,000');
+      await eventually(
+        () =>
+          rates
+            .locator('.u-over')
+            .hover()
+            .then(() => rates.innerText()),
+        (legend) => legend.includes('Failed 7,000'),
+      );
     });
 
     it('explains itself to a key without the scope manage', async () => {

@@ -20,12 +20,19 @@ import { ModuleApp, startModules, testBed } from '../../support/module-app.js';
 import { subscribe } from './subscribe.js';
 
 const overview = (client: MillraceClient) => client.must<Overview>('GET', '/v1/activity/overview');
-const series = async (client: MillraceClient, query = '') => (await client.must<{ data: Point[] }>('GET', `/v1/activity/series?${query}`)).data;
+const series = async (client: MillraceClient, query = '') =>
+  (await client.must<{ data: Point[] }>('GET', `/v1/activity/series?${query}`)).data;
 const totals = async (client: MillraceClient, query = '') => {
   const points = await series(client, query);
-  return (['published', 'delivered'] as const).map((field) => points.reduce((sum, point) => sum + point[field], 0));
+  return (['published', 'delivered'] as const).map((field) =>
+    points.reduce((sum, point) => sum + point[field], 0),
+  );
 };
-const counts = ({ uid, topicUid, tenant }: SubscriptionState, delivered: number, durations: number[] = []) => ({ subscriptionUid: uid, topicUid, tenant, delivered, failed: 1, deadLettered: 0, durations });
+const counts = (
+  { uid, topicUid, tenant }: SubscriptionState,
+  delivered: number,
+  durations: number[] = [],
+) => ({ subscriptionUid: uid, topicUid, tenant, delivered, failed: 1, deadLettered: 0, durations });
 
 describe('counters', () => {
   let app: ModuleApp;
@@ -44,20 +51,35 @@ describe('counters', () => {
   });
 
   const as = (rights: Partial<KeyState>) => app.client.as(app.createKey(rights).key);
-  const report = (lists: ReportLists, at = Date.now()) => app.app.get(ReportListeners).notify(database.manager, [{ reporter: 'a', sequence: 1, at, ...lists }]);
+  const report = (lists: ReportLists, at = Date.now()) =>
+    app.app
+      .get(ReportListeners)
+      .notify(database.manager, [{ reporter: 'a', sequence: 1, at, ...lists }]);
   const produce = ({ name }: TopicState, length: number) =>
-    app.log.publisher.publish(name, Array.from({ length }, (_, index) => ({ key: null, value: null, headers: [], partitionBy: Buffer.of(index) })));
+    app.log.publisher.publish(
+      name,
+      Array.from({ length }, (_, index) => ({
+        key: null,
+        value: null,
+        headers: [],
+        partitionBy: Buffer.of(index),
+      })),
+    );
   /** Takes two samples at once, like two processes. The first round may lose to an older sample. */
   async function sampleTopics(): Promise<void> {
     for (let round = 0; round < 2; round += 1)
-      await eventually(() => Promise.allSettled([1, 2].map(() => app.app.get(SampleTopics).execute())), (results) => results.every(({ status }) => status === 'fulfilled'));
+      await eventually(
+        () => Promise.allSettled([1, 2].map(() => app.app.get(SampleTopics).execute())),
+        (results) => results.every(({ status }) => status === 'fulfilled'),
+      );
   }
   async function sampleMinute(): Promise<void> {
     await database.query(`DELETE FROM lag_samples`);
     await database.query(`UPDATE counters SET lag = 0 WHERE lag > 0`);
     await Promise.all([1, 2].map(() => app.app.get(SampleEachMinute).execute()));
   }
-  const lagOf = async (query: string) => (await series(app.client, query)).findLast(({ lag }) => lag !== null)?.lag;
+  const lagOf = async (query: string) =>
+    (await series(app.client, query)).findLast(({ lag }) => lag !== null)?.lag;
 
   it("count a foreign producer's events once, from the adoption", async () => {
     const topic = await app.createTopic({ managed: false, partitions: 3 });
@@ -75,7 +97,10 @@ describe('counters', () => {
     const far = subscribe(app, two, { tenant: 'blue' });
     await produce(one, 5);
     await sampleTopics();
-    await report({ subscriptions: [counts(blue, 1), counts(red, 10), counts(far, 100)], published: [{ topicUid: one.uid, tenant: 'blue', events: 2 }] });
+    await report({
+      subscriptions: [counts(blue, 1), counts(red, 10), counts(far, 100)],
+      published: [{ topicUid: one.uid, tenant: 'blue', events: 2 }],
+    });
     const views: [Partial<KeyState>, number[], SubscriptionState[]][] = [
       [{ tenant: 'blue' }, [2, 101], [blue, far]],
       [{ tenant: '' }, [0, 0], []],
@@ -87,7 +112,11 @@ describe('counters', () => {
     ];
     for (const [rights, figures, seen] of views) {
       const { published, delivered, failing } = await overview(as(rights));
-      expect([rights, [published, delivered], await totals(as(rights))]).toEqual([rights, figures, figures]);
+      expect([rights, [published, delivered], await totals(as(rights))]).toEqual([
+        rights,
+        figures,
+        figures,
+      ]);
       expect(failing.data.map(({ id }) => id)).toEqual(seen.map(({ id }) => id));
     }
     expect(await totals(as({ tenant: 'blue' }), `subscription=${red.id}`)).toEqual([0, 0]);
@@ -100,11 +129,17 @@ describe('counters', () => {
     const [state, now] = [subscribe(app, await app.createTopic()), Date.now()];
     await report({ subscriptions: [counts(state, 50, [50])] }, now);
     await report({ subscriptions: [counts(state, 50, [0, 0, 0, 0, 50])] }, now);
-    for (const hours of [11, 13]) await report({ subscriptions: [counts(state, hours)] }, now - hours * 3_600_000);
+    for (const hours of [11, 13])
+      await report({ subscriptions: [counts(state, hours)] }, now - hours * 3_600_000);
     await sampleMinute();
     const points = await series(app.client, `subscription=${state.id}&rangeSeconds=43200`);
-    expect(points.filter(({ delivered }) => delivered > 0)).toMatchObject([{ delivered: 11, p50Seconds: null, lag: null }, { delivered: 100, p50Seconds: 0.001, p99Seconds: 0.0198 }]);
-    expect(await database.query(`SELECT FROM counters WHERE subject = $1`, [state.uid])).toHaveLength(2);
+    expect(points.filter(({ delivered }) => delivered > 0)).toMatchObject([
+      { delivered: 11, p50Seconds: null, lag: null },
+      { delivered: 100, p50Seconds: 0.001, p99Seconds: 0.0198 },
+    ]);
+    expect(
+      await database.query(`SELECT FROM counters WHERE subject = $1`, [state.uid]),
+    ).toHaveLength(2);
   });
 
   it('have the lag of thousands of streams, and name a module that is away', async () => {
@@ -114,12 +149,27 @@ describe('counters', () => {
     for (let count = 0; count < 2_001; count += 1) subscribe(app, topic);
     const client = app.app.get<RequestClient>(requestClientOf('activity'));
     const request = client.request.bind(client);
-    jest.spyOn(client, 'request').mockImplementation((contract, payload) => contract.owner === 'queues' ? Promise.reject(new RequestTimedOut(contract.name, 1)) : request(contract, payload));
-    expect(await eventually(() => sampleMinute().then(() => lagOf(`topic=${topic.name}`)), Boolean)).toBe(6_003);
+    jest
+      .spyOn(client, 'request')
+      .mockImplementation((contract, payload) =>
+        contract.owner === 'queues'
+          ? Promise.reject(new RequestTimedOut(contract.name, 1))
+          : request(contract, payload),
+      );
+    expect(
+      await eventually(() => sampleMinute().then(() => lagOf(`topic=${topic.name}`)), Boolean),
+    ).toBe(6_003);
     expect(await lagOf(`subscription=${queue.id}`)).toBeUndefined();
     const limited = as({ topics: [topic.name, queue.topic] });
-    const { lagging, unavailable } = await eventually(() => overview(limited), ({ lag }) => lag === 6_003);
-    expect([lagging.total, lagging.data.length, lagging.data[0]?.lagReason]).toEqual([2_001, 10, 'no-reader']);
+    const { lagging, unavailable } = await eventually(
+      () => overview(limited),
+      ({ lag }) => lag === 6_003,
+    );
+    expect([lagging.total, lagging.data.length, lagging.data[0]?.lagReason]).toEqual([
+      2_001,
+      10,
+      'no-reader',
+    ]);
     expect(unavailable).toContain('queue');
   });
 });

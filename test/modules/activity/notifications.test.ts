@@ -5,11 +5,17 @@ import type { DataSource } from 'typeorm';
 import { batchHealthChanged } from '../../../src/kafka/contracts/batches.contracts.js';
 import { topicsState, type TopicState } from '../../../src/kafka/contracts/catalog.contracts.js';
 import type { SubscriptionState } from '../../../src/kafka/contracts/subscriptions.contracts.js';
-import { webhookEndpointFailed, webhookEndpointRecovered } from '../../../src/kafka/contracts/webhook-endpoints.contracts.js';
+import {
+  webhookEndpointFailed,
+  webhookEndpointRecovered,
+} from '../../../src/kafka/contracts/webhook-endpoints.contracts.js';
 import { LogUnavailable } from '../../../src/kafka/log/log.errors.js';
 import type { UnitOfWork } from '../../../src/kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '../../../src/kafka/transport/tokens.js';
-import { healthIncident, type HealthNews } from '../../../src/modules/activity/notifications/domain/notification.js';
+import {
+  healthIncident,
+  type HealthNews,
+} from '../../../src/modules/activity/notifications/domain/notification.js';
 import { IncidentStore } from '../../../src/modules/activity/notifications/persistence/incident.store.js';
 import { SendNotifications } from '../../../src/modules/activity/notifications/use-cases/send-notifications.js';
 import { uniqueName } from '../../support/client.js';
@@ -19,9 +25,21 @@ import { notificationsAbout } from '../../support/notifications.js';
 import { subscribe } from './subscribe.js';
 
 const time = (second: number) => new Date(Date.UTC(2026, 2, 1, 0, 0, second)).toISOString();
-const error = { code: 'WEBHOOKS.STATUS', status: 302, message: 'To https://example.com/?token=hush' };
-const recovered = ({ uid, id, tenant }: SubscriptionState, second: number) => ({ subscriptionUid: uid, subscriptionId: id, tenant, lastFailure: { at: time(second), error } });
-const failing = (state: SubscriptionState, second: number) => ({ ...recovered(state, second), failingSince: time(second) });
+const error = {
+  code: 'WEBHOOKS.STATUS',
+  status: 302,
+  message: 'To https://example.com/?token=hush',
+};
+const recovered = ({ uid, id, tenant }: SubscriptionState, second: number) => ({
+  subscriptionUid: uid,
+  subscriptionId: id,
+  tenant,
+  lastFailure: { at: time(second), error },
+});
+const failing = (state: SubscriptionState, second: number) => ({
+  ...recovered(state, second),
+  failingSince: time(second),
+});
 
 describe('notifications', () => {
   let app: ModuleApp;
@@ -30,7 +48,10 @@ describe('notifications', () => {
 
   beforeAll(async () => {
     const [bed, name] = [await testBed(), uniqueName('alerts')];
-    app = new ModuleApp(await startModules(bed, ['activity', 'streams'], { notificationsTopic: name }), bed);
+    app = new ModuleApp(
+      await startModules(bed, ['activity', 'streams'], { notificationsTopic: name }),
+      bed,
+    );
     [orders, alerts] = await Promise.all([app.createTopic(), app.createTopic({ name })]);
   });
   afterAll(async () => {
@@ -39,7 +60,8 @@ describe('notifications', () => {
   });
 
   const about = ({ id }: SubscriptionState) => notificationsAbout(app.client, alerts.name, id);
-  const typesAbout = async (state: SubscriptionState) => (await about(state)).map(({ event }) => event.type.split('.')[2]);
+  const typesAbout = async (state: SubscriptionState) =>
+    (await about(state)).map(({ event }) => event.type.split('.')[2]);
 
   /** Stores incidents, and lets two senders compete until none waits. */
   async function raise(...news: HealthNews[]): Promise<void> {
@@ -47,7 +69,10 @@ describe('notifications', () => {
     await app.app.get<DataSource>(getDataSourceToken('activity')).transaction(async (manager) => {
       for (const each of news) await store.add(manager, healthIncident(each));
     });
-    await eventually(() => Promise.allSettled([sender.execute(), sender.execute()]).then(() => store.hasWaiting()), (waits) => !waits);
+    await eventually(
+      () => Promise.allSettled([sender.execute(), sender.execute()]).then(() => store.hasWaiting()),
+      (waits) => !waits,
+    );
   }
 
   it("follow from the domain events, without the receiver's words", async () => {
@@ -57,12 +82,22 @@ describe('notifications', () => {
       tx.publishEvent(webhookEndpointFailed, down.uid, failing(down, 1));
       tx.publishEvent(webhookEndpointRecovered, up.uid, recovered(up, 1));
       tx.publishEvent(batchHealthChanged, files.uid, failing(files, 1));
-      tx.publishEvent(batchHealthChanged, files.uid, { ...recovered(files, 1), failingSince: null });
+      tx.publishEvent(batchHealthChanged, files.uid, {
+        ...recovered(files, 1),
+        failingSince: null,
+      });
     });
-    const types = await eventually(() => Promise.all([down, up, files].map(typesAbout)), (all) => all.flat().length >= 4);
+    const types = await eventually(
+      () => Promise.all([down, up, files].map(typesAbout)),
+      (all) => all.flat().length >= 4,
+    );
     expect(types).toEqual([['failing'], ['recovered'], ['failing', 'recovered']]);
     const [first] = await about(down);
-    expect(first!.event).toMatchObject({ tenant: 'blue', partitionkey: down.id, data: { text: `Webhook ${down.id} (topic ${orders.name}) is failing: HTTP 302.` } });
+    expect(first!.event).toMatchObject({
+      tenant: 'blue',
+      partitionkey: down.id,
+      data: { text: `Webhook ${down.id} (topic ${orders.name}) is failing: HTTP 302.` },
+    });
     expect(JSON.stringify(first)).not.toContain('token=hush');
   });
 
@@ -77,14 +112,22 @@ describe('notifications', () => {
   it("are repeated with the same message id if Kafka's answer is lost", async () => {
     const state = subscribe(app, orders);
     const publish = app.log.publisher.publish.bind(app.log.publisher);
-    jest.spyOn(app.log.publisher, 'publish').mockImplementationOnce(async (topic, records) => (await publish(topic, records)).map(() => new LogUnavailable('No answer.')));
+    jest
+      .spyOn(app.log.publisher, 'publish')
+      .mockImplementationOnce(async (topic, records) =>
+        (await publish(topic, records)).map(() => new LogUnavailable('No answer.')),
+      );
     await raise(failing(state, 1));
     const ids = (await about(state)).map(({ messageId }) => messageId);
     expect(ids).toEqual([expect.stringMatching(/^msg_/), ids[0]]);
   });
 
   it("are not raised by the topic's own subscriptions, nor held up by an odd tenant", async () => {
-    const [own, odd, other] = [subscribe(app, alerts), subscribe(app, orders, { tenant: '\n' }), subscribe(app, orders)];
+    const [own, odd, other] = [
+      subscribe(app, alerts),
+      subscribe(app, orders, { tenant: '\n' }),
+      subscribe(app, orders),
+    ];
     await raise(failing(own, 1), failing(odd, 1), recovered(other, 2));
     expect([await typesAbout(own), await typesAbout(other)]).toEqual([[], ['recovered']]);
   });

@@ -1,6 +1,9 @@
 import { newUid } from '../../../src/common/ids.js';
 import type { TopicState } from '../../../src/kafka/contracts/catalog.contracts.js';
-import { subscriptionsState, type SubscriptionState } from '../../../src/kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '../../../src/kafka/contracts/subscriptions.contracts.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.
 import '../../../src/modules/activity/activity.module.js';
 import '../../../src/modules/streams/streams.module.js';
@@ -8,11 +11,28 @@ import { uniqueName } from '../../support/client.js';
 import type { ModuleApp } from '../../support/module-app.js';
 
 /** Adds the state of a subscription, by default of a stream, like the module subscriptions. */
-export function subscribe(app: ModuleApp, topic: TopicState, more: Partial<SubscriptionState> = {}): SubscriptionState {
+export function subscribe(
+  app: ModuleApp,
+  topic: TopicState,
+  more: Partial<SubscriptionState> = {},
+): SubscriptionState {
   const { name, uid: topicUid, kafkaTopicId, createdAt } = topic;
   const state = {
-    uid: newUid(), id: uniqueName('sub'), kind: 'stream', settings: null, topic: name, topicUid, kafkaTopicId, tenant: null,
-    start: {}, filters: [{ number: 1, from: {}, filter: null }], status: 'active', reason: null, since: createdAt, createdAt, ...more,
+    uid: newUid(),
+    id: uniqueName('sub'),
+    kind: 'stream',
+    settings: null,
+    topic: name,
+    topicUid,
+    kafkaTopicId,
+    tenant: null,
+    start: {},
+    filters: [{ number: 1, from: {}, filter: null }],
+    status: 'active',
+    reason: null,
+    since: createdAt,
+    createdAt,
+    ...more,
   } as SubscriptionState;
   app.apply(subscriptionsState, state.uid, state);
   return state;

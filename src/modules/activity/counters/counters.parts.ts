@@ -12,4 +12,13 @@ import { SurveyBacklogs } from './use-cases/survey-backlogs.js';
 /** What counters add to the module. */
 export const counterMigrations = [Counters1798710200000];
 export const counterControllers = [CountersController];
-export const counterProviders = [CounterStore, GetOverview, GetSeries, SampleEachMinute, SampleStore, SampleTopics, SelectCounters, SurveyBacklogs];
+export const counterProviders = [
+  CounterStore,
+  GetOverview,
+  GetSeries,
+  SampleEachMinute,
+  SampleStore,
+  SampleTopics,
+  SelectCounters,
+  SurveyBacklogs,
+];

@@ -19,7 +19,10 @@ export const batchBacklogs: BacklogQuery = async (dataSource, uids) => {
   return rows.map(({ uid, health, partitions }) => ({
     uid,
     positions: Object.fromEntries(
-      Object.entries(partitions).map(([partition, progress]) => [partition, [progress.place.topicId, floorOf(progress)] as const]),
+      Object.entries(partitions).map(([partition, progress]) => [
+        partition,
+        [progress.place.topicId, floorOf(progress)] as const,
+      ]),
     ),
     failingSince: health?.failingSince ? new Date(health.failingSince) : null,
     failure: health?.lastFailure?.error,

@@ -23,7 +23,11 @@ export class CountTenantEvents implements ReportSource {
   }
 
   /** Counts in memory, and never throws. */
-  execute(topicUid: string, accepted: readonly AcceptedEvent[], outcomes: readonly PublishOutcome[]): void {
+  execute(
+    topicUid: string,
+    accepted: readonly AcceptedEvent[],
+    outcomes: readonly PublishOutcome[],
+  ): void {
     if (!this.reporter.enabled) return;
     accepted.forEach(({ event: { tenant } }, index) => {
       if (tenant !== undefined && !(outcomes[index] instanceof Error)) this.add(topicUid, tenant);

@@ -3,7 +3,15 @@ import { randomUUID } from 'node:crypto';
 import type { ExceptionWrite } from '../../../../src/delivery/core/checkpoint.js';
 import { PostgresCheckpointStore } from '../../../../src/delivery/persistence/checkpoint.store.js';
 import { NewDeadLetters } from '../../../../src/delivery/persistence/new-dead-letters.js';
-import { checkpoint, claimOne, dead, freshPartitions, openDeliverySchema, retry, type DeliverySchema } from './delivery-schema.js';
+import {
+  checkpoint,
+  claimOne,
+  dead,
+  freshPartitions,
+  openDeliverySchema,
+  retry,
+  type DeliverySchema,
+} from './delivery-schema.js';
 
 describe('new dead letters', () => {
   let schema: DeliverySchema;
@@ -24,7 +32,10 @@ describe('new dead letters', () => {
   });
   afterAll(() => schema.close());
 
-  const take = async () => (await schema.dataSource.transaction((manager) => letters.take(manager))).map(({ count }) => count);
+  const take = async () =>
+    (await schema.dataSource.transaction((manager) => letters.take(manager))).map(
+      ({ count }) => count,
+    );
 
   it('count once, also if a checkpoint is repeated or two processes take them', async () => {
     await write(dead(uid, 1), dead(uid, 2), retry(uid, 3), retry(uid, 4));
@@ -39,7 +50,9 @@ describe('new dead letters', () => {
     await write(dead(uid, 2));
     await write(dead(uid, 3));
     expect([await letters.areDue(), await take()]).toEqual([false, []]);
-    await schema.dataSource.query(`UPDATE dead_letter_announcements SET at = at - interval '1 minute'`);
+    await schema.dataSource.query(
+      `UPDATE dead_letter_announcements SET at = at - interval '1 minute'`,
+    );
     expect([await letters.areDue(), await take()]).toEqual([true, [2]]);
   });
 

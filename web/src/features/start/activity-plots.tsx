@@ -23,20 +23,34 @@ interface ViewProps {
 function Plots({ charts, points }: ViewProps) {
   return (
     <div className="columns plots">
-      {charts.map((chart) => <Plot key={chart.title} chart={chart} points={points} />)}
+      {charts.map((chart) => (
+        <Plot key={chart.title} chart={chart} points={points} />
+      ))}
     </div>
   );
 }
 
 function Minutes({ charts, points }: ViewProps) {
-  const active = points.filter((point) => charts.some(({ lines }) => lines.some(({ field }) => point[field])));
+  const active = points.filter((point) =>
+    charts.some(({ lines }) => lines.some(({ field }) => point[field])),
+  );
   const steady = useSteadyRows(active.toReversed(), ({ at }) => at, String(points.length));
   const figures = charts.flatMap((chart) =>
-    chart.lines.map(({ field, label }) => ({ header: label, numeric: true, cell: (point: Point) => show(chart, point[field]) })),
+    chart.lines.map(({ field, label }) => ({
+      header: label,
+      numeric: true,
+      cell: (point: Point) => show(chart, point[field]),
+    })),
   );
   return (
     <>
-      <Table label="Minutes with activity" columns={[{ header: 'Minute', cell: ({ at }: Point) => clockTime(at) }, ...figures]} rows={steady.rows} rowKey={({ at }) => at} empty={<Empty title="No activity in this time." />} />
+      <Table
+        label="Minutes with activity"
+        columns={[{ header: 'Minute', cell: ({ at }: Point) => clockTime(at) }, ...figures]}
+        rows={steady.rows}
+        rowKey={({ at }) => at}
+        empty={<Empty title="No activity in this time." />}
+      />
       <ListChanged {...steady} />
     </>
   );
@@ -58,8 +72,17 @@ export function ActivityPlots({ topic, subscription }: { topic?: string; subscri
   const View = asTable ? Minutes : Plots;
   const actions = (
     <>
-      <select className="plot-range" aria-label="Time range" value={range.name} onChange={({ target }) => setRange(target.value)}>
-        {RANGES.map((each) => <option key={each.name} value={each.name}>{each.label}</option>)}
+      <select
+        className="plot-range"
+        aria-label="Time range"
+        value={range.name}
+        onChange={({ target }) => setRange(target.value)}
+      >
+        {RANGES.map((each) => (
+          <option key={each.name} value={each.name}>
+            {each.label}
+          </option>
+        ))}
       </select>
       <Button onClick={() => setView(asTable ? undefined : 'table')}>
         {asTable ? 'Show plots' : 'Show as table'}
@@ -70,7 +93,9 @@ export function ActivityPlots({ topic, subscription }: { topic?: string; subscri
     <Panel title="Activity" actions={actions}>
       <div className="plots-room stack">
         <Loaded query={series} what="the activity">
-          {({ data }) => <View charts={subscription ? subscriptionCharts : topicCharts} points={data} />}
+          {({ data }) => (
+            <View charts={subscription ? subscriptionCharts : topicCharts} points={data} />
+          )}
         </Loaded>
       </div>
     </Panel>

@@ -55,7 +55,7 @@ const lag: Chart = {
   title: 'Lag',
   lines: [{ field: 'lag', label: 'Events behind', tone: 'warn' }],
   ...ofEvents,
-  empty: 'None found. Measured each minute.',
+  empty: 'No lag before this minute.',
 };
 
 /** The plots of all topics, or of one. */
@@ -65,7 +65,9 @@ export const topicCharts = [rates, latency, lag];
 export const subscriptionCharts = [{ ...rates, lines: rates.lines.slice(1) }, latency, lag];
 
 /** A value in its chart's unit. */
-export const show = ({ format }: Chart, value: number | null = null): string => (value === null ? '–' : format(value));
+export const show = ({ format }: Chart, value: number | null = null): string =>
+  value === null ? '–' : format(value);
 
 /** `14:05`, in the browser's time zone. */
-export const clockTime = (time: string | number): string => new Date(time).toTimeString().slice(0, 5);
+export const clockTime = (time: string | number): string =>
+  new Date(time).toTimeString().slice(0, 5);

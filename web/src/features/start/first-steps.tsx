@@ -12,16 +12,25 @@ export function FirstSteps({ overview: { topics, published } }: { overview: Over
     <Panel title="First steps" description="There is no subscription yet, so nothing is delivered.">
       <ol className="first-steps">
         <li>
-          {tenant === null ? <Link to="/topics">Create a topic</Link> : 'Ask the operator for a topic'} {topics > 0 && done}
+          {tenant === null ? (
+            <Link to="/topics">Create a topic</Link>
+          ) : (
+            'Ask the operator for a topic'
+          )}{' '}
+          {topics > 0 && done}
           <div className="muted">A topic stores related events, such as those of orders.</div>
         </li>
         <li>
           <Link to="/topics">Publish an event</Link> {published > 0 && done}
-          <div className="muted">The page of each topic can publish one. It appears here within seconds.</div>
+          <div className="muted">
+            The page of each topic can publish one. It appears here within seconds.
+          </div>
         </li>
         <li>
           <Link to="/new-subscription">Create a subscription</Link>
-          <div className="muted">It delivers the events as a stream, a queue, webhooks or files.</div>
+          <div className="muted">
+            It delivers the events as a stream, a queue, webhooks or files.
+          </div>
         </li>
       </ol>
     </Panel>

@@ -8,20 +8,47 @@ const MODULES = { stream: 'streams', queue: 'queues', webhook: 'webhooks', batch
 /** A figure that links to the list of its causes. */
 function figure(count: number, what: string, hash: string) {
   const text = count < 1e6 ? formatCount(count) : formatCompact(count);
-  return <Link from="/" to="/" search hash={hash} activeOptions={{ includeHash: true }} aria-label={`${text} ${what}`}>{text}</Link>;
+  return (
+    <Link
+      from="/"
+      to="/"
+      search
+      hash={hash}
+      activeOptions={{ includeHash: true }}
+      aria-label={`${text} ${what}`}
+    >
+      {text}
+    </Link>
+  );
 }
 
 /** The totals, and the parts that they lack. */
 export function OverviewFigures({ overview }: { overview: Overview }) {
-  const { published, delivered, failed, deadLetters, lag, failing, lagging, withDeadLetters } = overview;
+  const { published, delivered, failed, deadLetters, lag, failing, lagging, withDeadLetters } =
+    overview;
   return (
     <>
       <Stats>
         <Stat label="Events in" value={figure(published, 'in', 'flows')} hint="last 15 minutes" />
         <Stat label="Events out" value={figure(delivered, 'out', 'flows')} hint="last 15 minutes" />
-        <Stat label="Failing subscriptions" value={figure(failing.total, 'failing', 'failing')} hint={plural(failed, 'failed attempt')} tone={failing.total > 0 ? 'bad' : 'neutral'} />
-        <Stat label="Dead letters" value={figure(deadLetters, 'dead', 'dead-letters')} hint={`in ${plural(withDeadLetters.total, 'subscription')}`} tone={deadLetters > 0 ? 'bad' : 'neutral'} />
-        <Stat label="Lag" value={figure(lag, 'behind', 'lagging')} hint={`${plural(lagging.total, 'subscription')} behind`} tone={lagging.total > 0 ? 'warn' : 'neutral'} />
+        <Stat
+          label="Failing subscriptions"
+          value={figure(failing.total, 'failing', 'failing')}
+          hint={plural(failed, 'failed attempt')}
+          tone={failing.total > 0 ? 'bad' : 'neutral'}
+        />
+        <Stat
+          label="Dead letters"
+          value={figure(deadLetters, 'dead', 'dead-letters')}
+          hint={`in ${plural(withDeadLetters.total, 'subscription')}`}
+          tone={deadLetters > 0 ? 'bad' : 'neutral'}
+        />
+        <Stat
+          label="Lag"
+          value={figure(lag, 'behind', 'lagging')}
+          hint={`${plural(lagging.total, 'subscription')} behind`}
+          tone={lagging.total > 0 ? 'warn' : 'neutral'}
+        />
       </Stats>
       {overview.unavailable.map((part) => (
         <Notice key={part} tone="warn">

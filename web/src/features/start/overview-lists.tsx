@@ -12,8 +12,12 @@ const subscription: Column<Concern> = {
   header: 'Subscription',
   cell: ({ id, kind, topic }) => (
     <div>
-      <Link to="/subscriptions/$id" params={{ id }}>{id}</Link>
-      <div className="muted small">{kind} of {topic}</div>
+      <Link to="/subscriptions/$id" params={{ id }}>
+        {id}
+      </Link>
+      <div className="muted small">
+        {kind} of {topic}
+      </div>
     </div>
   ),
 };
@@ -25,16 +29,29 @@ const failingColumns: Column<Concern>[] = [
     cell: (concern) => (
       <div>
         {failureText(concern)}
-        {concern.failure && <div className="muted small">began <Time value={concern.failure.since} relative /></div>}
+        {concern.failure && (
+          <div className="muted small">
+            began <Time value={concern.failure.since} relative />
+          </div>
+        )}
       </div>
     ),
   },
   {
     header: 'Failed',
     numeric: true,
-    cell: ({ id, failed }) => failed === 0 ? 0 : (
-      <Link to="/subscriptions/$id/attempts" params={{ id }} aria-label={plural(failed, 'failed attempt')}>{formatCount(failed)}</Link>
-    ),
+    cell: ({ id, failed }) =>
+      failed === 0 ? (
+        0
+      ) : (
+        <Link
+          to="/subscriptions/$id/attempts"
+          params={{ id }}
+          aria-label={plural(failed, 'failed attempt')}
+        >
+          {formatCount(failed)}
+        </Link>
+      ),
   },
 ];
 
@@ -44,7 +61,13 @@ const deadLetterColumns: Column<Concern>[] = [
     header: 'Dead letters',
     numeric: true,
     cell: ({ id, deadLetters }) => (
-      <Link to="/subscriptions/$id/dead-letters" params={{ id }} aria-label={plural(deadLetters, 'dead letter')}>{formatCount(deadLetters)}</Link>
+      <Link
+        to="/subscriptions/$id/dead-letters"
+        params={{ id }}
+        aria-label={plural(deadLetters, 'dead letter')}
+      >
+        {formatCount(deadLetters)}
+      </Link>
     ),
   },
 ];
@@ -56,7 +79,13 @@ const laggingColumns: Column<Concern>[] = [
     cell: ({ id, lagReason, waiting }) => (
       <div>
         {lagReason && lagTexts[lagReason]}
-        {waiting > 0 && <div className="small"><Link to="/subscriptions/$id/waiting" params={{ id }}>{plural(waiting, 'waiting event')}</Link></div>}
+        {waiting > 0 && (
+          <div className="small">
+            <Link to="/subscriptions/$id/waiting" params={{ id }}>
+              {plural(waiting, 'waiting event')}
+            </Link>
+          </div>
+        )}
       </div>
     ),
   },
@@ -66,7 +95,13 @@ const laggingColumns: Column<Concern>[] = [
 /** A key that is limited to subscriptions may not open their topics. */
 function TopicName({ topic }: { topic: string }) {
   const mayOpen = useSession().topics?.includes(topic) ?? true;
-  return mayOpen ? <Link to="/topics/$topic" params={{ topic }}>{topic}</Link> : topic;
+  return mayOpen ? (
+    <Link to="/topics/$topic" params={{ topic }}>
+      {topic}
+    </Link>
+  ) : (
+    topic
+  );
 }
 
 const flowColumns: Column<Flow>[] = [
@@ -76,7 +111,13 @@ const flowColumns: Column<Flow>[] = [
     header: 'Out',
     numeric: true,
     cell: ({ topic, delivered }) => (
-      <Link to="/subscriptions" search={{ topic }} aria-label={`${formatCount(delivered)} to subscriptions`}>{formatCount(delivered)}</Link>
+      <Link
+        to="/subscriptions"
+        search={{ topic }}
+        aria-label={`${formatCount(delivered)} to subscriptions`}
+      >
+        {formatCount(delivered)}
+      </Link>
     ),
   },
 ];
@@ -86,16 +127,45 @@ const idOf = ({ id }: Concern) => id;
 /** The causes of the overview's figures. */
 export function OverviewLists({ overview }: { overview: Overview }) {
   const { failing, lagging, withDeadLetters, flows, unavailable } = overview;
-  const none = (text: string) => unavailable.length > 0 ? 'None is known, but some figures are missing.' : text;
+  const none = (text: string) =>
+    unavailable.length > 0 ? 'None is known, but some figures are missing.' : text;
   return (
     <>
       <div className="columns">
-        <TopList id="failing" title="Failing" list={failing} columns={failingColumns} rowKey={idOf} empty={none('No subscription fails.')} />
-        <TopList id="lagging" title="Lagging" list={lagging} columns={laggingColumns} rowKey={idOf} empty={none('No subscription is falling behind.')} />
+        <TopList
+          id="failing"
+          title="Failing"
+          list={failing}
+          columns={failingColumns}
+          rowKey={idOf}
+          empty={none('No subscription fails.')}
+        />
+        <TopList
+          id="lagging"
+          title="Lagging"
+          list={lagging}
+          columns={laggingColumns}
+          rowKey={idOf}
+          empty={none('No subscription is falling behind.')}
+        />
       </div>
       <div className="columns">
-        <TopList id="dead-letters" title="Dead letters" list={withDeadLetters} columns={deadLetterColumns} rowKey={idOf} empty={none('No subscription has dead letters.')} />
-        <TopList id="flows" title="Busiest topics" list={flows} columns={flowColumns} rowKey={({ topic }) => topic} empty="No events in the last 15 minutes." />
+        <TopList
+          id="dead-letters"
+          title="Dead letters"
+          list={withDeadLetters}
+          columns={deadLetterColumns}
+          rowKey={idOf}
+          empty={none('No subscription has dead letters.')}
+        />
+        <TopList
+          id="flows"
+          title="Busiest topics"
+          list={flows}
+          columns={flowColumns}
+          rowKey={({ topic }) => topic}
+          empty="No events in the last 15 minutes."
+        />
       </div>
     </>
   );

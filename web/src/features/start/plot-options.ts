@@ -9,14 +9,19 @@ const DASHES = { solid: [], dashed: [6, 4], dotted: [2, 2] };
  * Each line has two series: the line, and a dot for the running minute. A line to a count that
  * still grows would look like a drop.
  */
-export function plotData({ lines, accumulates }: Chart, points: readonly Point[]): uPlot.AlignedData {
+export function plotData(
+  { lines, accumulates }: Chart,
+  points: readonly Point[],
+): uPlot.AlignedData {
   const running = points.at(-1);
   return [
     points.map(({ at }) => Date.parse(at) / 1000),
-    ...lines.toReversed().flatMap(({ field }) => [
-      points.map((point) => (accumulates && point === running ? null : point[field])),
-      points.map((point) => (point === running ? point[field] || null : null)),
-    ]),
+    ...lines
+      .toReversed()
+      .flatMap(({ field }) => [
+        points.map((point) => (accumulates && point === running ? null : point[field])),
+        points.map((point) => (point === running ? point[field] || null : null)),
+      ]),
   ];
 }
 
@@ -32,16 +37,28 @@ function seriesOf(stroke: string, pattern: keyof typeof DASHES = 'solid'): uPlot
   // A ring leaves a dot with the same value visible.
   const dot = pattern === 'dashed' ? { size: 10, fill: 'transparent' } : { size: 6, fill: stroke };
   return [
-    { stroke, dash, width: 1.75, points: { show: false, filter: loneValues, size: 5, fill: stroke } },
+    {
+      stroke,
+      dash,
+      width: 1.75,
+      points: { show: false, filter: loneValues, size: 5, fill: stroke },
+    },
     { stroke, points: { show: true, width: 1.5, ...dot } },
   ];
 }
 
 /** The size and the look of a plot in an element, with the colours of the present theme. */
-export function plotOptions({ lines, leastTop, formatAxis }: Chart, host: HTMLElement): uPlot.Options {
+export function plotOptions(
+  { lines, leastTop, formatAxis }: Chart,
+  host: HTMLElement,
+): uPlot.Options {
   const style = getComputedStyle(host);
   const colour = (name: string) => style.getPropertyValue(`--${name}`);
-  const axis = { stroke: colour('muted'), font: `11px ${style.fontFamily}`, ticks: { show: false } };
+  const axis = {
+    stroke: colour('muted'),
+    font: `11px ${style.fontFamily}`,
+    ticks: { show: false },
+  };
   return {
     width: host.clientWidth,
     height: host.clientHeight,
@@ -49,10 +66,26 @@ export function plotOptions({ lines, leastTop, formatAxis }: Chart, host: HTMLEl
     legend: { show: false },
     cursor: { y: false, drag: { x: false }, points: { show: false } },
     scales: { y: { range: (_plot, _least, most) => [0, Math.max(leastTop, most * 1.1)] } },
-    series: [{}, ...lines.toReversed().flatMap(({ tone, pattern }) => seriesOf(colour(tone), pattern))],
+    series: [
+      {},
+      ...lines.toReversed().flatMap(({ tone, pattern }) => seriesOf(colour(tone), pattern)),
+    ],
     axes: [
-      { ...axis, size: 24, space: 48, incrs: TICK_SECONDS, grid: { show: false }, values: (_, ticks) => ticks.map((seconds) => clockTime(seconds * 1000)) },
-      { ...axis, size: 48, space: 28, grid: { stroke: colour('border'), width: 1 }, values: (_, ticks) => ticks.map(formatAxis) },
+      {
+        ...axis,
+        size: 24,
+        space: 48,
+        incrs: TICK_SECONDS,
+        grid: { show: false },
+        values: (_, ticks) => ticks.map((seconds) => clockTime(seconds * 1000)),
+      },
+      {
+        ...axis,
+        size: 48,
+        space: 28,
+        grid: { stroke: colour('border'), width: 1 },
+        values: (_, ticks) => ticks.map(formatAxis),
+      },
     ],
   };
 }

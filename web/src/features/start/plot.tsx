@@ -16,7 +16,9 @@ function usePlot(chart: Chart, points: readonly Point[]) {
     const element = host.current!;
     const hooks = { setCursor: [({ cursor }: UPlot) => setPointed(cursor.idx)] };
     const plot = new UPlot({ ...plotOptions(chart, element), hooks }, plotData(chart, []), element);
-    const observer = new ResizeObserver(() => plot.setSize({ width: element.clientWidth, height: element.clientHeight }));
+    const observer = new ResizeObserver(() =>
+      plot.setSize({ width: element.clientWidth, height: element.clientHeight }),
+    );
     observer.observe(element);
     drawn.current = plot;
     return () => {
@@ -34,12 +36,17 @@ function usePlot(chart: Chart, points: readonly Point[]) {
 export function Plot({ chart, points }: { chart: Chart; points: readonly Point[] }) {
   const { host, pointed } = usePlot(chart, points);
   const shown = points.at(pointed ?? -1);
-  const peaks = chart.lines.map(({ field }) => Math.max(...points.map((point) => point[field] ?? 0)));
+  const peaks = chart.lines.map(({ field }) =>
+    Math.max(...points.map((point) => point[field] ?? 0)),
+  );
   return (
     <figure className="plot" aria-label={chart.title}>
       <figcaption>
         <strong>{chart.title}</strong>
-        <span className="muted small">{shown && shown !== points.at(-1) ? clockTime(shown.at) : 'this minute'}</span>
+        <span className="muted small">
+          {shown && clockTime(shown.at)}
+          {chart.accumulates && shown === points.at(-1) && ', so far'}
+        </span>
       </figcaption>
       <ul className="plot-legend small">
         {chart.lines.map(({ field, label, tone, pattern }, index) => (

@@ -18,7 +18,11 @@ export const overviewQuery = queryOptions({
 });
 
 /** The minutes of a range, kept current. */
-export const seriesQuery = (query: { topic?: string; subscription?: string; rangeSeconds: number }) =>
+export const seriesQuery = (query: {
+  topic?: string;
+  subscription?: string;
+  rangeSeconds: number;
+}) =>
   queryOptions({
     queryKey: ['activity', 'series', query],
     queryFn: ({ signal }) => api('GET', '/v1/activity/series', { query, signal }),

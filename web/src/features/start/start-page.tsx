@@ -16,7 +16,9 @@ function Panels() {
   return (
     <>
       <Panel>
-        <Loaded query={query} what="the overview">{(overview) => <OverviewFigures overview={overview} />}</Loaded>
+        <Loaded query={query} what="the overview">
+          {(overview) => <OverviewFigures overview={overview} />}
+        </Loaded>
       </Panel>
       {isNew && <FirstSteps overview={data} />}
       <ActivityPlots />
@@ -32,9 +34,20 @@ export function StartPage() {
   return (
     <>
       <PageHeader title="Start" description={`What flows, fails and lags${whose}.`} />
-      {can('manage') ? <Panels /> : (
+      {can('manage') ? (
+        <Panels />
+      ) : (
         <Panel>
-          <Empty title="This key may not see the overview." action={can('consume') && <Link to="/topics" className="button">Look at events</Link>}>
+          <Empty
+            title="This key may not see the overview."
+            action={
+              can('consume') && (
+                <Link to="/topics" className="button">
+                  Look at events
+                </Link>
+              )
+            }
+          >
             The overview needs the scope <code>manage</code>.
           </Empty>
         </Panel>

@@ -20,13 +20,28 @@ export function TopList<Row>({ id, title, list, empty, columns, rowKey }: TopLis
   // A row that has left the list keeps its place and its name, but its figures are out of date.
   const current = columns.map((column, index) => ({
     ...column,
-    cell: (row: Row) => index === 0 || data.includes(row) ? column.cell(row) : <span className="muted">{index === 1 ? 'No longer listed' : '–'}</span>,
+    cell: (row: Row) =>
+      index === 0 || data.includes(row) ? (
+        column.cell(row)
+      ) : (
+        <span className="muted">{index === 1 ? 'No longer listed' : '–'}</span>
+      ),
   }));
   return (
     <div id={id} className="start-list">
       <Panel title={title} actions={<ListChanged {...steady} />}>
-        <Table label={title} rows={steady.rows} empty={<p className="muted">{empty}</p>} columns={current} rowKey={rowKey} />
-        {total > data.length && <p className="muted small">The top {data.length} of {formatCount(total)}.</p>}
+        <Table
+          label={title}
+          rows={steady.rows}
+          empty={<p className="muted">{empty}</p>}
+          columns={current}
+          rowKey={rowKey}
+        />
+        {total > data.length && (
+          <p className="muted small">
+            The top {data.length} of {formatCount(total)}.
+          </p>
+        )}
       </Panel>
     </div>
   );

@@ -8,7 +8,10 @@ export const LISTED = 10;
 const USUAL_LAG = 1_000;
 
 /** A subscription in the overview. */
-export interface Concern extends Pick<SubscriptionState, 'id' | 'kind' | 'topic' | 'status'>, Omit<Backlog, 'uid' | 'reason'> {
+export interface Concern
+  extends
+    Pick<SubscriptionState, 'id' | 'kind' | 'topic' | 'status'>,
+    Omit<Backlog, 'uid' | 'reason'> {
   /** Failed attempts in the overview's time. */
   readonly failed: number;
   readonly lagReason: LagReason | null;
@@ -30,7 +33,10 @@ export interface Attention {
 }
 
 /** The entries with a weight above 0, heaviest first. */
-export function topOf<Entry>(entries: readonly Entry[], weigh: (entry: Entry) => number): Top<Entry> {
+export function topOf<Entry>(
+  entries: readonly Entry[],
+  weigh: (entry: Entry) => number,
+): Top<Entry> {
   const found = entries.filter((entry) => weigh(entry) > 0);
   return { total: found.length, data: found.sort((a, b) => weigh(b) - weigh(a)).slice(0, LISTED) };
 }
@@ -43,9 +49,19 @@ const lagWeight = ({ lag, waiting, lagReason }: Concern): number =>
   lagReason === 'busy' && lag < USUAL_LAG ? 0 : lag + waiting;
 
 /** Ranks subscriptions by their backlogs and their failed attempts, both by uid. */
-export function attentionOf(subscriptions: readonly SubscriptionState[], backlogs: ReadonlyMap<string, Backlog>, failures: ReadonlyMap<string, number>): Attention {
+export function attentionOf(
+  subscriptions: readonly SubscriptionState[],
+  backlogs: ReadonlyMap<string, Backlog>,
+  failures: ReadonlyMap<string, number>,
+): Attention {
   const concerns = subscriptions.map(({ uid, id, kind, topic, status }): Concern => {
-    const { lag = 0, waiting = 0, deadLetters = 0, failure = null, reason = null } = backlogs.get(uid) ?? {};
+    const {
+      lag = 0,
+      waiting = 0,
+      deadLetters = 0,
+      failure = null,
+      reason = null,
+    } = backlogs.get(uid) ?? {};
     const lagReason = lag + waiting > 0 ? reason : null;
     const failed = failures.get(uid) ?? 0;
     return { id, kind, topic, status, failed, failure, deadLetters, lag, waiting, lagReason };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { quantileSeconds } from './counts.js';
 import { spread } from './minutes.js';
@@ -9,10 +9,15 @@ const at = (...ends: number[]) => ({ topicId: 'log', offsets: new Map(ends.entri
 describe('events between two samples', () => {
   it('are all counted, also if the clock went back', () => {
     fc.assert(
-      fc.property(fc.nat(), fc.nat(), fc.integer({ min: -60_000, max: 900_000 }), (events, from, ms) => {
-        const shares = [...spread(events, from, from + ms)];
-        expect(shares.reduce((sum, [, share]) => sum + share, 0)).toBe(events);
-      }),
+      fc.property(
+        fc.nat(),
+        fc.nat(),
+        fc.integer({ min: -60_000, max: 900_000 }),
+        (events, from, ms) => {
+          const shares = [...spread(events, from, from + ms)];
+          expect(shares.reduce((sum, [, share]) => sum + share, 0)).toBe(events);
+        },
+      ),
     );
   });
 

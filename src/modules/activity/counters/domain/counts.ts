@@ -1,4 +1,7 @@
-import { DURATION_BOUNDS_MS, type ActivityReport } from '../../../../kafka/contracts/activity.contracts.js';
+import {
+  DURATION_BOUNDS_MS,
+  type ActivityReport,
+} from '../../../../kafka/contracts/activity.contracts.js';
 import { minuteOf } from './minutes.js';
 
 /** The subject of the rows that add up all topics. */
@@ -35,7 +38,8 @@ export interface Selection {
 }
 
 /** A tenant in the key of a row. Quoted, so that no name can stand for everything. */
-export const tenantKey = (tenant: string | null): string => (tenant === null ? '' : JSON.stringify(tenant));
+export const tenantKey = (tenant: string | null): string =>
+  tenant === null ? '' : JSON.stringify(tenant);
 
 /** A flow without events. */
 export const NO_FLOW: Readonly<Flow> = { published: 0, delivered: 0, failed: 0, deadLettered: 0 };
@@ -49,7 +53,9 @@ export const addFlows = (sum: Flow, more: Partial<Flow>): Flow => ({
 });
 
 const addBuckets = (one: readonly number[], other: readonly number[]): readonly number[] =>
-  one.length < other.length ? addBuckets(other, one) : one.map((count, bucket) => count + (other[bucket] ?? 0));
+  one.length < other.length
+    ? addBuckets(other, one)
+    : one.map((count, bucket) => count + (other[bucket] ?? 0));
 
 /** Additions to counters. Each one also goes to its totals, so that no query adds up many rows. */
 export class Increments {
@@ -66,15 +72,31 @@ export class Increments {
   }
 
   /** Adds to a subscription, its topic and its tenant. */
-  toSubscription({ uid, topicUid, tenant }: { uid: string; topicUid: string; tenant: string | null }, minute: number, counts: Partial<Counts>): void {
+  toSubscription(
+    { uid, topicUid, tenant }: { uid: string; topicUid: string; tenant: string | null },
+    minute: number,
+    counts: Partial<Counts>,
+  ): void {
     this.add(null, uid, minute, counts);
     this.toTopic(null, topicUid, minute, counts);
     if (tenant !== null) this.toTopic(tenant, topicUid, minute, counts);
   }
 
-  private add(tenant: string | null, subject: string, minute: number, counts: Partial<Counts>): void {
+  private add(
+    tenant: string | null,
+    subject: string,
+    minute: number,
+    counts: Partial<Counts>,
+  ): void {
     const key = `${minute} ${subject} ${tenantKey(tenant)}`;
-    const row = this.byKey.get(key) ?? { tenant, subject, minute, lag: 0, durations: [], ...NO_FLOW };
+    const row = this.byKey.get(key) ?? {
+      tenant,
+      subject,
+      minute,
+      lag: 0,
+      durations: [],
+      ...NO_FLOW,
+    };
     row.lag += counts.lag ?? 0;
     row.durations = addBuckets(row.durations, counts.durations ?? []);
     this.byKey.set(key, Object.assign(row, addFlows(row, counts)));

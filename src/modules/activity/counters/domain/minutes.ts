@@ -16,12 +16,20 @@ export const startOf = (minute: number): string => new Date(minute * MINUTE_MS).
  * Shares events evenly among the minutes of a time span, in whole numbers. After a long outage only
  * the last minutes get their share, which bounds the number of rows.
  */
-export function* spread(events: number, fromMs: number, toMs: number): Iterable<readonly [minute: number, events: number]> {
+export function* spread(
+  events: number,
+  fromMs: number,
+  toMs: number,
+): Iterable<readonly [minute: number, events: number]> {
   const from = Math.min(fromMs, toMs - 1);
   const before = (minute: number): number =>
     Math.round(events * Math.min(1, Math.max(0, (minute * MINUTE_MS - from) / (toMs - from))));
   const last = minuteOf(toMs);
-  for (let minute = Math.max(minuteOf(from), last - OVERVIEW_MINUTES); minute <= last; minute += 1) {
+  for (
+    let minute = Math.max(minuteOf(from), last - OVERVIEW_MINUTES);
+    minute <= last;
+    minute += 1
+  ) {
     const share = before(minute + 1) - before(minute);
     if (share > 0) yield [minute, share];
   }

@@ -1,8 +1,17 @@
 import { SharedReading } from './shared-reading.js';
 
 function world() {
-  const state = { now: 0, reads: 0, errors: 0, answer: (): Promise<number> => Promise.resolve((state.reads += 1)) };
-  const reading = new SharedReading({ monotonicMs: () => state.now }, () => state.answer(), () => (state.errors += 1));
+  const state = {
+    now: 0,
+    reads: 0,
+    errors: 0,
+    answer: (): Promise<number> => Promise.resolve((state.reads += 1)),
+  };
+  const reading = new SharedReading(
+    { monotonicMs: () => state.now },
+    () => state.answer(),
+    () => (state.errors += 1),
+  );
   return { state, reading };
 }
 

@@ -21,9 +21,15 @@ export function growthOf(
 ): (TopicEnds & { readonly events: number }) | undefined {
   const isSameLog = before?.topicId === topicId;
   const initial = before === undefined && !managed ? null : 0;
-  const length = Math.max(partitions, before?.ends.length ?? 0, ...[...offsets.keys()].map((each) => each + 1));
+  const length = Math.max(
+    partitions,
+    before?.ends.length ?? 0,
+    ...[...offsets.keys()].map((each) => each + 1),
+  );
   const known = isSameLog ? before.ends : [];
-  const from = Array.from({ length }, (_, each) => (each < known.length ? known[each] ?? null : initial));
+  const from = Array.from({ length }, (_, each) =>
+    each < known.length ? (known[each] ?? null) : initial,
+  );
   const ends = from.map((end, partition) => offsets.get(partition) ?? end);
   if (isSameLog && ends.every((end, partition) => end === from[partition])) return undefined;
   let events = 0;

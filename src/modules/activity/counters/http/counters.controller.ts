@@ -13,7 +13,10 @@ import { SeriesQuery } from './series.query.js';
 @ApiTags('activity')
 @Controller('activity')
 export class CountersController {
-  constructor(private readonly getOverview: GetOverview, private readonly getSeries: GetSeries) {}
+  constructor(
+    private readonly getOverview: GetOverview,
+    private readonly getSeries: GetSeries,
+  ) {}
 
   @Get('overview')
   @RequireScope('manage')
@@ -25,7 +28,10 @@ export class CountersController {
   @Get('series')
   @RequireScope('manage')
   @ApiOkResponse({ schema: seriesSchema })
-  async series(@CurrentPrincipal() principal: Principal, @Query() query: SeriesQuery): Promise<{ readonly data: readonly Point[] }> {
+  async series(
+    @CurrentPrincipal() principal: Principal,
+    @Query() query: SeriesQuery,
+  ): Promise<{ readonly data: readonly Point[] }> {
     return { data: await this.getSeries.execute(principal, query, query.rangeSeconds) };
   }
 }

@@ -1,6 +1,9 @@
 import { objectSchema } from '../../../../common/openapi/object-schema.js';
 import { lagReasons } from '../../../../kafka/contracts/backlog.contracts.js';
-import { subscriptionKinds, subscriptionStatuses } from '../../../../kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionKinds,
+  subscriptionStatuses,
+} from '../../../../kafka/contracts/subscriptions.contracts.js';
 import { LISTED } from '../domain/attention.js';
 
 const text = { type: 'string' };
@@ -26,14 +29,23 @@ const concern = objectSchema({
   topic: text,
   status: { ...text, enum: [...subscriptionStatuses] },
   failed: flow.failed,
-  failure: { ...objectSchema({ since: time, message: text }, 'Set while its endpoint or destination fails.'), nullable: true },
+  failure: {
+    ...objectSchema({ since: time, message: text }, 'Set while its endpoint or destination fails.'),
+    nullable: true,
+  },
   ...backlog,
   waiting: count('Scheduled retries and parked events.'),
   lagReason: { ...text, enum: [...lagReasons, null], nullable: true },
 });
 
 const top = <Items>(items: Items, description: string) =>
-  objectSchema({ total: count('The length of the whole list.'), data: { type: 'array', maxItems: LISTED, items } }, description);
+  objectSchema(
+    {
+      total: count('The length of the whole list.'),
+      data: { type: 'array', maxItems: LISTED, items },
+    },
+    description,
+  );
 
 /** The response of GET /v1/activity/overview. */
 export const overviewSchema = objectSchema({
@@ -43,13 +55,17 @@ export const overviewSchema = objectSchema({
   ...flow,
   ...backlog,
   flows: top(objectSchema({ topic: text, ...flow }), 'The busiest topics.'),
-  failing: top(concern, 'Failing, disabled and broken subscriptions, then those with failed attempts.'),
+  failing: top(
+    concern,
+    'Failing, disabled and broken subscriptions, then those with failed attempts.',
+  ),
   withDeadLetters: top(concern, 'The subscriptions with the most dead letters.'),
   lagging: top(concern, 'The subscriptions with the most lag and waiting events.'),
   unavailable: {
     type: 'array',
     items: { ...text, enum: ['kafka', ...subscriptionKinds] },
-    description: 'Kinds whose lag, failures and dead letters are missing. `kafka`: the newest events are missing.',
+    description:
+      'Kinds whose lag, failures and dead letters are missing. `kafka`: the newest events are missing.',
   },
 });
 

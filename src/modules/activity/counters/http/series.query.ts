@@ -14,6 +14,11 @@ export class SeriesQuery {
   readonly subscription?: string;
 
   @Type(() => Number)
-  @OptionalInteger({ minimum: 60, maximum: KEPT_MINUTES * 60, default: DEFAULT_SECONDS, description: 'How far to look back, rounded up to whole minutes.' })
+  @OptionalInteger({
+    minimum: 60,
+    maximum: KEPT_MINUTES * 60,
+    default: DEFAULT_SECONDS,
+    description: 'How far to look back, rounded up to whole minutes.',
+  })
   readonly rangeSeconds: number = DEFAULT_SECONDS;
 }

@@ -4,7 +4,13 @@ import { DataSource } from 'typeorm';
 
 import { DURATION_BOUNDS_MS } from '../../../../kafka/contracts/activity.contracts.js';
 import { ReportListeners } from '../../attempts/persistence/report-listeners.js';
-import { incrementsOf, tenantKey, type Counts, type Flow, type Selection } from '../domain/counts.js';
+import {
+  incrementsOf,
+  tenantKey,
+  type Counts,
+  type Flow,
+  type Selection,
+} from '../domain/counts.js';
 import { addCounts } from './add-counts.js';
 
 const PRUNED_AT_ONCE = 10_000;
@@ -12,7 +18,9 @@ const PRUNED_AT_ONCE = 10_000;
 const FLOW = `sum(published)::float8 AS published, sum(delivered)::float8 AS delivered,
   sum(failed)::float8 AS failed, sum(dead_lettered)::float8 AS "deadLettered"`;
 
-const BUCKETS = [...DURATION_BOUNDS_MS, Infinity].map((_, bucket) => `coalesce(sum(durations[${bucket + 1}]), 0)::float8`);
+const BUCKETS = [...DURATION_BOUNDS_MS, Infinity].map(
+  (_, bucket) => `coalesce(sum(durations[${bucket + 1}]), 0)::float8`,
+);
 
 const SELECTED = `counters
   WHERE subject = ANY ($1::uuid[]) AND tenant = $2 AND minute >= $3`;
@@ -20,12 +28,18 @@ const SELECTED = `counters
 /** The counters per minute. Reports add to them in the transaction that stores their attempts. */
 @Injectable()
 export class CounterStore {
-  constructor(@InjectDataSource('activity') private readonly dataSource: DataSource, listeners: ReportListeners) {
+  constructor(
+    @InjectDataSource('activity') private readonly dataSource: DataSource,
+    listeners: ReportListeners,
+  ) {
     listeners.add((manager, reports) => addCounts(manager, incrementsOf(reports)));
   }
 
   /** The sums of each minute that has counts. */
-  async byMinute({ subjects, tenant }: Selection, fromMinute: number): Promise<ReadonlyMap<number, Counts>> {
+  async byMinute(
+    { subjects, tenant }: Selection,
+    fromMinute: number,
+  ): Promise<ReadonlyMap<number, Counts>> {
     const rows = await this.dataSource.query<(Counts & { minute: number })[]>(
       `SELECT minute, ${FLOW}, sum(lag)::float8 AS lag, ARRAY[${BUCKETS.join(', ')}] AS durations
        FROM ${SELECTED} GROUP BY minute`,
@@ -35,7 +49,10 @@ export class CounterStore {
   }
 
   /** The sums of each subject that has counts. */
-  async bySubject({ subjects, tenant }: Selection, fromMinute: number): Promise<ReadonlyMap<string, Flow>> {
+  async bySubject(
+    { subjects, tenant }: Selection,
+    fromMinute: number,
+  ): Promise<ReadonlyMap<string, Flow>> {
     const rows = await this.dataSource.query<(Flow & { subject: string })[]>(
       `SELECT subject, ${FLOW} FROM ${SELECTED} GROUP BY subject`,
       [subjects, tenantKey(tenant), fromMinute],
@@ -56,7 +73,7 @@ export class CounterStore {
   /** Deletes earlier minutes, in parts so that no statement reaches its time limit. */
   async prune(beforeMinute: number): Promise<void> {
     await this.dataSource.query(`DELETE FROM lag_samples WHERE minute < $1`, [beforeMinute]);
-    for (let removed = PRUNED_AT_ONCE; removed === PRUNED_AT_ONCE; ) {
+    for (let removed = PRUNED_AT_ONCE; removed === PRUNED_AT_ONCE;) {
       [, removed] = await this.dataSource.query<[unknown, number]>(
         `DELETE FROM counters WHERE ctid = ANY (ARRAY(
            SELECT ctid FROM counters WHERE minute < $1 ORDER BY minute LIMIT $2 FOR UPDATE SKIP LOCKED))`,

@@ -34,7 +34,11 @@ export class SampleStore {
   }
 
   /** Stores the topics that have changed, and their events. @param deleted uids to forget */
-  async saveTopics({ number, at, topics }: TopicSample, deleted: readonly string[], events: Increments): Promise<void> {
+  async saveTopics(
+    { number, at, topics }: TopicSample,
+    deleted: readonly string[],
+    events: Increments,
+  ): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
       const [, claimed] = await manager.query<[unknown, number]>(
         `UPDATE topic_sample SET number = $1, at = $2 WHERE number + 1 = $1`,
@@ -45,7 +49,11 @@ export class SampleStore {
         `WITH forgotten AS (DELETE FROM topic_ends WHERE uid = ANY ($4::uuid[]))
          INSERT INTO topic_ends SELECT * FROM unnest($1::uuid[], $2::text[], $3::json[])
          ON CONFLICT (uid) DO UPDATE SET topic_id = excluded.topic_id, ends = excluded.ends`,
-        [...columnsOf(topics, 'uid', 'topicId'), topics.map(({ ends }) => JSON.stringify(ends)), deleted],
+        [
+          ...columnsOf(topics, 'uid', 'topicId'),
+          topics.map(({ ends }) => JSON.stringify(ends)),
+          deleted,
+        ],
       );
       await addCounts(manager, events);
     });
@@ -61,7 +69,11 @@ export class SampleStore {
   }
 
   /** Stores the lag of a minute. */
-  async saveLag(minute: number, unavailable: readonly SubscriptionKind[], lag: Increments): Promise<void> {
+  async saveLag(
+    minute: number,
+    unavailable: readonly SubscriptionKind[],
+    lag: Increments,
+  ): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
       const claimed = await manager.query<unknown[]>(
         `INSERT INTO lag_samples VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING minute`,

@@ -56,9 +56,13 @@ export class GetOverview {
     };
   }
 
-  private async flowsOf({ topics, subscriptions, perTopic, perSubscription }: Visible, from: number): Promise<readonly TopicFlow[]> {
+  private async flowsOf(
+    { topics, subscriptions, perTopic, perSubscription }: Visible,
+    from: number,
+  ): Promise<readonly TopicFlow[]> {
     const flows = new Map<string, Flow>();
-    const add = (topic: string, flow: Partial<Flow> = {}) => flows.set(topic, addFlows(flows.get(topic) ?? NO_FLOW, flow));
+    const add = (topic: string, flow: Partial<Flow> = {}) =>
+      flows.set(topic, addFlows(flows.get(topic) ?? NO_FLOW, flow));
     const ofTopics = await this.counters.bySubject(perTopic, from);
     for (const { uid, name } of topics)
       add(name, perSubscription ? { published: ofTopics.get(uid)?.published } : ofTopics.get(uid));

@@ -30,15 +30,24 @@ export class GetSeries {
   ) {}
 
   /** @throws TopicForbidden, SubscriptionForbidden, DatabaseUnavailable */
-  async execute(principal: Principal, filter: CounterFilter, rangeSeconds: number): Promise<readonly Point[]> {
-    const { total, perSubscription, subscriptions, topics } = this.select.execute(principal, filter);
+  async execute(
+    principal: Principal,
+    filter: CounterFilter,
+    rangeSeconds: number,
+  ): Promise<readonly Point[]> {
+    const { total, perSubscription, subscriptions, topics } = this.select.execute(
+      principal,
+      filter,
+    );
     if (principal.tenant === null && topics.length > 0) await this.sampleTopics.reading.recent();
     const length = Math.ceil(rangeSeconds / 60);
     const from = minuteOf(this.clock.now().getTime()) - length + 1;
     // First, so that the counters have the lag of each of these minutes.
     const sampled = await this.samples.lagMinutes(from);
     const inbound = await this.counters.byMinute(total, from);
-    const outbound = perSubscription ? await this.counters.byMinute(perSubscription, from) : inbound;
+    const outbound = perSubscription
+      ? await this.counters.byMinute(perSubscription, from)
+      : inbound;
     const kinds = new Set(subscriptions.map(({ kind }) => kind));
     return Array.from({ length }, (_, index) => {
       const minute = from + index;

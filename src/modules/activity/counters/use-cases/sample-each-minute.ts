@@ -1,9 +1,18 @@
-import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import {
+  Inject,
+  Injectable,
+  Logger,
+  type OnApplicationBootstrap,
+  type OnModuleDestroy,
+} from '@nestjs/common';
 
 import { BackgroundJob } from '../../../../common/background-job.js';
 import { CLOCK, type Clock } from '../../../../common/clock.js';
 import { topicsState, type TopicState } from '../../../../kafka/contracts/catalog.contracts.js';
-import { subscriptionsState, type SubscriptionState } from '../../../../kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '../../../../kafka/contracts/subscriptions.contracts.js';
 import { InjectStateTable } from '../../../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateTable } from '../../../../kafka/transport/state/state-table.js';
 import { StateTables } from '../../../../kafka/transport/state/state-tables.js';

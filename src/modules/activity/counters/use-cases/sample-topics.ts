@@ -25,17 +25,25 @@ export class SampleTopics {
     @InjectStateTable(topicsState) private readonly table: StateTable<TopicState>,
     private readonly samples: SampleStore,
   ) {
-    this.reading = new SharedReading(clock, () => this.execute(), (error) => this.logger.warn(`Published events cannot be counted now: ${String(error)}`));
+    this.reading = new SharedReading(
+      clock,
+      () => this.execute(),
+      (error) => this.logger.warn(`Published events cannot be counted now: ${String(error)}`),
+    );
   }
 
   /** @throws LogUnavailable, TransportUnavailable, DatabaseUnavailable */
   async execute(): Promise<number> {
     const last = await this.samples.lastOfTopics();
     // Otherwise this process could forget a new topic that another one has counted.
-    if (!(await this.table.caughtUp())) throw new TransportUnavailable('The table of topics is behind.');
+    if (!(await this.table.caughtUp()))
+      throw new TransportUnavailable('The table of topics is behind.');
     const topics = [...this.table.values()];
     const deleted = last.topics.map(({ uid }) => uid).filter((uid) => !this.table.get(uid));
-    const offsets = await this.log.admin.offsetsOfTopics(topics.map(({ name }) => name), 'latest');
+    const offsets = await this.log.admin.offsetsOfTopics(
+      topics.map(({ name }) => name),
+      'latest',
+    );
     const at = this.clock.now().getTime();
     const known = new Map(last.topics.map((ends) => [ends.uid, ends]));
     const increments = new Increments();
@@ -48,7 +56,11 @@ export class SampleTopics {
         increments.toTopic(null, topic.uid, minute, { published });
       return [growth];
     });
-    await this.samples.saveTopics({ number: last.number + 1, at, topics: changed }, deleted, increments);
+    await this.samples.saveTopics(
+      { number: last.number + 1, at, topics: changed },
+      deleted,
+      increments,
+    );
     return at;
   }
 }

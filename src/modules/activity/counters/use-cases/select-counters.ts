@@ -1,9 +1,16 @@
 import { Injectable } from '@nestjs/common';
 
-import { requireSubscription, requireTopic, seesSubscription } from '../../../../auth/permissions.js';
+import {
+  requireSubscription,
+  requireTopic,
+  seesSubscription,
+} from '../../../../auth/permissions.js';
 import type { Principal } from '../../../../auth/principal.js';
 import { topicsState, type TopicState } from '../../../../kafka/contracts/catalog.contracts.js';
-import { subscriptionsState, type SubscriptionState } from '../../../../kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '../../../../kafka/contracts/subscriptions.contracts.js';
 import { InjectStateTable } from '../../../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateTable } from '../../../../kafka/transport/state/state-table.js';
 import { ALL_TOPICS, type Selection } from '../domain/counts.js';
@@ -33,7 +40,8 @@ const uidOf = ({ uid }: { readonly uid: string }): string => uid;
 export class SelectCounters {
   constructor(
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
-    @InjectStateTable(subscriptionsState) private readonly subscriptions: StateTable<SubscriptionState>,
+    @InjectStateTable(subscriptionsState)
+    private readonly subscriptions: StateTable<SubscriptionState>,
   ) {}
 
   /** @throws TopicForbidden, SubscriptionForbidden */
@@ -41,9 +49,13 @@ export class SelectCounters {
     if (topic !== undefined) requireTopic(principal, topic);
     if (subscription !== undefined) requireSubscription(principal, subscription);
     const subscriptions = [...this.subscriptions.values()].filter(
-      (each) => seesSubscription(principal, each) && each.topic === (topic ?? each.topic) && each.id === (subscription ?? each.id),
+      (each) =>
+        seesSubscription(principal, each) &&
+        each.topic === (topic ?? each.topic) &&
+        each.id === (subscription ?? each.id),
     );
-    const names = subscription === undefined ? (topic === undefined ? principal.topics : [topic]) : [];
+    const names =
+      subscription === undefined ? (topic === undefined ? principal.topics : [topic]) : [];
     const topics = [...this.topics.values()].filter(({ name }) => names?.includes(name) ?? true);
     const { tenant } = principal;
     const perTopic = { tenant, subjects: topics.map(uidOf) };

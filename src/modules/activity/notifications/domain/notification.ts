@@ -23,19 +23,34 @@ export type HealthNews = FailedEndpoint & { readonly failingSince?: string | nul
 type Subject = Pick<SubscriptionState, 'id' | 'kind' | 'topic' | 'tenant'>;
 
 /** A failure has the time of its start. A recovery has the time of the last failed attempt. */
-export function healthIncident({ subscriptionUid, failingSince, lastFailure }: HealthNews): Incident {
+export function healthIncident({
+  subscriptionUid,
+  failingSince,
+  lastFailure,
+}: HealthNews): Incident {
   const { code, status } = lastFailure.error;
   const type = failingSince ? 'failing' : 'recovered';
   return { subscriptionUid, type, at: failingSince ?? lastFailure.at, error: { code, status } };
 }
 
 /** The incident for new dead letters. */
-export const deadLetterIncident = ({ subscriptionUid, at, count }: DeadLettersAdded): Incident => ({ subscriptionUid, type: 'dead-lettered', at, count });
+export const deadLetterIncident = ({ subscriptionUid, at, count }: DeadLettersAdded): Incident => ({
+  subscriptionUid,
+  type: 'dead-lettered',
+  at,
+  count,
+});
 
 /** The id of an incident's notification, the same for every repeat. */
-const idOf = ({ subscriptionUid, type, at }: Incident): string => `${subscriptionUid}.${type}.${Date.parse(at)}`;
+const idOf = ({ subscriptionUid, type, at }: Incident): string =>
+  `${subscriptionUid}.${type}.${Date.parse(at)}`;
 
-const kindNames = { stream: 'Stream', queue: 'Queue', webhook: 'Webhook', batch: 'Batch subscription' };
+const kindNames = {
+  stream: 'Stream',
+  queue: 'Queue',
+  webhook: 'Webhook',
+  batch: 'Batch subscription',
+};
 
 function describe(incident: Incident): string {
   switch (incident.type) {
@@ -53,7 +68,10 @@ function describe(incident: Incident): string {
 }
 
 /** The CloudEvent about an incident. Its text has only names that cannot contain a chat's markup. */
-export function notificationOf(incident: Incident, { id, kind, topic, tenant }: Subject): CloudEvent {
+export function notificationOf(
+  incident: Incident,
+  { id, kind, topic, tenant }: Subject,
+): CloudEvent {
   const { subscriptionUid, type, at, ...details } = incident;
   const text = `${kindNames[kind]} ${id} (topic ${topic}) ${describe(incident)}`;
   const event = parseJsonEvent({

@@ -1,20 +1,38 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
-import { queueDeadLettersAdded, webhookDeadLettersAdded, type DeadLettersAdded } from '../../../../kafka/contracts/backlog.contracts.js';
+import {
+  queueDeadLettersAdded,
+  webhookDeadLettersAdded,
+  type DeadLettersAdded,
+} from '../../../../kafka/contracts/backlog.contracts.js';
 import { batchHealthChanged } from '../../../../kafka/contracts/batches.contracts.js';
-import { subscriptionDisabled, type SubscriptionLifecycle } from '../../../../kafka/contracts/subscriptions.contracts.js';
-import { webhookEndpointFailed, webhookEndpointRecovered } from '../../../../kafka/contracts/webhook-endpoints.contracts.js';
+import {
+  subscriptionDisabled,
+  type SubscriptionLifecycle,
+} from '../../../../kafka/contracts/subscriptions.contracts.js';
+import {
+  webhookEndpointFailed,
+  webhookEndpointRecovered,
+} from '../../../../kafka/contracts/webhook-endpoints.contracts.js';
 import { HandlesEvent } from '../../../../kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '../../../../kafka/transport/server/message-context.js';
-import { deadLetterIncident, healthIncident, type HealthNews, type Incident } from '../domain/notification.js';
+import {
+  deadLetterIncident,
+  healthIncident,
+  type HealthNews,
+  type Incident,
+} from '../domain/notification.js';
 import { IncidentStore } from '../persistence/incident.store.js';
 import { SendNotifications } from '../use-cases/send-notifications.js';
 
 /** The domain events that raise notifications. */
 @Controller()
 export class IncidentsHandlers {
-  constructor(private readonly incidents: IncidentStore, private readonly send: SendNotifications) {}
+  constructor(
+    private readonly incidents: IncidentStore,
+    private readonly send: SendNotifications,
+  ) {}
 
   @HandlesEvent(webhookEndpointFailed, 'activity')
   onEndpointFailed(@Payload() news: HealthNews, @Ctx() context: MessageContext): Promise<void> {
@@ -32,18 +50,27 @@ export class IncidentsHandlers {
   }
 
   @HandlesEvent(webhookDeadLettersAdded, 'activity')
-  onWebhookDeadLetters(@Payload() added: DeadLettersAdded, @Ctx() context: MessageContext): Promise<void> {
+  onWebhookDeadLetters(
+    @Payload() added: DeadLettersAdded,
+    @Ctx() context: MessageContext,
+  ): Promise<void> {
     return this.raise(context, deadLetterIncident(added));
   }
 
   @HandlesEvent(queueDeadLettersAdded, 'activity')
-  onQueueDeadLetters(@Payload() added: DeadLettersAdded, @Ctx() context: MessageContext): Promise<void> {
+  onQueueDeadLetters(
+    @Payload() added: DeadLettersAdded,
+    @Ctx() context: MessageContext,
+  ): Promise<void> {
     return this.raise(context, deadLetterIncident(added));
   }
 
   /** Unlike the event of `webhooks`, this one comes once, however many attempts got a 410. */
   @HandlesEvent(subscriptionDisabled, 'activity')
-  onDisabled(@Payload() { uid, at }: SubscriptionLifecycle, @Ctx() context: MessageContext): Promise<void> {
+  onDisabled(
+    @Payload() { uid, at }: SubscriptionLifecycle,
+    @Ctx() context: MessageContext,
+  ): Promise<void> {
     return this.raise(context, { subscriptionUid: uid, type: 'disabled', at });
   }
 

@@ -36,7 +36,10 @@ export class IncidentStore {
 
   /** Whether an incident waits for its notification. */
   async hasWaiting(): Promise<boolean> {
-    return (await this.dataSource.query<unknown[]>(`SELECT FROM incidents WHERE NOT done LIMIT 1`)).length > 0;
+    return (
+      (await this.dataSource.query<unknown[]>(`SELECT FROM incidents WHERE NOT done LIMIT 1`))
+        .length > 0
+    );
   }
 
   /**

@@ -1,10 +1,19 @@
-import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import {
+  Inject,
+  Injectable,
+  Logger,
+  type OnApplicationBootstrap,
+  type OnModuleDestroy,
+} from '@nestjs/common';
 
 import { BackgroundJob } from '../../../../common/background-job.js';
 import { SETTINGS, type Settings } from '../../../../config/settings.js';
 import { toRecord } from '../../../../events/codec/kafka-binding.js';
 import { topicsState, type TopicState } from '../../../../kafka/contracts/catalog.contracts.js';
-import { subscriptionsState, type SubscriptionState } from '../../../../kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '../../../../kafka/contracts/subscriptions.contracts.js';
 import { EVENT_LOG, type EventLog } from '../../../../kafka/log/event-log.js';
 import { InjectStateTable } from '../../../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateTable } from '../../../../kafka/transport/state/state-table.js';
@@ -30,7 +39,8 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
     @Inject(SETTINGS) private readonly settings: Settings,
     @Inject(EVENT_LOG) private readonly log: EventLog,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
-    @InjectStateTable(subscriptionsState) private readonly subscriptions: StateTable<SubscriptionState>,
+    @InjectStateTable(subscriptionsState)
+    private readonly subscriptions: StateTable<SubscriptionState>,
     private readonly incidents: IncidentStore,
   ) {}
 
@@ -59,7 +69,9 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
     // Otherwise a new topic or subscription would look like a deleted one.
     const current = await Promise.all([this.topics.caughtUp(), this.subscriptions.caughtUp()]);
     if (current.includes(false)) throw new TransportUnavailable('The state tables are behind.');
-    const topic = [...this.topics.values()].find(({ name }) => name === this.settings.notificationsTopic);
+    const topic = [...this.topics.values()].find(
+      ({ name }) => name === this.settings.notificationsTopic,
+    );
     if (topic === undefined) return this.advise();
     const records = incidents.flatMap((incident) => {
       const subscription = this.subscriptions.get(incident.subscriptionUid);
@@ -76,6 +88,8 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
     const { notificationsTopic } = this.settings;
     if (this.hasAdvised || notificationsTopic === undefined) return;
     this.hasAdvised = true;
-    this.logger.log(`To get notifications about failing subscriptions, create the topic ${notificationsTopic}.`);
+    this.logger.log(
+      `To get notifications about failing subscriptions, create the topic ${notificationsTopic}.`,
+    );
   }
 }
