@@ -11,7 +11,10 @@ async function cpuSecondsOfFamily(parent) {
   for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
     // The process may have ended since the listing.
     const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ').map(Number);
+    const fields = stat
+      .slice(stat.lastIndexOf(')') + 2)
+      .split(' ')
+      .map(Number);
     if (Number(pid) !== parent && fields[1] !== parent) continue;
     for (const used of fields.slice(11, 15)) ticks += used;
   }

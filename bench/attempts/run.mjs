@@ -72,7 +72,7 @@ class Side {
   /** Publishes one more event. @returns a function that asks whether the log has its attempt */
   async mark() {
     const { platform, name } = this;
-    const { partition, offset } = await platform.call('POST', `/v1/topics/${name}/events`, { n: 0 });
+    const { partition, offset } = await platform.call('POST', `/v1/topics/${name}/events`, {});
     const path = `/v1/subscriptions/${name}-0/attempts?partition=${partition}&offset=${offset}`;
     return async () => (await platform.call('GET', path)).data.length > 0;
   }
@@ -100,7 +100,8 @@ async function compare(sides) {
     off: off.toFixed(1),
     ratio: (on / off).toFixed(3),
   });
-  const used = (part) => after.map((cpu, side) => ((cpu[part] - before[side][part]) * 1e6) / (rounds * deliveries));
+  const used = (part) =>
+    after.map((cpu, side) => ((cpu[part] - before[side][part]) * 1e6) / (rounds * deliveries));
   const rates = sides.map((side) => median(side.rates));
   return [
     row('deliveries/s', rates),
@@ -117,7 +118,9 @@ try {
     platforms.push(await Platform.create({ without: ['KAFKA_BROKERS', 'DATABASE_URL'] }));
   }
   for (const count of positionals.length > 0 ? positionals.map(Number) : [1, 1_000]) {
-    const sides = platforms.map((each, index) => new Side(bench, each, `t${count}-${index}`, count));
+    const sides = platforms.map(
+      (each, index) => new Side(bench, each, `t${count}-${index}`, count),
+    );
     process.stdout.write(`${formatTable(await compare(sides))}\n\n`);
   }
 } finally {

@@ -84,7 +84,7 @@ export function unpackRanges(packed: Uint8Array): readonly AttemptRange[] {
     throw new RangeError('A pack of attempts ends inside a range.');
   };
   const ranges: AttemptRange[] = [];
-  for (let offset = 0, at = 0; position < packed.length; ) {
+  for (let offset = 0, at = 0; position < packed.length;) {
     offset += read();
     const count = read();
     at += read();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   attemptStatuses,
@@ -11,7 +11,12 @@ import { reportBodies } from './report-bodies.js';
 
 const NOW = 1_800_000_000_000;
 const subscription = (uid: string) => ({ uid, topicUid: 'topic', tenant: null });
-const success: AttemptFacts = { topicId: 't', partition: 0, status: 'delivered', trigger: 'schedule' };
+const success: AttemptFacts = {
+  topicId: 't',
+  partition: 0,
+  status: 'delivered',
+  trigger: 'schedule',
+};
 const single = (offset: number, durationMs = 3) => ({ offset, count: 1, at: NOW, durationMs });
 const unpack = (pack: string) => unpackRanges(Buffer.from(pack, 'base64'));
 const spread = (numbers: readonly number[]): number => Math.max(...numbers) - Math.min(...numbers);
@@ -52,8 +57,9 @@ describe('a tally of attempts', () => {
           tally.record(subscription(uid), { ...success, ...facts }, range);
           return eventsOf(uid, { ...success, ...facts }, range);
         });
-        const reported = [...tally.take().attempts].flatMap(({ subscriptionUid, ranges, ...facts }) =>
-          unpack(ranges).flatMap((range) => eventsOf(subscriptionUid, facts, range)),
+        const reported = [...tally.take().attempts].flatMap(
+          ({ subscriptionUid, ranges, ...facts }) =>
+            unpack(ranges).flatMap((range) => eventsOf(subscriptionUid, facts, range)),
         );
         expect(reported.sort()).toEqual(recorded.sort());
         expect([...tally.take().attempts]).toEqual([]);

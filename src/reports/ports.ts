@@ -15,5 +15,7 @@ export interface ReportSource {
   /** How many rows its items will take. A source with many rows is asked less often. */
   readonly rows: number;
   /** Returns its items and forgets them. The reporter reads the lists bit by bit. */
-  take(): { readonly [List in keyof ReportLists]?: Iterable<NonNullable<ReportLists[List]>[number]> };
+  take(): {
+    readonly [List in keyof ReportLists]?: Iterable<NonNullable<ReportLists[List]>[number]>;
+  };
 }

@@ -60,7 +60,7 @@ export class ReportQueue {
 
   private async sendAll(): Promise<void> {
     const { options, closed, waiting } = this;
-    for (let next, failures = 0; (next = waiting[0]); ) {
+    for (let next, failures = 0; (next = waiting[0]);) {
       try {
         await options.send(this.textOf(next));
         if (waiting[0] === next) this.removeOldest();

@@ -19,8 +19,8 @@ import { ReportTopic } from './report-topic.js';
 
 const TICK_MS = 1_000;
 /** A row costs far more than an attempt in it. So many rows wait longer, and collect more. */
-const WAIT_PER_ROW_MS = 5;
-const LONGEST_WAIT_MS = 15_000;
+const WAIT_PER_ROW_MS = 10;
+const LONGEST_WAIT_MS = 30_000;
 const MINUTE_MS = 60_000;
 const QUEUE_LENGTH = 16 * 1024 * 1024;
 const DRAIN_MS = 3_000;

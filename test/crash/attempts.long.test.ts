@@ -23,7 +23,10 @@ describe('the attempt log under kill -9', () => {
   const client = {
     async must(_: 'GET', path: string): Promise<unknown> {
       const headers = { authorization: `Bearer ${millrace.adminKey}` };
-      const answer = await eventually(() => fetch(millrace.url + path, { headers }), ({ status }) => status !== 503);
+      const answer = await eventually(
+        () => fetch(millrace.url + path, { headers }),
+        ({ status }) => status !== 503,
+      );
       return answer.json();
     },
   };
@@ -38,29 +41,40 @@ describe('the attempt log under kill -9', () => {
       labels.set(offset, `${id}${number}`);
     };
     for (let first = 0; first < EVENTS; first += ASKED_AT_ONCE) {
-      await Promise.all(Array.from({ length: ASKED_AT_ONCE }, (_, index) => publish(first + index)));
+      await Promise.all(
+        Array.from({ length: ASKED_AT_ONCE }, (_, index) => publish(first + index)),
+      );
     }
     const webhook = { url: endpoint.receiver.url, maxPerSecond: 150 };
     const filter = { exact: { type: 't0' } };
-    await call(millrace, 'POST', '/v1/subscriptions', { id, topic: id, kind: 'webhook', start: 'earliest', filter, webhook });
+    await call(millrace, 'POST', '/v1/subscriptions', {
+      id,
+      topic: id,
+      kind: 'webhook',
+      start: 'earliest',
+      filter,
+      webhook,
+    });
     return labels;
   }
 
   /** Waits for so many different events. @returns the offset of each success */
   const logged = (id: string, least: number): Promise<readonly number[]> =>
     eventually(
-      async () => (await attemptsOf(client, id, 'limit=500&status=delivered')).map(({ offset }) => offset),
+      async () =>
+        (await attemptsOf(client, id, 'limit=500&status=delivered')).map(({ offset }) => offset),
       (offsets) => new Set(offsets).size >= least,
       120,
     );
 
-  function expectNoneInvented(offsets: readonly number[], labels: ReadonlyMap<number, string>) {
+  /** The logged successes that the receiver has not seen, or not as often. */
+  function invented(offsets: readonly number[], labels: ReadonlyMap<number, string>) {
     const taken = [...endpoint.taken];
-    for (const offset of offsets) {
+    return offsets.filter((offset) => {
       const index = taken.indexOf(labels.get(offset)!);
-      expect(index).not.toBe(-1);
-      taken.splice(index, 1);
-    }
+      if (index >= 0) taken.splice(index, 1);
+      return index < 0;
+    });
   }
 
   it('loses nothing to kills of Kafka and Postgres, or to a drain', async () => {
@@ -72,7 +86,7 @@ describe('the attempt log under kill -9', () => {
     await millrace.kill('broker');
     await millrace.kill('postgres');
     await endpoint.takes(EVENTS / 2);
-    expectNoneInvented(await logged('parts', EVENTS / 2), labels);
+    expect(invented(await logged('parts', EVENTS / 2), labels)).toEqual([]);
   }, 300_000);
 
   it('keeps what it showed, repeats nothing, and goes on after a kill of everything', async () => {
@@ -83,8 +97,12 @@ describe('the attempt log under kill -9', () => {
     const path = '/v1/topics/all/events?type=t0';
     const { offset } = await call<{ offset: number }>(millrace, 'POST', path, 'last1');
     labels.set(offset, 'last1');
-    const offsets = await eventually(() => logged('all', 1), (all) => all.includes(offset), 120);
+    const offsets = await eventually(
+      () => logged('all', 1),
+      (all) => all.includes(offset),
+      120,
+    );
     expect(offsets).toEqual(expect.arrayContaining([...shown]));
-    expectNoneInvented(offsets, labels);
+    expect(invented(offsets, labels)).toEqual([]);
   }, 300_000);
 });

@@ -10,7 +10,7 @@ export async function attemptsOf(
   query = 'limit=500',
 ): Promise<readonly Attempt[]> {
   const attempts: Attempt[] = [];
-  for (let cursor = ''; ; ) {
+  for (let cursor = ''; ;) {
     const path = `/v1/subscriptions/${id}/attempts?${query}${cursor}`;
     const { data, nextCursor } = (await client.must('GET', path)) as Page<Attempt>;
     attempts.push(...data);
@@ -20,7 +20,12 @@ export async function attemptsOf(
 }
 
 /** Waits until a subscription has at least so many attempts. */
-export const waitForAttempts = (client: MillraceClient, id: string, count: number, query?: string) =>
+export const waitForAttempts = (
+  client: MillraceClient,
+  id: string,
+  count: number,
+  query?: string,
+) =>
   eventually(
     () => attemptsOf(client, id, query),
     ({ length }) => length >= count,

@@ -18,7 +18,8 @@ const brief = (attempts: readonly Attempt[]): readonly string[] =>
 export function attemptsStory(millrace: () => MillraceClient): void {
   describe('the attempt log', () => {
     const subscribe = webhooksOf(millrace);
-    const logged = (id: string, count: number, query?: string) => waitForAttempts(millrace(), id, count, query);
+    const logged = (id: string, count: number, query?: string) =>
+      waitForAttempts(millrace(), id, count, query);
 
     async function withSubscription(json: object, use: (id: string) => Promise<void>) {
       const id = uniqueName('logged');
@@ -32,14 +33,25 @@ export function attemptsStory(millrace: () => MillraceClient): void {
 
     async function ofWebhook(topic: string): Promise<void> {
       const hook = await subscribe(topic, { retry: { scheduleSeconds: [0] } });
-      hook.respond((label) => (label === 'b1' ? { status: 500, body: 'no stock' } : { status: 204 }));
+      hook.respond((label) =>
+        label === 'b1' ? { status: 500, body: 'no stock' } : { status: 204 },
+      );
       const [, bad] = await publishLabels(millrace(), topic, 'a1', 'b1');
       await hook.waitForDeadLetters(1);
       hook.respond(() => ({ status: 200 }));
       await hook.operate('dead-letters/redrive');
       const attempts = await logged(hook.id, 4);
-      expect(brief(attempts)).toEqual(['0 #1 delivered 204', '1 #1 delivered 200', '1 #1 failed 500', '1 #2 dead-lettered 500']);
-      const failure = { messageId: bad!.messageId, error: { answer: 'no stock' }, trigger: 'schedule' };
+      expect(brief(attempts)).toEqual([
+        '0 #1 delivered 204',
+        '1 #1 delivered 200',
+        '1 #1 failed 500',
+        '1 #2 dead-lettered 500',
+      ]);
+      const failure = {
+        messageId: bad!.messageId,
+        error: { answer: 'no stock' },
+        trigger: 'schedule',
+      };
       expect(await logged(hook.id, 3, 'partition=0&offset=1')).toMatchObject([
         failure,
         failure,
@@ -63,13 +75,18 @@ export function attemptsStory(millrace: () => MillraceClient): void {
       const body = JSON.stringify({ batchItemFailures: [{ itemIdentifier: 1 }] });
       hook.receiver.respond(() => ({ status: 200, body }));
       await publishLabels(millrace(), topic, 'a1', 'b1', 'c1');
-      expect(brief(await logged(hook.id, 3))).toEqual(['0 #1 delivered 200', '1 #1 failed 200', '2 #1 delivered 200']);
+      expect(brief(await logged(hook.id, 3))).toEqual([
+        '0 #1 delivered 200',
+        '1 #1 failed 200',
+        '2 #1 delivered 200',
+      ]);
     }
 
     const ofQueue = (topic: string) =>
       withSubscription({ topic, kind: 'queue', queue: { backoffSeconds: [0] } }, async (id) => {
         const worker = new QueueWorker(millrace(), id);
-        const answer = async (verb: string, more?: object) => worker.report(verb, await worker.lease(1), more);
+        const answer = async (verb: string, more?: object) =>
+          worker.report(verb, await worker.lease(1), more);
         await publishLabels(millrace(), topic, 'a1');
         await answer('release');
         await answer('nack');
@@ -93,14 +110,18 @@ export function attemptsStory(millrace: () => MillraceClient): void {
       await withSubscription({ topic, kind: 'batch', batch, filter }, async (id) => {
         await publishLabels(millrace(), topic, ...labels('k', 3));
         const file = expect.stringMatching(/^s3:\/\/lake\/./);
-        expect(await logged(id, 2, 'status=delivered')).toMatchObject([0, 2].map((offset) => ({ offset, file })));
+        expect(await logged(id, 2, 'status=delivered')).toMatchObject(
+          [0, 2].map((offset) => ({ offset, file })),
+        );
       }).finally(() => s3.stop());
     }
 
     // Side by side, because each one waits for a report.
     it('shows requests, probes, batches, leases and files', async () => {
       const parts = [ofWebhook, ofProbe, ofBatchedWebhook, ofQueue, ofFile];
-      await Promise.all(parts.map(async (part) => part(await millrace().createTopic({ partitions: 1 }))));
+      await Promise.all(
+        parts.map(async (part) => part(await millrace().createTopic({ partitions: 1 }))),
+      );
     });
   });
 }

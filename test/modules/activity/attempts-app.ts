@@ -3,18 +3,35 @@ import type { DataSource } from 'typeorm';
 
 import { newUid } from '../../../src/common/ids.js';
 import type { Settings } from '../../../src/config/settings.js';
-import type { ActivityReport, AttemptFacts, AttemptGroup } from '../../../src/kafka/contracts/activity.contracts.js';
-import { subscriptionsState, type SubscriptionState } from '../../../src/kafka/contracts/subscriptions.contracts.js';
+import type {
+  ActivityReport,
+  AttemptFacts,
+  AttemptGroup,
+} from '../../../src/kafka/contracts/activity.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '../../../src/kafka/contracts/subscriptions.contracts.js';
 import { packRanges, type AttemptRange } from '../../../src/reports/attempt-ranges.js';
 import { ReportTopic } from '../../../src/reports/report-topic.js';
 import { uniqueName } from '../../support/client.js';
 import { ModuleApp, startModules, type TestBed } from '../../support/module-app.js';
 
 /** The facts of a success. */
-export const success: AttemptFacts = { topicId: 'topic', partition: 0, status: 'delivered', trigger: 'schedule' };
+export const success: AttemptFacts = {
+  topicId: 'topic',
+  partition: 0,
+  status: 'delivered',
+  trigger: 'schedule',
+};
 
 /** An attempt of one event. Later offsets have later times. */
-export const single = (offset: number): AttemptRange => ({ offset, count: 1, at: 1_000 + offset, durationMs: 3 });
+export const single = (offset: number): AttemptRange => ({
+  offset,
+  count: 1,
+  at: 1_000 + offset,
+  durationMs: 3,
+});
 
 /** Attempts in the form of a report. */
 export const groupsOf = (

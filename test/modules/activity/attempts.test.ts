@@ -1,5 +1,5 @@
 /** Long because all tests of the attempt log share one process, which saves its start. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { MetricsRegistry } from '../../../src/common/metrics/metrics-registry.js';
 import { encodePageCursor } from '../../../src/common/paging.js';
@@ -51,7 +51,10 @@ describe('the list of attempts', () => {
       at: fc.constantFrom(1_000, 1_001, 1_002, 20_000, 45_000, 200_000),
       durationMs: fc.constant(1),
     });
-    const group = fc.tuple(fc.constantFrom(...attemptStatuses), fc.array(range, { minLength: 1, maxLength: 4 }));
+    const group = fc.tuple(
+      fc.constantFrom(...attemptStatuses),
+      fc.array(range, { minLength: 1, maxLength: 4 }),
+    );
     const groups = fc.sample(group, { numRuns: 24, seed: 96 });
     await world.send(groups.flatMap(([status, ranges]) => groupsOf(own, ranges, { status })));
     const sent = groups.flatMap(([status, ranges]) =>
@@ -60,13 +63,16 @@ describe('the list of attempts', () => {
       ),
     );
     const all = await waitForAttempts(world.client, own.id, sent.length);
-    expect(all.map(({ at, offset, status }) => `${at} ${offset} ${status}`).sort()).toEqual(sent.sort());
+    expect(all.map(({ at, offset, status }) => `${at} ${offset} ${status}`).sort()).toEqual(
+      sent.sort(),
+    );
     expect(all.map(({ at }) => at)).toEqual(all.map(({ at }) => at).sort());
     const filters: Record<string, (attempt: Attempt) => boolean> = {
       'limit=3': () => true,
       'limit=7&status=failed': ({ status }) => status === 'failed' || status === 'dead-lettered',
       'status=released': ({ status }) => status === 'released',
-      [`limit=9&since=${iso(1_001)}&until=${iso(45_000)}`]: ({ at }) => at >= iso(1_001) && at < iso(45_000),
+      [`limit=9&since=${iso(1_001)}&until=${iso(45_000)}`]: ({ at }) =>
+        at >= iso(1_001) && at < iso(45_000),
       'limit=1&partition=0&offset=4': ({ offset }) => offset === 4,
     };
     for (const [query, selects] of Object.entries(filters)) {
@@ -77,7 +83,9 @@ describe('the list of attempts', () => {
 
   it('is hidden from other tenants', async () => {
     const ask = (tenant: string) =>
-      world.client.as(world.createKey({ tenant }).key).call('GET', `/v1/subscriptions/${own.id}/attempts`);
+      world.client
+        .as(world.createKey({ tenant }).key)
+        .call('GET', `/v1/subscriptions/${own.id}/attempts`);
     expect(await ask('blue')).toMatchObject({ status: 200, body: { data: [] } });
     expect(await ask('red')).toMatchObject({ status: 404 });
   });
@@ -101,9 +109,11 @@ describe('the attempts of an event', () => {
       ...groupsOf(world.subscribe(), [single(7)]),
     ]);
     await waitForAttempts(world.client, own.id, 1);
-    const found = (offset: number) => world.app.get(AttemptLog).ofEvent({ ...success, offset }, [own.uid]);
+    const found = (offset: number) =>
+      world.app.get(AttemptLog).ofEvent({ ...success, offset }, [own.uid]);
     expect((await found(0)).get(own.uid)).toHaveLength(ends.length);
-    for (const offset of ends) expect((await found(offset)).get(own.uid)).toMatchObject([{ offset }]);
+    for (const offset of ends)
+      expect((await found(offset)).get(own.uid)).toMatchObject([{ offset }]);
     expect((await found(7)).size).toBe(0);
   });
 });
@@ -123,7 +133,12 @@ describe('storing reports', () => {
     expect(await completeSince()).toBe(before);
     await world.topic.send('{"attempts":7}');
     await world.send(one(3));
-    for (const fault of [{ topicId: '\0' }, { subscriptionUid: 'x' }, { ranges: 'gA==' }, { ranges: '' }]) {
+    for (const fault of [
+      { topicId: '\0' },
+      { subscriptionUid: 'x' },
+      { ranges: 'gA==' },
+      { ranges: '' },
+    ]) {
       await world.send([{ ...one(4)[0]!, ...fault }]);
     }
     expect(await offsetsUpTo(5)).toEqual([0, 2, 3, 5]);

@@ -104,7 +104,12 @@ async function readAgain(
   return { offsets, gaps };
 }
 
-async function writeAndCommit(owned: OwnedPartition, seal: Seal, local: LocalFile, offsets: FileOffsets): Promise<void> {
+async function writeAndCommit(
+  owned: OwnedPartition,
+  seal: Seal,
+  local: LocalFile,
+  offsets: FileOffsets,
+): Promise<void> {
   const { destination } = owned.services;
   const { folder, from: fromOffset, end } = seal;
   const name = folder.path + seal.name;

@@ -62,7 +62,9 @@ export function newestAttempts(
   selection: Selection,
 ): readonly FoundAttempt[] {
   let found: FoundAttempt[] = [];
-  const newestFirst = packs.toSorted((one, other) => other.lastAt - one.lastAt || other.id - one.id);
+  const newestFirst = packs.toSorted(
+    (one, other) => other.lastAt - one.lastAt || other.id - one.id,
+  );
   for (const pack of newestFirst) {
     const oldest = found[selection.limit - 1];
     if (oldest && compareKeys([pack.lastAt, pack.id, 0], oldest.key) < 0) break;

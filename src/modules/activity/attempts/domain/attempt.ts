@@ -34,7 +34,7 @@ export const MAX_ATTEMPTS_OF_EVENT = 100;
 export abstract class AttemptLog {
   /**
    * The attempts of one event by subscription uid, oldest first. Subscriptions without attempts
-   * have no entry. An attempt arrives after about 1 s; at a wide fan-out, a success takes 15 s.
+   * have no entry. An attempt arrives after about 1 s; at a wide fan-out, a success takes 30 s.
    */
   abstract ofEvent(
     place: EventPlace,

@@ -58,7 +58,14 @@ export class ReportReader implements LoopOwner, OnApplicationBootstrap, OnModule
 
   get next(): ReadFrom {
     const { topicId, offset } = this.position;
-    return { topic: this.topic.name, partition: 0, topicId, offset, maxBytes: SLICE_BYTES, once: true };
+    return {
+      topic: this.topic.name,
+      partition: 0,
+      topicId,
+      offset,
+      maxBytes: SLICE_BYTES,
+      once: true,
+    };
   }
 
   async ready(signal: AbortSignal): Promise<boolean> {

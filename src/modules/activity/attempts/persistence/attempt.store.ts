@@ -77,7 +77,12 @@ export class AttemptStore implements AttemptLog {
     const packs = await this.packsAround(place, subscriptionUids, limit);
     const attempts = new Map<string, readonly Attempt[]>();
     for (const [uid, own] of groupBy(packs, (pack) => pack.subscriptionUid)) {
-      const found = newestAttempts(own, { before: LAST_KEY, since: 0, offset: place.offset, limit });
+      const found = newestAttempts(own, {
+        before: LAST_KEY,
+        since: 0,
+        offset: place.offset,
+        limit,
+      });
       if (found.length > 0) attempts.set(uid, found.map(attemptOf).reverse());
     }
     return attempts;
