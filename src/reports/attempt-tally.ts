@@ -32,7 +32,7 @@ const areSame = (one: AttemptFacts, other: AttemptFacts): boolean =>
 function append(numbers: number[], { offset, count, at, durationMs }: AttemptRange): void {
   const last = numbers.length - 4;
   const isSameAttempt = last >= 0 && numbers[last + 2] === at && numbers[last + 3] === durationMs;
-  if (isSameAttempt && numbers[last]! + numbers[last + 1]! === offset) numbers[last + 1]! += count;
+  if (isSameAttempt && offset === numbers[last]! + numbers[last + 1]!) numbers[last + 1]! += count;
   else numbers.push(offset, count, at, durationMs);
 }
 

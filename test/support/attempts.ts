@@ -14,7 +14,7 @@ export async function attemptsOf(
     const path = `/v1/subscriptions/${id}/attempts?${query}${cursor}`;
     const { data, nextCursor } = (await client.must('GET', path)) as Page<Attempt>;
     attempts.push(...data);
-    if (nextCursor === null) return attempts.reverse();
+    if (nextCursor === null) return attempts.toReversed();
     cursor = `&cursor=${nextCursor}`;
   }
 }

@@ -186,7 +186,7 @@ describe('storing reports', () => {
     await world.log.admin.deleteTopic(world.topic.name);
     await eventually(completeSince, (since) => since > before);
     world.app.get(Reporter).record(own, success, single(1));
-    await waitForAttempts(world.client, own.id, 2);
+    expect(await waitForAttempts(world.client, own.id, 2)).toHaveLength(2);
   });
 });
 

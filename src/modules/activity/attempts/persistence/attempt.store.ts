@@ -83,7 +83,7 @@ export class AttemptStore implements AttemptLog {
         offset: place.offset,
         limit,
       });
-      if (found.length > 0) attempts.set(uid, found.map(attemptOf).reverse());
+      if (found.length > 0) attempts.set(uid, found.map(attemptOf).toReversed());
     }
     return attempts;
   }
