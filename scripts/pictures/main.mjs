@@ -2,6 +2,8 @@
  * `npm run docs:pictures [-- MINUTES]`: starts a temporary Millrace, lets events flow so that the
  * plots have something to show, and saves pictures of the console in docs/pictures/.
  */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '../../examples/github-webhooks/millrace.mjs';
@@ -21,7 +23,11 @@ const picturesOf = ({ partition, offset }) => [
   { name: 'phone', path: '/subscriptions/acme-crm', colorScheme: 'dark', width: 375, height: 760 },
 ];
 
-async function take(browser, { url, key }, { name, path, colorScheme, width = 1200, height = 680 }) {
+async function take(
+  browser,
+  { url, key },
+  { name, path, colorScheme, width = 1200, height = 680 },
+) {
   const page = await browser.newPage({ baseURL: url, viewport: { width, height }, colorScheme });
   const headers = { authorization: `Bearer ${key}`, origin: url };
   await page.request.post('/v1/session', { headers, failOnStatusCode: true });
@@ -46,6 +52,7 @@ async function takeAll(millrace) {
 
 // The scene must never land in somebody's installation.
 for (const name of ['MILLRACE_URL', 'DATABASE_URL', 'KAFKA_BROKERS']) delete process.env[name];
+process.env.MILLRACE_FILES_DIR = await mkdtemp(join(tmpdir(), 'millrace-pictures-'));
 const millrace = await connect();
 try {
   await seed(millrace, await startReceiver());
@@ -53,4 +60,5 @@ try {
   await Promise.all([flow(millrace, done.signal), takeAll(millrace).finally(() => done.abort())]);
 } finally {
   await millrace.stop();
+  await rm(process.env.MILLRACE_FILES_DIR, { recursive: true });
 }

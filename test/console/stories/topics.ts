@@ -2,9 +2,18 @@ import type { Page } from 'playwright-core';
 
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
-import { expectGoodLooks, expectHostileAsText, expectText, githubEvents, HOSTILE, publishAll, type ConsoleStory } from '../support/index.js';
+import {
+  expectGoodLooks,
+  expectHostileAsText,
+  expectText,
+  githubEvents,
+  HOSTILE,
+  publishAll,
+  type ConsoleStory,
+} from '../support/index.js';
 
-const link = (page: Page, name: string) => page.getByRole('main').getByRole('link', { name, exact: true });
+const link = (page: Page, name: string) =>
+  page.getByRole('main').getByRole('link', { name, exact: true });
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 const field = (page: Page, name: string) => page.getByLabel(name, { exact: true });
 const types = (page: Page) => page.locator('tbody a').allTextContents();
@@ -32,11 +41,16 @@ export const topicsStory: ConsoleStory = (world) => {
       const queue = await world.millrace.createQueue(topic);
       await link(page, 'Subscriptions').click();
       await link(page, queue).waitFor();
+      await link(page, 'Activity').click();
+      await page.getByRole('region', { name: 'Activity' }).waitFor();
       await page.reload();
       await expectText(page, '2 partitions');
       await link(page, 'Topics').click();
       await field(page, 'Search by name').pressSequentially(topic.slice(3));
-      await eventually(() => types(page), (names) => names.join() === topic);
+      await eventually(
+        () => types(page),
+        (names) => names.join() === topic,
+      );
       await expectGoodLooks(page, 'topics');
     });
 
@@ -77,7 +91,10 @@ export const topicsStory: ConsoleStory = (world) => {
     });
 
     it('searches by filter, offset and time, and says how far it has looked', async () => {
-      const topic = await topicWith([...githubEvents('issues.opened').slice(0, 2), ...numbered(60)]);
+      const topic = await topicWith([
+        ...githubEvents('issues.opened').slice(0, 2),
+        ...numbered(60),
+      ]);
       const page = await world.open(`/topics/${topic}/search`);
       await expectText(page, 'Not searched yet: 12 older events.');
       await press(page, 'Next page');
@@ -99,6 +116,18 @@ export const topicsStory: ConsoleStory = (world) => {
       await field(page, 'Local time').fill('2020-01-01T00:00');
       await press(page, 'Search');
       await expectText(page, 'Not searched yet: 12 newer events.');
+    });
+
+    it('pages back through large events in several partitions, and shows each once', async () => {
+      const events = numbered(90).map(({ type }) => ({ type, data: 'x'.repeat(90_000) }));
+      const page = await world.open(`/topics/${await topicWith(events, 2)}/search`);
+      const seen: string[] = [];
+      while (seen.length < events.length) {
+        if (seen.length > 0) await press(page, 'Next page');
+        const isNew = ([first]: string[]) => first !== undefined && !seen.includes(first);
+        seen.push(...(await eventually(() => types(page), isNew)));
+      }
+      expect(seen.toSorted()).toEqual(events.map(({ type }) => type).toSorted());
     });
 
     it('checks a test event against its schema, and keeps long numbers', async () => {

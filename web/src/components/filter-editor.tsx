@@ -21,7 +21,7 @@ export function FilterEditor(props: Omit<JsonEditorProps, 'label'> & { label?: s
     <div className="filter-editor">
       <JsonEditor
         label="Filter"
-        rows={Math.min(14, Math.max(2, props.value.split('\n').length))}
+        rows={Math.min(14, Math.max(3, props.value.split('\n').length))}
         hint="Use exact, prefix, suffix, data, all, any and not. An empty filter matches every event."
         {...props}
       />

@@ -14,10 +14,22 @@ const BLANK = { type: '', key: '', tenant: '', payload: '{\n  "test": true\n}' }
 
 function send(topic: string, { payload, ...attributes }: typeof BLANK) {
   const query = Object.fromEntries(Object.entries(attributes).filter(([, value]) => value));
-  return api('POST', '/v1/topics/{topic}/events', { params: { topic }, query, body: readJson(payload).value });
+  return api('POST', '/v1/topics/{topic}/events', {
+    params: { topic },
+    query,
+    body: readJson(payload).value,
+  });
 }
 
-function Stored({ topic, partition, offset }: { topic: string; partition: number; offset: number }) {
+function Stored({
+  topic,
+  partition,
+  offset,
+}: {
+  topic: string;
+  partition: number;
+  offset: number;
+}) {
   const params = { topic, partition: String(partition), offset: String(offset) };
   const link = useSession().can('consume') && (
     <Link to="/topics/$topic/events/$partition/$offset" params={params}>
@@ -39,7 +51,10 @@ export function PublishView() {
   const [draft, setDraft] = useState(BLANK);
   const lookup = useSchema(topic, draft.type || topic);
   const { schema } = lookup;
-  const faults = useMemo(() => (schema ? schemaFaults(schema.schema, draft.payload) : []), [schema, draft.payload]);
+  const faults = useMemo(
+    () => (schema ? schemaFaults(schema.schema, draft.payload) : []),
+    [schema, draft.payload],
+  );
   const publish = useMutation({ mutationFn: () => send(topic, draft) });
   const field = (name: keyof typeof draft) => ({
     value: draft[name],
@@ -47,7 +62,10 @@ export function PublishView() {
   });
   return (
     <div className="columns">
-      <Panel title="Publish a test event" description="This is a real event: every subscription that matches it gets it.">
+      <Panel
+        title="Publish a test event"
+        description="This is a real event: every subscription that matches it gets it."
+      >
         <form
           className="stack"
           onSubmit={(event) => {
@@ -55,10 +73,12 @@ export function PublishView() {
             publish.mutate();
           }}
         >
-          <div className="toolbar">
-            <TextField label="Type" placeholder={topic} list={typesId} {...field('type')} />
+          <TextField label="Type" placeholder={topic} list={typesId} {...field('type')} />
+          <div className="columns">
             <TextField label="Key" placeholder="None" {...field('key')} />
-            {tenant === null && <TextField label="Tenant" placeholder="None" {...field('tenant')} />}
+            {tenant === null && (
+              <TextField label="Tenant" placeholder="None" {...field('tenant')} />
+            )}
           </div>
           <datalist id={typesId}>
             {lookup.types.map((type) => (
@@ -67,12 +87,21 @@ export function PublishView() {
           </datalist>
           <JsonEditor
             label="Payload"
-            rows={14}
+            rows={12}
             hint={schema && 'The payload matches the schema.'}
-            error={draft.payload.trim() === '' ? 'Enter a JSON value.' : faults.length > 0 && faults.map((fault) => <p key={fault}>{fault}</p>)}
+            error={
+              draft.payload.trim() === ''
+                ? 'Enter a JSON value.'
+                : faults.length > 0 && faults.map((fault) => <p key={fault}>{fault}</p>)
+            }
             {...field('payload')}
           />
-          <Button type="submit" variant="primary" busy={publish.isPending} disabled={readJson(draft.payload).value === undefined}>
+          <Button
+            type="submit"
+            variant="primary"
+            busy={publish.isPending}
+            disabled={readJson(draft.payload).value === undefined}
+          >
             {faults.length > 0 ? 'Publish anyway' : 'Publish the event'}
           </Button>
           <Failure error={publish.error} />

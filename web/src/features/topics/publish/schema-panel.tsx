@@ -7,10 +7,12 @@ function Content({ readable, schema, loading, error, types }: Lookup) {
   if (schema) return <JsonView label="JSON Schema" value={schema.schema} />;
   if (error) return <Failure title="Could not load the schema." error={error} />;
   if (loading) return <Loading what="the schema" />;
-  if (!readable) return <Empty title="Your key may not read schemas.">The editor checks only the syntax.</Empty>;
+  if (!readable)
+    return <Empty title="Your key may not read schemas.">The editor checks only the syntax.</Empty>;
   return (
     <Empty title="This type has no schema.">
-      The editor checks only the syntax. {types.length > 0 && 'The field Type suggests the types that have one.'}
+      The editor checks only the syntax.{' '}
+      {types.length > 0 && 'The field Type suggests the types that have one.'}
     </Empty>
   );
 }
@@ -19,7 +21,12 @@ function Content({ readable, schema, loading, error, types }: Lookup) {
 export function SchemaPanel(lookup: Lookup) {
   const { schema } = lookup;
   return (
-    <Panel title="Schema" description={schema && `${schema.type}, version ${schema.version}. ${schema.notice}`}>
+    <Panel
+      title="Schema"
+      description={
+        schema && `Version ${schema.version} for the type ${schema.type}. ${schema.notice}`
+      }
+    >
       <Content {...lookup} />
     </Panel>
   );

@@ -18,7 +18,13 @@ function searchOf({ start, offset, time, partition, key, filter }: ReturnType<ty
 }
 
 /** Chooses where a search starts and what it looks for. */
-export function SearchForm({ search, onSearch }: { search: Search; onSearch: (search: Search) => void }) {
+export function SearchForm({
+  search,
+  onSearch,
+}: {
+  search: Search;
+  onSearch: (search: Search) => void;
+}) {
   const [draft, setDraft] = useState(draftOf(search));
   // Follows the browser's history without a remount, which would drop the focus.
   const [source, setSource] = useState(JSON.stringify(search));
@@ -41,14 +47,31 @@ export function SearchForm({ search, onSearch }: { search: Search; onSearch: (se
     >
       <div className="toolbar">
         <SelectField label="Start at" {...field('start')}>
-          <option value="newest">The newest event</option>
-          <option value="earliest">The oldest event</option>
+          <option value="newest">The newest</option>
+          <option value="earliest">The oldest</option>
           <option value="time">A time</option>
           <option value="offset">An offset</option>
         </SelectField>
-        {draft.start === 'time' && <TextField label="Local time" type="datetime-local" step={1} required {...field('time')} />}
-        {byOffset && <TextField label="Offset" type="number" min={0} required {...field('offset')} />}
-        <TextField label="Partition" type="number" min={0} required={byOffset} placeholder={byOffset ? '' : 'All'} {...field('partition')} />
+        {draft.start === 'time' && (
+          <TextField
+            label="Local time"
+            type="datetime-local"
+            step={1}
+            required
+            {...field('time')}
+          />
+        )}
+        {byOffset && (
+          <TextField label="Offset" type="number" min={0} required {...field('offset')} />
+        )}
+        <TextField
+          label="Partition"
+          type="number"
+          min={0}
+          required={byOffset}
+          placeholder={byOffset ? '' : 'All'}
+          {...field('partition')}
+        />
         <TextField label="Key" placeholder="Any" {...field('key')} />
       </div>
       <FilterEditor {...field('filter')} />

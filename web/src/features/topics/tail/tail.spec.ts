@@ -13,17 +13,20 @@ function page(from: number, to: number, limit = TAIL_ROWS): EventPage {
 }
 
 describe('a tail', () => {
-  it('counts each new event once, and holds the newest ones without a hole', () => {
+  it('counts each new event once, and holds the newest ones in order', () => {
     const steps = fc.array(fc.tuple(fc.nat(120), fc.integer({ min: 1, max: TAIL_ROWS })));
     fc.assert(
       fc.property(fc.nat(500), steps, (start, arrivals) => {
         let tail = advance(undefined, page(0, start));
         let end = start;
-        for (const [count, limit] of arrivals) tail = advance(tail, page(end, (end += count), limit));
+        for (const [count, limit] of arrivals)
+          tail = advance(tail, page(end, (end += count), limit));
         expect(tail.received + tail.skipped).toBe(end - start);
         expect(tail.from).toBe(`offset:0:${end}`);
         expect(tail.rows.length).toBeLessThanOrEqual(TAIL_ROWS);
-        tail.rows.forEach(({ offset }, index) => expect(offset).toBe(end - 1 - index));
+        const offsets = tail.rows.map(({ offset }) => offset);
+        expect(offsets[0] ?? -1).toBe(end - 1);
+        expect(offsets).toEqual([...new Set(offsets)].toSorted((a, b) => b - a));
       }),
     );
   });

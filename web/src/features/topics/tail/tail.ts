@@ -5,7 +5,7 @@ export const TAIL_ROWS = 50;
 
 /** The newest events of a topic, with counts since the tail began. */
 export interface Tail {
-  /** Newest first, and without a hole: a page that skips events replaces them. */
+  /** Newest first. */
   readonly rows: readonly EventRow[];
   /** Where the next page ends its way back. */
   readonly from: string;
@@ -25,7 +25,7 @@ export function advance(tail: Tail | undefined, page: EventPage): Tail {
   const ends = new Map(page.scanned.map(({ partition, toOffset }) => [partition, toOffset]));
   const kept = tail.rows.filter(({ partition, offset }) => offset < (ends.get(partition) ?? 0));
   return {
-    rows: [...rows, ...(remaining > 0 ? [] : kept)].slice(0, TAIL_ROWS),
+    rows: [...rows, ...kept].slice(0, TAIL_ROWS),
     from,
     received: tail.received + rows.length,
     skipped: tail.skipped + remaining + unreadableOf(page),
