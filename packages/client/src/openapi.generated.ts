@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 90b02841204d1bfb954e486b1545c70536234b0775a8c3f46ea815bad5d15887
+ * Source: b6c90c7f3b57c362ddfeb0a0c61077ecd87a1835e53a39ffbdb8d536737ae2a5
  */
 export interface paths {
     "/livez": {
@@ -123,6 +123,34 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/session": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the session
+         * @description Returns the rights and the expiry of the cookie's session, or 204 without one.
+         */
+        get: operations["SessionController_read"];
+        put?: never;
+        /**
+         * Start a session
+         * @description Sets a cookie with which pages of Millrace's own origin, such as the console, have the rights of the key. This request needs the key itself.
+         */
+        post: operations["SessionController_start"];
+        /**
+         * End the session
+         * @description Removes the cookie from the browser. To end copies of it too, revoke the key.
+         */
+        delete: operations["SessionController_end"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/keys": {
         parameters: {
             query?: never;
@@ -163,7 +191,7 @@ export interface paths {
         post?: never;
         /**
          * Revoke a key
-         * @description The key and its read tokens stop working in all processes within a second.
+         * @description The key, its read tokens and its sessions stop working in all processes within a second.
          */
         delete: operations["KeysController_revoke"];
         options?: never;
@@ -316,7 +344,7 @@ export interface paths {
         };
         /**
          * List subscriptions
-         * @description Returns the subscriptions that the key may see, sorted by id.
+         * @description Returns the subscriptions that the key may see, sorted by id. All conditions of the query must hold.
          */
         get: operations["SubscriptionsController_list"];
         put?: never;
@@ -434,7 +462,7 @@ export interface paths {
         put?: never;
         /**
          * Replay or skip events
-         * @description Moves the subscription to a time, to offsets, or to an end of the topic. `dryRun` only returns the places.
+         * @description Moves the subscription to a time, to offsets, or to an end of the topic. `dryRun` only returns the places, and a `confirmation` that moves it to exactly these offsets.
          */
         post: operations["SubscriptionActionsController_seek"];
         delete?: never;
@@ -618,7 +646,7 @@ export interface paths {
         put?: never;
         /**
          * Redrive dead letters
-         * @description Delivers dead letters again with all their attempts: those in `ids`, those that match `filter`, or all.
+         * @description Delivers dead letters again with all their attempts: those in `ids`, those that match `filter`, or all. `dryRun` only counts them, and returns a `confirmation` that redrives the counted ones and no others.
          */
         post: operations["SubscriptionDeadLettersController_redrive"];
         delete?: never;
@@ -825,6 +853,26 @@ export interface paths {
         get: operations["LookController_one"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/try-filter": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Try a filter
+         * @description Applies a filter to the last events of each partition, and returns the result for each event, newest first. It stores nothing.
+         */
+        post: operations["TryFilterController_try"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1059,6 +1107,226 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/subscriptions/{id}/attempts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List attempts
+         * @description Returns the attempts of a webhook, a queue or a batch subscription, newest first: one item per event and attempt. An attempt appears some seconds after its end. A stream has none.
+         */
+        get: operations["AttemptsController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/activity/overview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Show what flows, fails and lags
+         * @description Adds up the last 15 minutes, and lists the subscriptions that need attention, with the reason. It covers only what the key may see.
+         */
+        get: operations["CountersController_overview"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/activity/series": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Get rates, latency and lag per minute
+         * @description Returns up to 12 hours of everything that the key may see, of one topic, or of one subscription. An unknown name has no events.
+         */
+        get: operations["CountersController_series"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/events/{partition}/{offset}/fate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Show an event's fate
+         * @description Lists the topic's subscriptions, matching ones first: why each matches or does not, its attempts, the event's present state, and what comes next.
+         */
+        get: operations["FateController_fate"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/events/{messageId}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Find an event by its message id
+         * @description Searches a time range for all stored copies of an event, recent times first. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
+         */
+        get: operations["FateController_find"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Describe the cluster
+         * @description Returns the brokers with their disks, the quorum of controllers, and the number of partitions in each state. `omissions` names the facts that Kafka did not return.
+         */
+        get: operations["ClusterController_read"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/topics": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List Kafka's topics
+         * @description Returns replication and size of each topic, also of those outside the catalog.
+         */
+        get: operations["ClusterController_topics"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/partitions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List partitions
+         * @description Returns leaders, followers and in-sync replicas. `sort=state` lists the worst first.
+         */
+        get: operations["ClusterController_partitions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/groups": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List consumer groups
+         * @description Returns the groups of Millrace and of other programs, each with its lag.
+         */
+        get: operations["ClusterController_groups"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/groups/{group}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Describe a consumer group
+         * @description Returns its state, its lag and its members. Percent-encode the name.
+         */
+        get: operations["ClusterController_group"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/groups/{group}/partitions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List a consumer group's partitions
+         * @description Returns the member, the committed offset, the end and the lag of each partition.
+         */
+        get: operations["ClusterController_groupPartitions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/transport/{module}/dead-letters": {
         parameters: {
             query?: never;
@@ -1283,6 +1551,23 @@ export interface paths {
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        SessionBody: {
+            /** @default 7200 */
+            expiresInSeconds?: number;
+        };
+        SessionView: {
+            /** @description `admin` for the installation's admin key. */
+            keyId: string;
+            /** @description `admin` includes all others. */
+            scopes: ("publish" | "consume" | "manage" | "admin")[];
+            tenant: string | null;
+            /** @description Topics that the key may read, change and subscribe to; null: all. */
+            topics: string[] | null;
+            /** @description Subscriptions that the key may use; null: all. */
+            subscriptions: string[] | null;
+            /** Format: date-time */
+            expiresAt: string;
+        };
         CreateKeyBody: {
             /**
              * @description Default: generated by the server.
@@ -1937,8 +2222,12 @@ export interface components {
             batch?: components["schemas"]["BatchBody"] | null;
         };
         SeekBody: {
-            /** @description Where to continue. Partitions without an offset stay where they are. */
-            to: ("earliest" | "latest") | {
+            /** @description Change nothing. Return what would happen, and a `confirmation`. */
+            dryRun?: boolean | null;
+            /** @description Carries out a dry run. Send it without other fields. */
+            confirmation?: string;
+            /** @description Where to continue; required without `confirmation`. Partitions without an offset stay where they are. */
+            to?: ("earliest" | "latest") | {
                 /** Format: date-time */
                 time: string;
             } | {
@@ -1946,8 +2235,6 @@ export interface components {
                     [key: string]: number;
                 };
             };
-            /** @description Return the places without moving the subscription. */
-            dryRun?: boolean | null;
         };
         SoughtPartitionView: {
             partition: number;
@@ -1956,8 +2243,15 @@ export interface components {
             /** @description The next offset after it. */
             to: number;
         };
-        SeekPlacesView: {
+        SeekPreviewView: {
             partitions: components["schemas"]["SoughtPartitionView"][];
+            /** @description Send it to the same route to carry out this dry run. */
+            confirmation: string;
+            /**
+             * Format: date-time
+             * @description When the confirmation expires.
+             */
+            expiresAt: string;
         };
         StartedSeekView: {
             /** @enum {string} */
@@ -2069,12 +2363,27 @@ export interface components {
             };
         };
         RedriveBody: {
+            /** @description Change nothing. Return what would happen, and a `confirmation`. */
+            dryRun?: boolean | null;
+            /** @description Carries out a dry run. Send it without other fields. */
+            confirmation?: string;
             /** @description Only these ids. */
             ids?: string[];
             /** @description Redrive only dead letters whose events pass this filter expression. */
             filter?: {
                 [key: string]: unknown;
             };
+        };
+        RedriveCountView: {
+            /** @description Send it to the same route to carry out this dry run. */
+            confirmation: string;
+            /**
+             * Format: date-time
+             * @description When the confirmation expires.
+             */
+            expiresAt: string;
+            /** @description Number of the selected dead letters. */
+            total: number;
         };
         WaitingEventView: {
             type: string;
@@ -2120,6 +2429,8 @@ export interface components {
                     reason: "start" | "full" | "halted" | "breaker" | "filter" | "seek" | "batch";
                 } | null;
             }[];
+            /** @description Partitions without a leader, whose events this list lacks. */
+            offlinePartitions?: number[];
         };
         RetryNowBody: {
             /** @description Retry only events with these message ids. */
@@ -2163,6 +2474,29 @@ export interface components {
             token: string;
             /** Format: date-time */
             expiresAt: string;
+        };
+        TryFilterBody: {
+            /** @description A CloudEvents filter expression. Default: all events match. */
+            filter?: {
+                [key: string]: unknown;
+            } | null;
+            /** @description Only this tenant's events. A tenant's key sets its own. */
+            tenant?: string | null;
+            /** @default 50 */
+            limit?: number;
+        };
+        TriedEventView: {
+            type: string;
+            partition: number;
+            offset: number;
+            subject: string | null;
+            /** Format: date-time */
+            storedAt: string | null;
+            matches: boolean;
+        };
+        FilterTrialView: {
+            /** @description Newest first. */
+            events: components["schemas"]["TriedEventView"][];
         };
         CreateJobBody: {
             topic: string;
@@ -2399,6 +2733,45 @@ export interface components {
             lease: string;
             /** @description The reason, for the list of slices. */
             error?: string;
+        };
+        AttemptView: {
+            /**
+             * Format: date-time
+             * @description When the attempt ended.
+             */
+            at: string;
+            partition: number;
+            offset: number;
+            /**
+             * @description `dead-lettered`: it failed, and the event became a dead letter. `released`: a lease ended without using up a delivery.
+             * @enum {string}
+             */
+            status: "delivered" | "failed" | "dead-lettered" | "released";
+            /**
+             * @description `probe`: it tested a failing receiver. `operation`: a user asked for a redrive, a resend or a retry.
+             * @enum {string}
+             */
+            trigger: "schedule" | "probe" | "operation";
+            /** @description 1 + the attempts that the event had used up before. Null for files. */
+            number: number | null;
+            /** @description Of the request, the lease, or writing the file. Null: unknown. */
+            durationMs: number | null;
+            /** @description The receiver's HTTP status. */
+            responseStatus: number | null;
+            error: components["schemas"]["AttemptFaultView"] | null;
+            /** @description Only failures of webhooks and queues have it. */
+            messageId: string | null;
+            /** @description The URL of the file. */
+            file: string | null;
+        };
+        AttemptPageView: {
+            data: components["schemas"]["AttemptView"][];
+            nextCursor: string | null;
+            /**
+             * Format: date-time
+             * @description Attempts before this time may be missing. Null: the attempt log is switched off.
+             */
+            completeSince: string | null;
         };
         DeadLetterView: {
             id: string;
@@ -2715,6 +3088,130 @@ export interface operations {
             };
         };
     };
+    SessionController_read: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "keyId": "support",
+                     *       "scopes": [
+                     *         "consume",
+                     *         "manage"
+                     *       ],
+                     *       "tenant": "acme",
+                     *       "topics": null,
+                     *       "subscriptions": null,
+                     *       "expiresAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SessionView"];
+                };
+            };
+            /** @description The request has no valid session. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SessionController_start: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "expiresInSeconds": 3600
+                 *     }
+                 */
+                "application/json": components["schemas"]["SessionBody"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "keyId": "support",
+                     *       "scopes": [
+                     *         "consume",
+                     *         "manage"
+                     *       ],
+                     *       "tenant": "acme",
+                     *       "topics": null,
+                     *       "subscriptions": null,
+                     *       "expiresAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SessionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SessionController_end: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     KeysController_list: {
         parameters: {
             query?: {
@@ -2907,6 +3404,8 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
+                /** @description Only topics with this text in their name, in any case. */
+                q?: string;
             };
             header?: never;
             path?: never;
@@ -3590,6 +4089,16 @@ export interface operations {
                 cursor?: string;
                 /** @description Only subscriptions of this topic. */
                 topic?: string;
+                /** @description Only those whose id, topic, tenant or URL contains this text, in any case. */
+                q?: string;
+                /** @description Only those of this kind. */
+                kind?: "stream" | "queue" | "webhook" | "batch" | null;
+                /** @description Only those with this status. */
+                status?: "active" | "paused" | "disabled" | "broken" | null;
+                /** @description Only those with (true) or without (false) a `failingSince`. */
+                failing?: boolean;
+                /** @description Only those of this tenant. */
+                tenant?: string;
             };
             header?: never;
             path?: never;
@@ -3668,7 +4177,10 @@ export interface operations {
     };
     SubscriptionsController_create: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Checks the request and returns its result with 200, but stores nothing. */
+                dryRun?: boolean;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -3705,6 +4217,60 @@ export interface operations {
             };
         };
         responses: {
+            /** @description With `dryRun`. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "mail",
+                     *       "topic": "orders",
+                     *       "kind": "webhook",
+                     *       "filter": {
+                     *         "exact": {
+                     *           "type": "order.created"
+                     *         }
+                     *       },
+                     *       "start": "earliest",
+                     *       "webhook": {
+                     *         "url": "https://mail.example/hooks/orders",
+                     *         "ordering": "key",
+                     *         "timeoutSeconds": 10,
+                     *         "retry": {
+                     *           "scheduleSeconds": [
+                     *             5,
+                     *             60,
+                     *             3600
+                     *           ],
+                     *           "jitter": 0.1
+                     *         },
+                     *         "maxInFlight": null,
+                     *         "maxPerSecond": null,
+                     *         "payload": "standard",
+                     *         "batch": null,
+                     *         "headers": {}
+                     *       },
+                     *       "tenant": null,
+                     *       "startOffsets": {
+                     *         "0": 0
+                     *       },
+                     *       "recordHeaders": [],
+                     *       "queue": null,
+                     *       "batch": null,
+                     *       "status": "active",
+                     *       "reason": null,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "failingSince": null,
+                     *       "lastFailure": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SubscriptionView"];
+                };
+            };
             201: {
                 headers: {
                     [name: string]: unknown;
@@ -3847,7 +4413,10 @@ export interface operations {
     };
     SubscriptionsController_put: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Checks the request and returns its result with 200, but stores nothing. */
+                dryRun?: boolean;
+            };
             header?: never;
             path: {
                 /** @example mail */
@@ -4035,7 +4604,10 @@ export interface operations {
     };
     SubscriptionsController_patch: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Checks the request and returns its result with 200, but stores nothing. */
+                dryRun?: boolean;
+            };
             header?: never;
             path: {
                 /** @example mail */
@@ -4391,10 +4963,12 @@ export interface operations {
                      *           "from": 42,
                      *           "to": 0
                      *         }
-                     *       ]
+                     *       ],
+                     *       "confirmation": "v1.…",
+                     *       "expiresAt": "2026-03-02T09:30:30.000Z"
                      *     }
                      */
-                    "application/json": components["schemas"]["SeekPlacesView"];
+                    "application/json": components["schemas"]["SeekPreviewView"];
                 };
             };
             202: {
@@ -4491,6 +5065,8 @@ export interface operations {
                             /** @description Whether a reader has its lease now. */
                             leased: boolean;
                         }[];
+                        /** @description Partitions without a leader, which `partitions` lacks. Absent if there are none. */
+                        offlinePartitions?: number[];
                     } | {
                         /** @description Messages that wait for a worker. */
                         ready: number;
@@ -4552,6 +5128,8 @@ export interface operations {
                                 answer?: string;
                             };
                         } | null;
+                        /** @description Partitions without a leader, which `partitions` lacks. Absent if there are none. */
+                        offlinePartitions?: number[];
                     } | {
                         partitions: {
                             partition: number;
@@ -4590,6 +5168,8 @@ export interface operations {
                                 answer?: string;
                             };
                         } | null;
+                        /** @description Partitions without a leader, which `partitions` lacks. Absent if there are none. */
+                        offlinePartitions?: number[];
                     };
                 };
             };
@@ -4895,7 +5475,7 @@ export interface operations {
                      *       "data": [
                      *         {
                      *           "id": "7",
-                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "partition": 0,
                      *           "offset": 41,
                      *           "key": "1042",
@@ -4949,7 +5529,7 @@ export interface operations {
                     /**
                      * @example {
                      *       "id": "7",
-                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *       "partition": 0,
                      *       "offset": 41,
                      *       "key": "1042",
@@ -5045,6 +5625,22 @@ export interface operations {
             };
         };
         responses: {
+            /** @description With `dryRun`. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "total": 1,
+                     *       "confirmation": "v1.…",
+                     *       "expiresAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["RedriveCountView"];
+                };
+            };
             202: {
                 headers: {
                     /** @description URL of the operation, relative to the request's URL. */
@@ -5104,7 +5700,7 @@ export interface operations {
                      * @example {
                      *       "data": [
                      *         {
-                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "partition": 0,
                      *           "offset": 41,
                      *           "key": "1042",
@@ -5162,7 +5758,7 @@ export interface operations {
                 /**
                  * @example {
                  *       "messageIds": [
-                 *         "msg_4kQ9vX2mT7bN1cR8sLw3Zp"
+                 *         "msg_4kq5vx2mt7bn6cr3slw3zpa2de"
                  *       ]
                  *     }
                  */
@@ -5304,7 +5900,7 @@ export interface operations {
                     /**
                      * @example {
                      *       "delivered": true,
-                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *       "status": 204,
                      *       "durationMs": 38,
                      *       "error": null
@@ -5397,16 +5993,16 @@ export interface operations {
                 content: {
                     /**
                      * @example id: AQGc…
-                     *     data: {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}}}
+                     *     data: {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}}}
                      */
                     "text/event-stream": string;
-                    /** @example {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"cursor":"AQGc…"} */
+                    /** @example {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"cursor":"AQGc…"} */
                     "application/x-ndjson": string;
                     /**
                      * @example {
                      *       "events": [
                      *         {
-                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "topic": "orders",
                      *           "partition": 0,
                      *           "offset": 41,
@@ -5574,6 +6170,8 @@ export interface operations {
                 from?: string;
                 /** @description Where to stop, exclusive, in the forms of `from`. Without it, a stream follows the topic. */
                 to?: string;
+                /** @description Default: oldest. `newest` reads a page from `to` back to `from`. Repeat it and `from` with each page. */
+                order?: "oldest" | "newest";
                 /** @description Only events with this partitionkey. */
                 key?: string;
                 /** @description A filter expression as JSON. */
@@ -5598,7 +6196,7 @@ export interface operations {
                      * @example {
                      *       "data": [
                      *         {
-                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "topic": "orders",
                      *           "partition": 0,
                      *           "offset": 41,
@@ -5617,7 +6215,15 @@ export interface operations {
                      *           "storedAt": "2026-03-02T09:30:00.000Z"
                      *         }
                      *       ],
-                     *       "nextCursor": null
+                     *       "nextCursor": null,
+                     *       "scanned": [
+                     *         {
+                     *           "partition": 0,
+                     *           "toOffset": 42,
+                     *           "examined": 1,
+                     *           "remaining": 0
+                     *         }
+                     *       ]
                      *     }
                      */
                     "application/json": {
@@ -5645,6 +6251,15 @@ export interface operations {
                             dataText?: string;
                         }[];
                         nextCursor: string | null;
+                        scanned: {
+                            partition: number;
+                            /** @description The end of this request's range, exclusive. */
+                            toOffset: number;
+                            /** @description The offsets that this request has looked at. */
+                            examined: number;
+                            /** @description The offsets that are left for further pages. */
+                            remaining: number;
+                        }[];
                         gaps?: {
                             partition?: number;
                             fromOffset?: number;
@@ -5657,10 +6272,10 @@ export interface operations {
                     };
                     /**
                      * @example id: AQGc…
-                     *     data: {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z"}
+                     *     data: {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z"}
                      */
                     "text/event-stream": string;
-                    /** @example {"messageId":"msg_4kQ9vX2mT7bN1cR8sLw3Zp","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z","cursor":"AQGc…"} */
+                    /** @example {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z","cursor":"AQGc…"} */
                     "application/x-ndjson": string;
                 };
             };
@@ -5755,7 +6370,7 @@ export interface operations {
                     /**
                      * @example {
                      *       "id": "order-1042",
-                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *       "topic": "orders",
                      *       "partition": 0,
                      *       "offset": 41
@@ -6016,7 +6631,7 @@ export interface operations {
                 content: {
                     /**
                      * @example {
-                     *       "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *       "topic": "orders",
                      *       "partition": 0,
                      *       "offset": 41,
@@ -6058,6 +6673,65 @@ export interface operations {
                         /** @description The exact text of a JSON payload that has line breaks. */
                         dataText?: string;
                     };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TryFilterController_try: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "filter": {
+                 *         "prefix": {
+                 *           "type": "order."
+                 *         }
+                 *       },
+                 *       "limit": 20
+                 *     }
+                 */
+                "application/json": components["schemas"]["TryFilterBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "events": [
+                     *         {
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "type": "order.created",
+                     *           "subject": null,
+                     *           "storedAt": "2026-03-02T09:30:00.000Z",
+                     *           "matches": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["FilterTrialView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -6668,7 +7342,7 @@ export interface operations {
                      * @example {
                      *       "events": [
                      *         {
-                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "topic": "orders",
                      *           "partition": 0,
                      *           "offset": 41,
@@ -6906,6 +7580,1319 @@ export interface operations {
             };
         };
     };
+    AttemptsController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description `failed` includes `dead-lettered`. */
+                status?: "delivered" | "failed" | "dead-lettered" | "released" | null;
+                /** @description Only attempts at or after this time. */
+                since?: string;
+                /** @description Only attempts before this time. */
+                until?: string;
+                /** @description With `offset`: one event. */
+                partition?: number;
+                /** @description With `partition`: one event. */
+                offset?: number;
+            };
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "at": "2026-03-02T09:30:00.000Z",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "status": "failed",
+                     *           "trigger": "schedule",
+                     *           "number": 3,
+                     *           "durationMs": 15002,
+                     *           "responseStatus": null,
+                     *           "error": {
+                     *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *             "message": "The receiver did not answer within timeoutSeconds."
+                     *           },
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *           "file": null
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "completeSince": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["AttemptPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    CountersController_overview: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "since": "2026-03-01T12:00:00.000Z",
+                     *       "topics": 1,
+                     *       "subscriptions": 1,
+                     *       "published": 120,
+                     *       "delivered": 95,
+                     *       "failed": 5,
+                     *       "deadLettered": 0,
+                     *       "lag": 20,
+                     *       "deadLetters": 0,
+                     *       "flows": {
+                     *         "total": 1,
+                     *         "data": [
+                     *           {
+                     *             "topic": "orders",
+                     *             "published": 120,
+                     *             "delivered": 95,
+                     *             "failed": 5,
+                     *             "deadLettered": 0
+                     *           }
+                     *         ]
+                     *       },
+                     *       "failing": {
+                     *         "total": 1,
+                     *         "data": [
+                     *           {
+                     *             "id": "billing",
+                     *             "kind": "webhook",
+                     *             "topic": "orders",
+                     *             "status": "active",
+                     *             "failed": 5,
+                     *             "failure": {
+                     *               "since": "2026-03-01T12:00:00.000Z",
+                     *               "message": "The receiver answered 503."
+                     *             },
+                     *             "deadLetters": 0,
+                     *             "lag": 20,
+                     *             "waiting": 5,
+                     *             "lagReason": "failing"
+                     *           }
+                     *         ]
+                     *       },
+                     *       "withDeadLetters": {
+                     *         "total": 0,
+                     *         "data": []
+                     *       },
+                     *       "lagging": {
+                     *         "total": 1,
+                     *         "data": [
+                     *           {
+                     *             "id": "billing",
+                     *             "kind": "webhook",
+                     *             "topic": "orders",
+                     *             "status": "active",
+                     *             "failed": 5,
+                     *             "failure": {
+                     *               "since": "2026-03-01T12:00:00.000Z",
+                     *               "message": "The receiver answered 503."
+                     *             },
+                     *             "deadLetters": 0,
+                     *             "lag": 20,
+                     *             "waiting": 5,
+                     *             "lagReason": "failing"
+                     *           }
+                     *         ]
+                     *       },
+                     *       "unavailable": []
+                     *     }
+                     */
+                    "application/json": {
+                        /**
+                         * Format: date-time
+                         * @description Events and attempts count from this time.
+                         */
+                        since: string;
+                        /** @description Topics that the key sees. */
+                        topics: number;
+                        /** @description Subscriptions that the key sees. */
+                        subscriptions: number;
+                        /** @description Events that were stored. */
+                        published: number;
+                        /** @description Events that were delivered, once for each subscription. */
+                        delivered: number;
+                        /** @description Failed attempts, once for each event. */
+                        failed: number;
+                        /** @description Events that became dead letters. */
+                        deadLettered: number;
+                        /** @description Events of the topic, matching or not, from the floors or cursors to the end. */
+                        lag: number;
+                        /** @description Dead letters that exist now. */
+                        deadLetters: number;
+                        /** @description The busiest topics. */
+                        flows: {
+                            /** @description The length of the whole list. */
+                            total: number;
+                            data: {
+                                topic: string;
+                                /** @description Events that were stored. */
+                                published: number;
+                                /** @description Events that were delivered, once for each subscription. */
+                                delivered: number;
+                                /** @description Failed attempts, once for each event. */
+                                failed: number;
+                                /** @description Events that became dead letters. */
+                                deadLettered: number;
+                            }[];
+                        };
+                        /** @description Failing, disabled and broken subscriptions, then those with failed attempts. */
+                        failing: {
+                            /** @description The length of the whole list. */
+                            total: number;
+                            data: {
+                                id: string;
+                                /** @enum {string} */
+                                kind: "stream" | "queue" | "webhook" | "batch";
+                                topic: string;
+                                /** @enum {string} */
+                                status: "active" | "paused" | "disabled" | "broken";
+                                /** @description Failed attempts, once for each event. */
+                                failed: number;
+                                /** @description Set while its endpoint or destination fails. */
+                                failure: {
+                                    /** Format: date-time */
+                                    since: string;
+                                    message: string;
+                                } | null;
+                                /** @description Events of the topic, matching or not, from the floors or cursors to the end. */
+                                lag: number;
+                                /** @description Dead letters that exist now. */
+                                deadLetters: number;
+                                /** @description Scheduled retries and parked events. */
+                                waiting: number;
+                                /** @enum {string|null} */
+                                lagReason: "paused" | "disabled" | "failing" | "no-reader" | "awaiting-workers" | "collecting" | "catching-up" | "retrying" | "busy" | null;
+                            }[];
+                        };
+                        /** @description The subscriptions with the most dead letters. */
+                        withDeadLetters: {
+                            /** @description The length of the whole list. */
+                            total: number;
+                            data: {
+                                id: string;
+                                /** @enum {string} */
+                                kind: "stream" | "queue" | "webhook" | "batch";
+                                topic: string;
+                                /** @enum {string} */
+                                status: "active" | "paused" | "disabled" | "broken";
+                                /** @description Failed attempts, once for each event. */
+                                failed: number;
+                                /** @description Set while its endpoint or destination fails. */
+                                failure: {
+                                    /** Format: date-time */
+                                    since: string;
+                                    message: string;
+                                } | null;
+                                /** @description Events of the topic, matching or not, from the floors or cursors to the end. */
+                                lag: number;
+                                /** @description Dead letters that exist now. */
+                                deadLetters: number;
+                                /** @description Scheduled retries and parked events. */
+                                waiting: number;
+                                /** @enum {string|null} */
+                                lagReason: "paused" | "disabled" | "failing" | "no-reader" | "awaiting-workers" | "collecting" | "catching-up" | "retrying" | "busy" | null;
+                            }[];
+                        };
+                        /** @description The subscriptions with the most lag and waiting events. */
+                        lagging: {
+                            /** @description The length of the whole list. */
+                            total: number;
+                            data: {
+                                id: string;
+                                /** @enum {string} */
+                                kind: "stream" | "queue" | "webhook" | "batch";
+                                topic: string;
+                                /** @enum {string} */
+                                status: "active" | "paused" | "disabled" | "broken";
+                                /** @description Failed attempts, once for each event. */
+                                failed: number;
+                                /** @description Set while its endpoint or destination fails. */
+                                failure: {
+                                    /** Format: date-time */
+                                    since: string;
+                                    message: string;
+                                } | null;
+                                /** @description Events of the topic, matching or not, from the floors or cursors to the end. */
+                                lag: number;
+                                /** @description Dead letters that exist now. */
+                                deadLetters: number;
+                                /** @description Scheduled retries and parked events. */
+                                waiting: number;
+                                /** @enum {string|null} */
+                                lagReason: "paused" | "disabled" | "failing" | "no-reader" | "awaiting-workers" | "collecting" | "catching-up" | "retrying" | "busy" | null;
+                            }[];
+                        };
+                        /** @description Kinds whose lag, failures and dead letters are missing. `kafka`: the newest events are missing. */
+                        unavailable: ("kafka" | "stream" | "queue" | "webhook" | "batch")[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    CountersController_series: {
+        parameters: {
+            query?: {
+                /** @description Only this topic and its subscriptions. */
+                topic?: string;
+                /** @description Only this subscription. Then `published` is 0. */
+                subscription?: string;
+                /** @description How far to look back, rounded up to whole minutes. */
+                rangeSeconds?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "at": "2026-03-01T12:00:00.000Z",
+                     *           "published": 120,
+                     *           "delivered": 95,
+                     *           "failed": 5,
+                     *           "deadLettered": 0,
+                     *           "p50Seconds": 0.012,
+                     *           "p99Seconds": 0.18,
+                     *           "lag": 20
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        /** @description One point for each minute, oldest first. The last minute is still running. */
+                        data: {
+                            /**
+                             * Format: date-time
+                             * @description The start of the minute.
+                             */
+                            at: string;
+                            /** @description Events that were stored. */
+                            published: number;
+                            /** @description Events that were delivered, once for each subscription. */
+                            delivered: number;
+                            /** @description Failed attempts, once for each event. */
+                            failed: number;
+                            /** @description Events that became dead letters. */
+                            deadLettered: number;
+                            /** @description The median duration of attempts; null: there were none. */
+                            p50Seconds: number | null;
+                            /** @description 99 % of the attempts took at most this long. */
+                            p99Seconds: number | null;
+                            /** @description The lag at the start of the minute; null: unknown. */
+                            lag: number | null;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    FateController_fate: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Only subscriptions with this result. */
+                match?: "matched" | "unknown" | "before-start" | "filtered" | "other-tenant" | null;
+                /** @description Only the subscription with this id. */
+                subscription?: string;
+            };
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+                /** @example 0 */
+                partition: number;
+                /** @example 41 */
+                offset: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "storedAt": "2026-03-02T09:30:00.000Z",
+                     *       "attemptsCompleteSince": "2026-03-02T09:30:00.000Z",
+                     *       "totals": {
+                     *         "subscriptions": 1,
+                     *         "matched": 1,
+                     *         "unknown": 0,
+                     *         "beforeStart": 0,
+                     *         "filtered": 0,
+                     *         "otherTenant": 0
+                     *       },
+                     *       "data": [
+                     *         {
+                     *           "subscription": {
+                     *             "id": "mail",
+                     *             "kind": "webhook",
+                     *             "tenant": null,
+                     *             "status": "active"
+                     *           },
+                     *           "match": {
+                     *             "result": "matched",
+                     *             "startOffset": 0,
+                     *             "filter": {
+                     *               "revision": 1,
+                     *               "isCurrent": true,
+                     *               "clauses": [
+                     *                 {
+                     *                   "field": "type",
+                     *                   "test": "exact",
+                     *                   "negated": false,
+                     *                   "expected": "\"order.created\"",
+                     *                   "found": "\"order.created\""
+                     *                 }
+                     *               ],
+                     *               "moreClauses": 0
+                     *             }
+                     *           },
+                     *           "state": "retrying",
+                     *           "error": {
+                     *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *             "message": "No response came in time."
+                     *           },
+                     *           "next": {
+                     *             "step": "attempt",
+                     *             "at": "2026-03-02T09:30:30.000Z"
+                     *           },
+                     *           "deliveredAt": null,
+                     *           "attempts": [
+                     *             {
+                     *               "at": "2026-03-02T09:30:00.000Z",
+                     *               "partition": 0,
+                     *               "offset": 41,
+                     *               "status": "failed",
+                     *               "trigger": "schedule",
+                     *               "number": 1,
+                     *               "durationMs": 15000,
+                     *               "responseStatus": null,
+                     *               "error": {
+                     *                 "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *                 "message": "No response came in time."
+                     *               },
+                     *               "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *               "file": null
+                     *             }
+                     *           ],
+                     *           "hasEarlierAttempts": false
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": {
+                        /** @description Null: the log has no readable event at this offset. */
+                        messageId: string | null;
+                        /**
+                         * Format: date-time
+                         * @description The time of the Kafka record.
+                         */
+                        storedAt: string | null;
+                        /**
+                         * Format: date-time
+                         * @description Earlier attempts may be missing. Null: the attempt log is switched off.
+                         */
+                        attemptsCompleteSince: string | null;
+                        /** @description All of the topic's subscriptions that the key may see, whatever the query selects. */
+                        totals: {
+                            subscriptions: number;
+                            matched: number;
+                            unknown: number;
+                            beforeStart: number;
+                            filtered: number;
+                            otherTenant: number;
+                        };
+                        data: {
+                            subscription: {
+                                id: string;
+                                /** @enum {string} */
+                                kind: "stream" | "queue" | "webhook" | "batch";
+                                /** @description Null: the operator's. */
+                                tenant: string | null;
+                                /** @enum {string} */
+                                status: "active" | "paused" | "disabled" | "broken";
+                            };
+                            match: {
+                                /** @enum {string} */
+                                result: "matched" | "unknown" | "before-start" | "filtered" | "other-tenant";
+                                /** @description The subscription's start in the partition. */
+                                startOffset: number;
+                                /** @description Null: no filter has judged the event. */
+                                filter: {
+                                    /** @description The revision that applies at the event's offset. */
+                                    revision: number;
+                                    /** @description False: the filter has changed since. */
+                                    isCurrent: boolean;
+                                    /** @description The conditions that decide the result. */
+                                    clauses: {
+                                        /** @description An attribute, or `data` and a path into the payload. */
+                                        field: string;
+                                        /** @enum {string} */
+                                        test: "exact" | "prefix" | "suffix" | "exists";
+                                        /** @description Whether the filter requires the test to fail. */
+                                        negated: boolean;
+                                        /** @description JSON text, cut if it is long. */
+                                        expected: string;
+                                        /** @description Like `expected`. Null: the event lacks the field. Needs the scope `consume`. */
+                                        found?: string | null;
+                                    }[];
+                                    moreClauses: number;
+                                } | null;
+                            };
+                            /**
+                             * @description `passed`: the subscription is past the event, but nothing proves a delivery. `unavailable`: its module has not replied.
+                             * @enum {string}
+                             */
+                            state: "delivered" | "due" | "retrying" | "delayed" | "parked" | "leased" | "dead-letter" | "pending" | "committed" | "written" | "gap" | "passed" | "not-matched" | "unavailable";
+                            /** @description Null: nothing more happens, or that is not known. */
+                            next: {
+                                /** @enum {string} */
+                                step: "attempt" | "lease" | "read" | "file" | "lease-end" | "earlier-event" | "probe" | "resume" | "enable" | "redrive";
+                                /**
+                                 * Format: date-time
+                                 * @description Null: it has no fixed time.
+                                 */
+                                at: string | null;
+                            } | null;
+                            /**
+                             * Format: date-time
+                             * @description The newest success in the attempt log.
+                             */
+                            deliveredAt: string | null;
+                            /** @description The newest 20, oldest first. */
+                            attempts: components["schemas"]["AttemptView"][];
+                            hasEarlierAttempts: boolean;
+                            /** @enum {string} */
+                            heldBy?: "breaker" | "backlog" | "no-reader" | "destination";
+                            /** @description The newest seek or purge went to a later offset. */
+                            beforeSeek?: boolean;
+                            error?: components["schemas"]["AttemptFaultView"];
+                            deadLetterId?: string;
+                            /** @description The earlier event of the same key and partition. */
+                            waitsForOffset?: number;
+                            file?: {
+                                url: string;
+                                /** Format: date-time */
+                                writtenAt: string;
+                            };
+                            /** @enum {string} */
+                            gapReason?: "expired" | "unreadable";
+                        }[];
+                        /** @description Null: this is the last page. */
+                        nextCursor: string | null;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    FateController_find: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Default: all topics that the key may read. */
+                topic?: string;
+                /** @description Default: 24 hours before `to`. */
+                from?: string;
+                /** @description Exclusive. Default: now. */
+                to?: string;
+            };
+            header?: never;
+            path: {
+                /** @example msg_4kq5vx2mt7bn6cr3slw3zpa2de */
+                messageId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "storedAt": "2026-03-02T09:30:00.000Z",
+                     *           "eventId": "order-1042",
+                     *           "source": "/shop",
+                     *           "type": "order.created",
+                     *           "key": null
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "searched": {
+                     *         "from": "2026-03-02T09:30:00.000Z",
+                     *         "to": "2026-03-02T09:30:30.000Z",
+                     *         "backTo": "2026-03-02T09:30:00.000Z",
+                     *         "topics": 1,
+                     *         "skippedTopics": []
+                     *       }
+                     *     }
+                     */
+                    "application/json": {
+                        data: {
+                            type: string;
+                            messageId: string;
+                            topic: string;
+                            partition: number;
+                            offset: number;
+                            /**
+                             * Format: date-time
+                             * @description The time of the Kafka record.
+                             */
+                            storedAt: string | null;
+                            eventId: string;
+                            source: string;
+                            /** @description The event's partitionkey. */
+                            key: string | null;
+                        }[];
+                        /** @description Continues the search, also after an empty page. Null: it is complete. */
+                        nextCursor: string | null;
+                        searched: {
+                            /** Format: date-time */
+                            from: string;
+                            /** Format: date-time */
+                            to: string;
+                            /**
+                             * Format: date-time
+                             * @description All topics were searched from `to` back to this time.
+                             */
+                            backTo: string;
+                            topics: number;
+                            /** @description This request could not read parts of them. */
+                            skippedTopics: string[];
+                        };
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ClusterController_read: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "MkU3OEVBNTcwNTJENDM2Qg",
+                     *       "brokers": [
+                     *         {
+                     *           "id": 1,
+                     *           "state": "up",
+                     *           "address": "kafka-1:9092",
+                     *           "rack": null,
+                     *           "leaders": 4,
+                     *           "replicas": 4,
+                     *           "disks": [
+                     *             {
+                     *               "path": "/data",
+                     *               "isOnline": true,
+                     *               "usedBytes": 4096,
+                     *               "totalBytes": 100000000000,
+                     *               "freeBytes": 60000000000
+                     *             }
+                     *           ]
+                     *         }
+                     *       ],
+                     *       "quorum": {
+                     *         "leader": 1,
+                     *         "epoch": 3,
+                     *         "highWatermark": 812,
+                     *         "nodes": [
+                     *           {
+                     *             "id": 1,
+                     *             "role": "leader",
+                     *             "endOffset": 812,
+                     *             "lag": 0,
+                     *             "isBehind": false,
+                     *             "caughtUpAt": "2026-03-02T09:30:00.000Z"
+                     *           }
+                     *         ]
+                     *       },
+                     *       "topicCount": 1,
+                     *       "partitions": {
+                     *         "healthy": 4,
+                     *         "underReplicated": 0,
+                     *         "belowMinimum": 0,
+                     *         "offline": 0
+                     *       },
+                     *       "warnings": [],
+                     *       "observedAt": "2026-03-02T09:30:00.000Z",
+                     *       "omissions": []
+                     *     }
+                     */
+                    "application/json": {
+                        id: string | null;
+                        brokers: {
+                            id: number;
+                            /**
+                             * @description `unreachable`: Kafka lists it, but it does not respond.
+                             * @enum {string}
+                             */
+                            state: "up" | "unreachable" | "down";
+                            address: string | null;
+                            rack: string | null;
+                            /** @description The number of partitions that it leads. */
+                            leaders: number;
+                            /** @description The number of partitions of which it has a copy. */
+                            replicas: number;
+                            disks: {
+                                path: string;
+                                isOnline: boolean;
+                                /** @description The size of the replicas in this directory. */
+                                usedBytes: number;
+                                /** @description The size of its volume. */
+                                totalBytes: number | null;
+                                /** @description The free space of its volume. */
+                                freeBytes: number | null;
+                            }[] | null;
+                        }[];
+                        quorum: {
+                            leader: number;
+                            /** @description Rises with each election. */
+                            epoch: number;
+                            /** @description A majority has the metadata log up to this offset. */
+                            highWatermark: number;
+                            nodes: {
+                                id: number;
+                                /**
+                                 * @description An observer does not vote.
+                                 * @enum {string}
+                                 */
+                                role: "leader" | "follower" | "observer";
+                                /** @description Null if it has not fetched from this leader. */
+                                endOffset: number | null;
+                                /** @description The records of the metadata log that it lacks. */
+                                lag: number | null;
+                                /** @description Whether it has not caught up with this leader in the last 5 s. */
+                                isBehind: boolean;
+                                /**
+                                 * Format: date-time
+                                 * @description When it last had all records.
+                                 */
+                                caughtUpAt: string | null;
+                            }[];
+                        } | null;
+                        topicCount: number;
+                        /** @description Each partition counts once, in its worst state. */
+                        partitions: {
+                            healthy: number;
+                            underReplicated: number;
+                            belowMinimum: number;
+                            offline: number;
+                        };
+                        /** @description Settings that put acknowledged events at risk. */
+                        warnings: string[];
+                        /**
+                         * Format: date-time
+                         * @description When Millrace asked Kafka.
+                         */
+                        observedAt: string;
+                        /** @description Facts that Kafka did not return. Their fields are null. */
+                        omissions: {
+                            /** @enum {string} */
+                            part: "brokers" | "configs" | "quorum" | "disks" | "groups" | "members" | "lag";
+                            /** @enum {string} */
+                            reason: "unavailable" | "unsupported" | "forbidden";
+                            detail: string;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ClusterController_topics: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                order?: "asc" | "desc" | null;
+                /** @description A part of the name, in any case. */
+                q?: string;
+                /** @description Whose topics to list. */
+                owner?: "catalog" | "millrace" | "kafka" | "other" | null;
+                /** @description Only those in this state. */
+                state?: "offline" | "below-minimum" | "under-replicated" | "healthy" | null;
+                sort?: "name" | "owner" | "state" | "partitionCount" | "replicationFactor" | "minInSyncReplicas" | "sizeBytes" | null;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "name": "orders",
+                     *           "owner": "catalog",
+                     *           "state": "healthy",
+                     *           "partitionCount": 4,
+                     *           "replicationFactor": 3,
+                     *           "minInSyncReplicas": 2,
+                     *           "sizeBytes": 4096
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "total": 1,
+                     *       "observedAt": "2026-03-02T09:30:00.000Z",
+                     *       "omissions": []
+                     *     }
+                     */
+                    "application/json": {
+                        data: {
+                            name: string;
+                            /** @enum {string} */
+                            owner: "catalog" | "millrace" | "kafka" | "other";
+                            /**
+                             * @description The state of its worst partition.
+                             * @enum {string}
+                             */
+                            state: "offline" | "below-minimum" | "under-replicated" | "healthy";
+                            partitionCount: number;
+                            replicationFactor: number;
+                            minInSyncReplicas: number | null;
+                            /** @description The sum of the known sizes of its partitions. */
+                            sizeBytes: number | null;
+                        }[];
+                        nextCursor: string | null;
+                        /** @description The number of rows on all pages. */
+                        total: number;
+                        /**
+                         * Format: date-time
+                         * @description When Millrace asked Kafka.
+                         */
+                        observedAt: string;
+                        /** @description Facts that Kafka did not return. Their fields are null. */
+                        omissions: {
+                            /** @enum {string} */
+                            part: "brokers" | "configs" | "quorum" | "disks" | "groups" | "members" | "lag";
+                            /** @enum {string} */
+                            reason: "unavailable" | "unsupported" | "forbidden";
+                            detail: string;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ClusterController_partitions: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                order?: "asc" | "desc" | null;
+                /** @description A part of the name, in any case. */
+                q?: string;
+                /** @description Whose topics to list. */
+                owner?: "catalog" | "millrace" | "kafka" | "other" | null;
+                /** @description Only those in this state. */
+                state?: "offline" | "below-minimum" | "under-replicated" | "healthy" | null;
+                sort?: "topic" | "state" | "leader" | "inSyncReplicas" | "sizeBytes" | null;
+                /** @description The whole name of a topic. */
+                topic?: string;
+                /** @description A broker with a replica. */
+                broker?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "state": "under-replicated",
+                     *           "leader": 1,
+                     *           "leaderEpoch": 2,
+                     *           "replicas": [
+                     *             3,
+                     *             1,
+                     *             2
+                     *           ],
+                     *           "followers": [
+                     *             3,
+                     *             2
+                     *           ],
+                     *           "inSyncReplicas": [
+                     *             1,
+                     *             2
+                     *           ],
+                     *           "offlineReplicas": [
+                     *             3
+                     *           ],
+                     *           "sizeBytes": 1024
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "total": 1,
+                     *       "observedAt": "2026-03-02T09:30:00.000Z",
+                     *       "omissions": []
+                     *     }
+                     */
+                    "application/json": {
+                        data: {
+                            topic: string;
+                            partition: number;
+                            /** @enum {string} */
+                            state: "offline" | "below-minimum" | "under-replicated" | "healthy";
+                            /** @description Null while the partition is offline. */
+                            leader: number | null;
+                            leaderEpoch: number;
+                            /** @description The brokers that have a copy. The first is the preferred leader. */
+                            replicas: number[];
+                            /** @description The replicas except the leader. */
+                            followers: number[];
+                            inSyncReplicas: number[];
+                            offlineReplicas: number[];
+                            /** @description The size of its largest replica. */
+                            sizeBytes: number | null;
+                        }[];
+                        nextCursor: string | null;
+                        /** @description The number of rows on all pages. */
+                        total: number;
+                        /**
+                         * Format: date-time
+                         * @description When Millrace asked Kafka.
+                         */
+                        observedAt: string;
+                        /** @description Facts that Kafka did not return. Their fields are null. */
+                        omissions: {
+                            /** @enum {string} */
+                            part: "brokers" | "configs" | "quorum" | "disks" | "groups" | "members" | "lag";
+                            /** @enum {string} */
+                            reason: "unavailable" | "unsupported" | "forbidden";
+                            detail: string;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ClusterController_groups: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                order?: "asc" | "desc" | null;
+                /** @description A part of the name, in any case. */
+                q?: string;
+                sort?: "id" | "state" | "memberCount" | "partitionCount" | "lag" | null;
+                /** @description Whose groups to list. */
+                owner?: "millrace" | "other" | null;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "billing",
+                     *           "owner": "other",
+                     *           "type": "classic",
+                     *           "protocol": "consumer",
+                     *           "state": "Stable",
+                     *           "coordinator": 1,
+                     *           "memberCount": 1,
+                     *           "partitionCount": 1,
+                     *           "lag": 2,
+                     *           "isLagComplete": true
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "total": 1,
+                     *       "observedAt": "2026-03-02T09:30:00.000Z",
+                     *       "omissions": []
+                     *     }
+                     */
+                    "application/json": {
+                        data: {
+                            /** @description `classic`, `consumer` (KIP-848), `share` or `streams`. */
+                            type: string;
+                            id: string;
+                            /** @enum {string} */
+                            owner: "millrace" | "other";
+                            /** @description Such as `consumer` or `connect`. Empty if the group only stores offsets. */
+                            protocol: string;
+                            /** @description Kafka's word, such as `Stable`, `Empty` or `PreparingRebalance`. */
+                            state: string;
+                            /** @description The broker that manages the group. */
+                            coordinator: number;
+                            memberCount: number | null;
+                            partitionCount: number;
+                            /** @description The sum of the known lags of its partitions. */
+                            lag: number | null;
+                            /** @description False if commits or the ends of committed partitions are unknown. */
+                            isLagComplete: boolean;
+                        }[];
+                        nextCursor: string | null;
+                        /** @description The number of rows on all pages. */
+                        total: number;
+                        /**
+                         * Format: date-time
+                         * @description When Millrace asked Kafka.
+                         */
+                        observedAt: string;
+                        /** @description Facts that Kafka did not return. Their fields are null. */
+                        omissions: {
+                            /** @enum {string} */
+                            part: "brokers" | "configs" | "quorum" | "disks" | "groups" | "members" | "lag";
+                            /** @enum {string} */
+                            reason: "unavailable" | "unsupported" | "forbidden";
+                            detail: string;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ClusterController_group: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example billing */
+                group: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "billing",
+                     *       "owner": "other",
+                     *       "type": "classic",
+                     *       "protocol": "consumer",
+                     *       "state": "Stable",
+                     *       "coordinator": 1,
+                     *       "memberCount": 1,
+                     *       "partitionCount": 1,
+                     *       "lag": 2,
+                     *       "isLagComplete": true,
+                     *       "members": [
+                     *         {
+                     *           "id": "billing-7f3a",
+                     *           "instanceId": null,
+                     *           "clientId": "billing",
+                     *           "host": "10.0.0.7",
+                     *           "partitionCount": 1
+                     *         }
+                     *       ],
+                     *       "observedAt": "2026-03-02T09:30:00.000Z",
+                     *       "omissions": []
+                     *     }
+                     */
+                    "application/json": {
+                        /** @description `classic`, `consumer` (KIP-848), `share` or `streams`. */
+                        type: string;
+                        id: string;
+                        /** @enum {string} */
+                        owner: "millrace" | "other";
+                        /** @description Such as `consumer` or `connect`. Empty if the group only stores offsets. */
+                        protocol: string;
+                        /** @description Kafka's word, such as `Stable`, `Empty` or `PreparingRebalance`. */
+                        state: string;
+                        /** @description The broker that manages the group. */
+                        coordinator: number;
+                        memberCount: number | null;
+                        partitionCount: number;
+                        /** @description The sum of the known lags of its partitions. */
+                        lag: number | null;
+                        /** @description False if commits or the ends of committed partitions are unknown. */
+                        isLagComplete: boolean;
+                        members: {
+                            id: string;
+                            /** @description The id of a static member. */
+                            instanceId: string | null;
+                            clientId: string;
+                            host: string;
+                            /** @description Null if its assignment is not that of a consumer. */
+                            partitionCount: number | null;
+                        }[] | null;
+                        /**
+                         * Format: date-time
+                         * @description When Millrace asked Kafka.
+                         */
+                        observedAt: string;
+                        /** @description Facts that Kafka did not return. Their fields are null. */
+                        omissions: {
+                            /** @enum {string} */
+                            part: "brokers" | "configs" | "quorum" | "disks" | "groups" | "members" | "lag";
+                            /** @enum {string} */
+                            reason: "unavailable" | "unsupported" | "forbidden";
+                            detail: string;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ClusterController_groupPartitions: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                order?: "asc" | "desc" | null;
+                sort?: "topic" | "member" | "lag" | null;
+            };
+            header?: never;
+            path: {
+                /** @example billing */
+                group: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "topic": "orders",
+                     *           "partition": 0,
+                     *           "member": "billing-7f3a",
+                     *           "committedOffset": 40,
+                     *           "endOffset": 42,
+                     *           "lag": 2
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "total": 1,
+                     *       "observedAt": "2026-03-02T09:30:00.000Z",
+                     *       "omissions": []
+                     *     }
+                     */
+                    "application/json": {
+                        data: {
+                            topic: string;
+                            partition: number;
+                            /** @description The id of the member that reads it. */
+                            member: string | null;
+                            committedOffset: number | null;
+                            /** @description The high watermark. */
+                            endOffset: number | null;
+                            /** @description Null without a commit or a known end. */
+                            lag: number | null;
+                        }[];
+                        nextCursor: string | null;
+                        /** @description The number of rows on all pages. */
+                        total: number;
+                        /**
+                         * Format: date-time
+                         * @description When Millrace asked Kafka.
+                         */
+                        observedAt: string;
+                        /** @description Facts that Kafka did not return. Their fields are null. */
+                        omissions: {
+                            /** @enum {string} */
+                            part: "brokers" | "configs" | "quorum" | "disks" | "groups" | "members" | "lag";
+                            /** @enum {string} */
+                            reason: "unavailable" | "unsupported" | "forbidden";
+                            detail: string;
+                        }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     DeadLettersController_list: {
         parameters: {
             query?: {
@@ -7057,7 +9044,7 @@ export interface operations {
                      *           "receipt": "AZyt…",
                      *           "deliveryCount": 1,
                      *           "leaseExpiresAt": "2026-03-02T09:30:30.000Z",
-                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "topic": "orders",
                      *           "partition": 0,
                      *           "offset": 41,
@@ -7438,7 +9425,7 @@ export interface operations {
                      * @example {
                      *       "messages": [
                      *         {
-                     *           "messageId": "msg_4kQ9vX2mT7bN1cR8sLw3Zp",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "topic": "orders",
                      *           "partition": 0,
                      *           "offset": 41,
