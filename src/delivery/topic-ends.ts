@@ -14,12 +14,20 @@ export async function endsOf(
 ): Promise<OfflinePartitions & { readonly ends: ReadonlyMap<number, number> }> {
   try {
     const ends = await log.admin.offsets(topic, 'highWatermark', needed);
-    // That request has refreshed the count.
-    const all = Array.from({ length: log.partitionCount(topic) ?? 0 }, (_, partition) => partition);
-    const offlinePartitions = all.filter((partition) => !ends.has(partition));
-    return offlinePartitions.length === 0 ? { ends } : { ends, offlinePartitions };
+    return { ends, offlinePartitions: offlineOf(log, topic, ends) };
   } catch (error) {
     if (error instanceof LogTopicGone) return { ends: new Map() };
     throw error;
   }
+}
+
+/** The partitions that `admin.offsets` has left out, if any. That call refreshes their count. */
+export function offlineOf(
+  log: EventLog,
+  topic: string,
+  found: Pick<ReadonlySet<number>, 'has'>,
+): readonly number[] | undefined {
+  const all = Array.from({ length: log.partitionCount(topic) ?? 0 }, (_, partition) => partition);
+  const offline = all.filter((partition) => !found.has(partition));
+  return offline.length === 0 ? undefined : offline;
 }

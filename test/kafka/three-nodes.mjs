@@ -33,7 +33,12 @@ export class ThreeNodes {
     this.#jars = await kafkaJars();
     this.#directory = await mkdtemp(join(tmpdir(), 'millrace-three-nodes-'));
     const ports = await freePorts(3 * IDS.length);
-    const nodes = IDS.map((id) => ({ id, port: ports.pop(), sasl: ports.pop(), controller: ports.pop() }));
+    const nodes = IDS.map((id) => ({
+      id,
+      port: ports.pop(),
+      sasl: ports.pop(),
+      controller: ports.pop(),
+    }));
     this.addresses = nodes.map(({ port }) => `127.0.0.1:${port}`);
     this.saslAddresses = nodes.map(({ sasl }) => `127.0.0.1:${sasl}`);
     const voters = nodes.map(({ id, controller }) => `${id}@127.0.0.1:${controller}`).join();
@@ -50,7 +55,9 @@ export class ThreeNodes {
   }
 
   java(...args) {
-    const child = spawn('java', [...SMALL_JVM, '-cp', `${this.#jars}/*`, ...args], { stdio: 'ignore' });
+    const child = spawn('java', [...SMALL_JVM, '-cp', `${this.#jars}/*`, ...args], {
+      stdio: 'ignore',
+    });
     this.#children.add(child);
     return child.once('exit', () => this.#children.delete(child));
   }
@@ -71,7 +78,14 @@ export class ThreeNodes {
     const defaults = [...DEFAULTS, ...quorum, `node.id=${id}`, `broker.rack=rack-${id}`];
     const directory = join(this.#directory, String(id));
     await writeFile(this.#configOf(id), properties({ directory, defaults, ...ports }));
-    const format = ['kafka.tools.StorageTool', 'format', '-t', CLUSTER_ID, '-c', this.#configOf(id)];
+    const format = [
+      'kafka.tools.StorageTool',
+      'format',
+      '-t',
+      CLUSTER_ID,
+      '-c',
+      this.#configOf(id),
+    ];
     const [code] = await once(this.java(...format), 'exit');
     if (code !== 0) throw new Error(`Formatting the storage of node ${id} ended with ${code}.`);
   }

@@ -12,3 +12,8 @@ export async function untilPasses<T>(check: () => Promise<T>, boundSeconds = 120
     }
   }
 }
+
+/** Waits until an answer has at least the expected fields. */
+export function untilMatches(ask: () => Promise<unknown>, expected: object): Promise<void> {
+  return untilPasses(async () => expect(await ask()).toMatchObject(expected));
+}

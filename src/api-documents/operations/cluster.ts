@@ -7,7 +7,18 @@ const disk = { path: '/data', isOnline: true, usedBytes: 4096, totalBytes: 1e11,
 const broker = { id: 1, state: 'up', address: 'kafka-1:9092', rack: null };
 const node = { id: 1, role: 'leader', endOffset: 812, lag: 0, isBehind: false, caughtUpAt: at };
 const member = { id: 'billing-7f3a', instanceId: null, clientId: 'billing', host: '10.0.0.7' };
-const group = { id: 'billing', owner: 'other', type: 'classic', protocol: 'consumer', state: 'Stable', coordinator: 1, memberCount: 1, partitionCount: 1, lag: 2, isLagComplete: true };
+const group = {
+  id: 'billing',
+  owner: 'other',
+  type: 'classic',
+  protocol: 'consumer',
+  state: 'Stable',
+  coordinator: 1,
+  memberCount: 1,
+  partitionCount: 1,
+  lag: 2,
+  isLagComplete: true,
+};
 
 /** What Kafka is made of. */
 export const cluster: Explanations = {
@@ -28,12 +39,33 @@ export const cluster: Explanations = {
   'GET /v1/cluster/topics': {
     summary: "List Kafka's topics",
     description: 'Returns replication and size of each topic, also of those outside the catalog.',
-    response: listOf({ name: 'orders', owner: 'catalog', state: 'healthy', partitionCount: 4, replicationFactor: 3, minInSyncReplicas: 2, sizeBytes: 4096 }),
+    response: listOf({
+      name: 'orders',
+      owner: 'catalog',
+      state: 'healthy',
+      partitionCount: 4,
+      replicationFactor: 3,
+      minInSyncReplicas: 2,
+      sizeBytes: 4096,
+    }),
   },
   'GET /v1/cluster/partitions': {
     summary: 'List partitions',
-    description: 'Returns leaders, followers and in-sync replicas. `sort=state` lists the worst first.',
-    response: listOf({ topic: 'orders', partition: 0, state: 'under-replicated', leader: 1, leaderEpoch: 2, replicas: [3, 1, 2], followers: [3, 2], inSyncReplicas: [1, 2], offlineReplicas: [3], sizeBytes: 1024 }),
+    description:
+      'Returns leaders, followers and in-sync replicas. `sort=state` lists the worst first.',
+    response: listOf({
+      topic: 'orders',
+      partition: 0,
+      owner: 'catalog',
+      state: 'under-replicated',
+      leader: 1,
+      leaderEpoch: 2,
+      replicas: [3, 1, 2],
+      followers: [3, 2],
+      inSyncReplicas: [1, 2],
+      offlineReplicas: [3],
+      sizeBytes: 1024,
+    }),
   },
   'GET /v1/cluster/groups': {
     summary: 'List consumer groups',
@@ -48,6 +80,13 @@ export const cluster: Explanations = {
   'GET /v1/cluster/groups/{group}/partitions': {
     summary: "List a consumer group's partitions",
     description: 'Returns the member, the committed offset, the end and the lag of each partition.',
-    response: listOf({ topic: 'orders', partition: 0, member: member.id, committedOffset: 40, endOffset: 42, lag: 2 }),
+    response: listOf({
+      topic: 'orders',
+      partition: 0,
+      member: member.id,
+      committedOffset: 40,
+      endOffset: 42,
+      lag: 2,
+    }),
   },
 };

@@ -3,7 +3,15 @@ import type { Consumer } from 'kafkajs';
 import { uniqueName } from '../../support/client.js';
 import { foreignKafka, stuckConsumer } from '../../support/kafka-groups.js';
 import { untilPasses } from '../../support/until-passes.js';
-import { expectGoodLooks, expectHostileAsText, expectText, githubEvents, HOSTILE, publishAll, type ConsoleStory } from '../support/index.js';
+import {
+  expectGoodLooks,
+  expectHostileAsText,
+  expectText,
+  githubEvents,
+  HOSTILE,
+  publishAll,
+  type ConsoleStory,
+} from '../support/index.js';
 
 /** A broker that is busy with other tests can miss a refresh. */
 const BUSY = { allowErrors: /status of 503 .*\/v1\/cluster/ };

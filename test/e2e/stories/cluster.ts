@@ -30,11 +30,15 @@ export function clusterStory(millrace: () => MillraceClient): void {
 
     it('shows its broker, and a topic with its partitions', async () => {
       await expectAt('', { brokers: [{ id: 1, state: 'up' }], warnings: [] });
-      await expectAt(`/topics?q=${topic.toUpperCase()}`, { data: [{ name: topic, owner: 'catalog', partitionCount: 3, minInSyncReplicas: 1 }] });
+      await expectAt(`/topics?q=${topic.toUpperCase()}`, {
+        data: [{ name: topic, owner: 'catalog', partitionCount: 3, minInSyncReplicas: 1 }],
+      });
       const list = `/partitions?topic=${topic}&limit=2`;
       const { nextCursor } = await untilPasses(() => get(list));
       await expectAt(`${list}&cursor=${String(nextCursor)}`, {
-        data: [{ partition: 2, state: 'healthy', leader: 1, followers: [], inSyncReplicas: [1] }], total: 3, nextCursor: null,
+        data: [{ partition: 2, state: 'healthy', leader: 1, followers: [], inSyncReplicas: [1] }],
+        total: 3,
+        nextCursor: null,
       });
       for (const filter of ['broker=2', 'state=offline', 'owner=other'])
         await expectAt(`${list}&${filter}`, { total: 0 });
@@ -54,7 +58,9 @@ export function clusterStory(millrace: () => MillraceClient): void {
     });
 
     it('rejects an unknown group and an unknown column', async () => {
-      await untilPasses(() => expect(get('/groups/nobody')).rejects.toThrow('CLUSTER.GROUP_NOT_FOUND'));
+      await untilPasses(() =>
+        expect(get('/groups/nobody')).rejects.toThrow('CLUSTER.GROUP_NOT_FOUND'),
+      );
       await expect(get('/groups?sort=constructor')).rejects.toThrow(': 400');
     });
 
@@ -76,7 +82,8 @@ export function clusterStory(millrace: () => MillraceClient): void {
       const { installation } = millrace();
       const { origin } = new URL(installation.url('GET', '/v1/cluster'));
       const env = { MILLRACE_URL: origin, MILLRACE_API_KEY: installation.adminKey };
-      const output = async (...args: string[]) => (await startCommand(['cluster', ...args], { env }).ended).stdout;
+      const output = async (...args: string[]) =>
+        (await startCommand(['cluster', ...args], { env }).ended).stdout;
       await untilPasses(async () => {
         expect(await output()).toMatch(/^1 +up +\S+:\d+/m);
         expect(await output('partitions', topic)).toMatch(/ 2 +healthy +1 +- +1 /);

@@ -3,7 +3,7 @@ import { uniqueName } from '../../support/client.js';
 import { startCommand } from '../../support/command-line.js';
 import { createKafkaTopic } from '../../support/create-kafka-topic.js';
 import { foreignKafka } from '../../support/kafka-groups.js';
-import { untilPasses } from '../../support/until-passes.js';
+import { untilMatches, untilPasses } from '../../support/until-passes.js';
 import type { ThreeNodes } from '../three-nodes.mjs';
 
 /** Millrace, a browser and three brokers. Each step repeats: brokers learn of a change one by one. */
@@ -15,24 +15,32 @@ export class Stage {
 
   /** Waits until a route returns at least these fields. */
   readonly expectAt = (path: string, expected: object, client = this.world.millrace) =>
-    untilPasses(async () => expect(await client.must('GET', path)).toMatchObject(expected));
+    untilMatches(() => client.must('GET', path), expected);
 
   /** Waits until a command succeeds and prints a text. */
   readonly expectOutput = (line: string, pattern: RegExp) => {
     const { installation } = this.world.millrace;
-    const env = { MILLRACE_URL: installation.url('GET', ''), MILLRACE_API_KEY: installation.adminKey };
+    const env = {
+      MILLRACE_URL: installation.url('GET', ''),
+      MILLRACE_API_KEY: installation.adminKey,
+    };
     const expected = { code: 0, stdout: expect.stringMatching(pattern) };
-    return untilPasses(async () => expect(await startCommand(line, { env }).ended).toMatchObject(expected));
+    return untilMatches(() => startCommand(line, { env }).ended, expected);
   };
 
   /** Creates a topic with these replicas for each partition, and adds it to the catalog. */
   async createTopic(replicasOfEach: number[][], minInSync = 2): Promise<string> {
     const topic = uniqueName('orders');
     const admin = foreignKafka(this.nodes.addresses).admin();
-    const replicaAssignment = replicasOfEach.map((replicas, partition) => ({ partition, replicas }));
+    const replicaAssignment = replicasOfEach.map((replicas, partition) => ({
+      partition,
+      replicas,
+    }));
     const configEntries = [{ name: 'min.insync.replicas', value: String(minInSync) }];
     await admin.connect();
-    await untilPasses(() => createKafkaTopic(admin, { topic, replicaAssignment, configEntries })).finally(() => admin.disconnect());
+    await untilPasses(() =>
+      createKafkaTopic(admin, { topic, replicaAssignment, configEntries }),
+    ).finally(() => admin.disconnect());
     return untilPasses(() => this.world.millrace.createTopic({}, topic));
   }
 }

@@ -1,4 +1,9 @@
-import { expectGoodLooks, expectText, githubEvents, publishAll } from '../../console/support/index.js';
+import {
+  expectGoodLooks,
+  expectText,
+  githubEvents,
+  publishAll,
+} from '../../console/support/index.js';
 import { foreignKafka, stuckConsumer } from '../../support/kafka-groups.js';
 import { untilPasses } from '../../support/until-passes.js';
 import type { Stage } from './stage.js';
@@ -30,7 +35,11 @@ export function stoppedBrokerStory(stage: Stage): void {
         await untilPasses(() => world.millrace.must('PUT', `/v1/subscriptions/${id}`, { json }));
       }
       const [event] = githubEvents('issues.opened');
-      await publishAll(world.millrace, frail, KEYS.map((key) => ({ ...event, key })));
+      await publishAll(
+        world.millrace,
+        frail,
+        KEYS.map((key) => ({ ...event, key })),
+      );
       const consumer = await stuckConsumer(foreignKafka(nodes.addresses), 'billing', frail, [0, 0]);
       await consumer.disconnect();
       await expectAt('/v1/cluster/groups/billing', { isLagComplete: true });
@@ -42,7 +51,14 @@ export function stoppedBrokerStory(stage: Stage): void {
       await expectText(page, '3 of 3');
       nodes.signal(1, 'SIGSTOP');
       await expectAt(`/v1/cluster/partitions?topic=${safe}`, {
-        data: [{ state: 'under-replicated', followers: [1, expect.any(Number)], inSyncReplicas: expect.arrayContaining([2, 3]), offlineReplicas: [1] }],
+        data: [
+          {
+            state: 'under-replicated',
+            followers: [1, expect.any(Number)],
+            inSyncReplicas: expect.arrayContaining([2, 3]),
+            offlineReplicas: [1],
+          },
+        ],
       });
       await expectAt('/v1/cluster', {
         brokers: [{ state: 'down', leaders: 0, disks: null }, { state: 'up' }, { state: 'up' }],
@@ -61,7 +77,9 @@ export function stoppedBrokerStory(stage: Stage): void {
         data: [{ lag: expect.any(Number) }, { committedOffset: 0, endOffset: null, lag: null }],
         omissions: [{ part: 'lag', reason: 'unavailable' }],
       });
-      await expectAt('/metrics', { text: expect.stringMatching(/partitions\{state="offline"\} [1-9]/) });
+      await expectAt('/metrics', {
+        text: expect.stringMatching(/partitions\{state="offline"\} [1-9]/),
+      });
       await expectAt('/readyz', { status: 'ready' });
       await expectOutput('cluster', /^1 +down .*^1 +follower +(-|[1-9]\d*) +behind/ms);
       await expectOutput('cluster topics --state offline', new RegExp(frail));
@@ -72,15 +90,26 @@ export function stoppedBrokerStory(stage: Stage): void {
 
     it('serves the other partition, and names the one that is missing', async () => {
       const events = `/v1/topics/${frail}/events`;
+      await expectAt(`${events}?order=newest&limit=1`, {
+        data: [{ partition: 0 }],
+        offlinePartitions: [1],
+      });
       await expectAt(`${events}/0/0`, { offset: 0 });
       await expectAt(`${events}/0/0/fate`, {});
       await expectAt(`${events}?partition=0&limit=1`, { data: [{ offset: 0 }] });
-      await expectOutput(`tail ${frail} --partition 0 --from earliest --to latest`, /issues.opened/);
+      await expectOutput(
+        `tail ${frail} --partition 0 --from earliest --to latest`,
+        /issues.opened/,
+      );
       for (const path of ['audit/stats', 'mail/stats', 'mail/waiting'])
         await expectAt(`/v1/subscriptions/${path}`, { offlinePartitions: [1] });
       await expectOutput('subscriptions show audit', /offlinePartitions +\[1\]/);
       for (const path of [events, '/v1/subscriptions/payments/stats'])
-        await untilPasses(() => expect(world.millrace.must('GET', path)).rejects.toThrow(/: 503 .*Partition 1 .* no leader/));
+        await untilPasses(() =>
+          expect(world.millrace.must('GET', path)).rejects.toThrow(
+            /: 503 .*Partition 1 .* no leader/,
+          ),
+        );
     });
 
     it.each([
@@ -89,7 +118,10 @@ export function stoppedBrokerStory(stage: Stage): void {
       ['/cluster/partitions', '1 offline'],
       ['/cluster/groups/billing', 'has no known end'],
       ['/', 'FRAIL'],
+      ['/', '1 broker is down'],
       ['/topics', 'FRAIL'],
+      ['/topics/FRAIL', 'issues.opened'],
+      ['/topics/FRAIL/search', 'has no leader'],
       ['/topics/FRAIL', 'has no leader'],
       ['/topics/FRAIL/events/0/0', 'payments'],
       ['/subscriptions/mail', 'has no leader'],

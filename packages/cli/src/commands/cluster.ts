@@ -43,8 +43,11 @@ export function addCluster(program: Command, session: () => Session): void {
   sorted('groups', 'list the consumer groups', 'such as lag, state or memberCount')
     .option('--owner <owner>', 'millrace or other')
     .action((options) => groups(session(), options));
-  sorted('group <group>', "show a group's members, and its lag per partition", 'topic, member or lag')
-    .action((id, options) => showGroup(session(), id, options));
+  sorted(
+    'group <group>',
+    "show a group's members, and its lag per partition",
+    'topic, member or lag',
+  ).action((id, options) => showGroup(session(), id, options));
 }
 
 /** Returns a function that passes responses on, and reports each of their omissions once. */
@@ -89,7 +92,10 @@ async function show(session: Session) {
 function topics(session: Session, options: object) {
   const report = omissionReporter(session);
   return session.list(
-    async (page) => report(await session.request('GET', '/v1/cluster/topics', { query: { ...options, ...page } })),
+    async (page) =>
+      report(
+        await session.request('GET', '/v1/cluster/topics', { query: { ...options, ...page } }),
+      ),
     (topic) => ({
       name: topic.name,
       owner: topic.owner,
@@ -105,7 +111,10 @@ function topics(session: Session, options: object) {
 function partitions(session: Session, options: object) {
   const report = omissionReporter(session);
   return session.list(
-    async (page) => report(await session.request('GET', '/v1/cluster/partitions', { query: { ...options, ...page } })),
+    async (page) =>
+      report(
+        await session.request('GET', '/v1/cluster/partitions', { query: { ...options, ...page } }),
+      ),
     ({ topic, partition, state, leader, followers, inSyncReplicas, sizeBytes }) => ({
       topic,
       partition,
@@ -130,7 +139,10 @@ const groupRow = (group: ResponseOf<'GET', '/v1/cluster/groups'>['data'][number]
 function groups(session: Session, options: object) {
   const report = omissionReporter(session);
   return session.list(
-    async (page) => report(await session.request('GET', '/v1/cluster/groups', { query: { ...options, ...page } })),
+    async (page) =>
+      report(
+        await session.request('GET', '/v1/cluster/groups', { query: { ...options, ...page } }),
+      ),
     groupRow,
   );
 }

@@ -20,7 +20,11 @@ export class BrokerLine {
   async probe(broker: number): Promise<boolean> {
     try {
       const connection = this.cluster.connection(broker, 'ask');
-      const { apiKeys } = await connection.call(apiVersionsV3.api, [CLIENT_ID, '1'], RESPONSE_TIMEOUT_MS);
+      const { apiKeys } = await connection.call(
+        apiVersionsV3.api,
+        [CLIENT_ID, '1'],
+        RESPONSE_TIMEOUT_MS,
+      );
       this.versions.set(broker, new Map(apiKeys.map((api) => [api.apiKey, api.maxVersion])));
       return true;
     } catch (error) {

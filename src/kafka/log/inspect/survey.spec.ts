@@ -17,7 +17,9 @@ function surveyOf(answers: Record<string, object>): Survey {
 
 const metadata = {
   brokers: [1, 2].map((nodeId) => ({ nodeId, host: '::1', port: nodeId, rack: null })),
-  topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, leaderId: -1, replicaNodes: [3] }] }],
+  topics: [
+    { name: 'orders', partitions: [{ partitionIndex: 0, leaderId: -1, replicaNodes: [3] }] },
+  ],
 } as unknown as Metadata;
 
 const layoutOf = (answers = {}) => readLayout(surveyOf(answers), metadata, async (id) => id === 1);
@@ -25,7 +27,9 @@ const layoutOf = (answers = {}) => readLayout(surveyOf(answers), metadata, async
 describe('a survey', () => {
   it('finds brokers that are down by their replicas, or by their registration', async () => {
     const fenced = { brokerId: 4, host: 'four', port: 4, rack: 'b', isFenced: true };
-    const { brokers, topics } = await layoutOf({ DescribeCluster: { errorCode: 0, brokers: [fenced] } });
+    const { brokers, topics } = await layoutOf({
+      DescribeCluster: { errorCode: 0, brokers: [fenced] },
+    });
     expect(brokers).toMatchObject([
       { id: 1, state: 'up', address: '[::1]:1' },
       { id: 2, state: 'unreachable' },
@@ -40,13 +44,19 @@ describe('a survey', () => {
     ['forbidden', { DescribeQuorum: { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED } }],
     ['unavailable', { DescribeQuorum: { errorCode: ErrorCode.REQUEST_TIMED_OUT } }],
   ])('reports a part that is %s', async (reason, answers) => {
-    expect(await readQuorum(surveyOf(answers), await layoutOf())).toMatchObject({ quorum: null, omissions: [{ part: 'quorum', reason }] });
+    expect(await readQuorum(surveyOf(answers), await layoutOf())).toMatchObject({
+      quorum: null,
+      omissions: [{ part: 'quorum', reason }],
+    });
   });
 
   it('reads only the valid assignments of consumers', async () => {
     const assigned = [{ topic: 'orders', partition: 2 }];
     const group = (groupId: string, protocolType: string, memberAssignment: Buffer) => ({
-      errorCode: 0, groupId, protocolType, members: [{ clientHost: '/10.0.0.7', memberAssignment }],
+      errorCode: 0,
+      groupId,
+      protocolType,
+      members: [{ clientHost: '/10.0.0.7', memberAssignment }],
     });
     const groups = [
       group('valid', 'consumer', encodeAssignment(assigned)),

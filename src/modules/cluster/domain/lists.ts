@@ -11,9 +11,12 @@ export const contains = (name: string, text = ''): boolean =>
   name.toLowerCase().includes(text.toLowerCase());
 
 /** Whether a value passes an optional filter. */
-export const passes = <T>(value: T, wanted?: T): boolean => wanted === undefined || value === wanted;
+export const passes = <T>(value: T, wanted?: T): boolean =>
+  wanted === undefined || value === wanted;
 
-const worstFirst = ({ state }: Pick<Topic, 'state'>) => partitionStates.indexOf(state);
+/** Within a state, the catalog's topics come before the many internal ones. */
+const worstFirst = ({ state, owner }: Pick<Topic, 'state' | 'owner'>) =>
+  `${partitionStates.indexOf(state)} ${owner}`;
 const address = ({ topic, partition }: TopicPartition) => [topic, partition] as const;
 
 /** How topics can be sorted. */

@@ -1,11 +1,25 @@
 import { topicOf, type Topic } from './topics.js';
 import { replicationWarnings } from './warnings.js';
 
-function topic(replicas: number[], inSync: number[], minimum: number | null, owner: Topic['owner'] = 'catalog') {
+function topic(
+  replicas: number[],
+  inSync: number[],
+  minimum: number | null,
+  owner: Topic['owner'] = 'catalog',
+) {
   const partitions = [replicas, inSync].map((inSyncReplicas, partition) => ({
-    topic: 'orders', partition, leader: inSyncReplicas[0] ?? null, leaderEpoch: 0, replicas, inSyncReplicas, offlineReplicas: [],
+    topic: 'orders',
+    partition,
+    leader: inSyncReplicas[0] ?? null,
+    leaderEpoch: 0,
+    replicas,
+    inSyncReplicas,
+    offlineReplicas: [],
   }));
-  return topicOf({ name: 'orders', isInternal: false, minInSyncReplicas: minimum, partitions }, owner);
+  return topicOf(
+    { name: 'orders', isInternal: false, minInSyncReplicas: minimum, partitions },
+    owner,
+  );
 }
 
 describe('a topic of three replicas', () => {
@@ -32,6 +46,8 @@ describe('the warnings about replication', () => {
 
   it('ignore a single broker, foreign topics and unknown settings', () => {
     expect(replicationWarnings(1, weak)).toEqual([]);
-    expect(replicationWarnings(3, [topic([1], [1], 1, 'other'), topic([1, 2], [1], null)])).toEqual([]);
+    expect(replicationWarnings(3, [topic([1], [1], 1, 'other'), topic([1, 2], [1], null)])).toEqual(
+      [],
+    );
   });
 });

@@ -16,6 +16,7 @@ type TopicOwner = (typeof topicOwners)[number];
 /** A partition with its state and size. */
 export interface Partition extends PartitionFacts {
   readonly state: PartitionState;
+  readonly owner: TopicOwner;
   readonly followers: readonly number[];
   readonly sizeBytes: number | null;
 }
@@ -47,6 +48,7 @@ export function topicOf(
   const { name, minInSyncReplicas } = facts;
   const partitions = facts.partitions.map((partition) => ({
     ...partition,
+    owner,
     state: stateOf(partition, minInSyncReplicas),
     followers: partition.replicas.filter((broker) => broker !== partition.leader),
     sizeBytes: bytes?.get(partitionName(partition)) ?? null,

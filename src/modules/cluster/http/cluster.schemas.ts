@@ -92,6 +92,7 @@ export const topicsSchema = pageOf({
 export const partitionsSchema = pageOf({
   topic: text(),
   partition: integer(),
+  owner: choice(topicOwners),
   state: choice(partitionStates),
   leader: orNull(integer('Null while the partition is offline.')),
   leaderEpoch: integer(),

@@ -47,7 +47,8 @@ export class LookQueryParameters extends PageQuery {
 
   @ApiPropertyOptional({
     enum: ORDERS,
-    description: 'Default: oldest. `newest` reads a page from `to` back to `from`. Repeat it and `from` with each page.',
+    description:
+      'Default: oldest. `newest` reads a page from `to` back to `from`. Repeat it and `from` with each page.',
   })
   @IsOptional()
   @IsIn(ORDERS)
@@ -86,16 +87,17 @@ export class LookController {
     const filter = parseFilterText(query.filter);
     const kind = negotiate(accept);
     if (kind === 'sse' || kind === 'ndjson') {
-      if (query.order === 'newest') throw new ParameterInvalid('A stream cannot have the order `newest`. Ask for JSON.');
+      if (query.order === 'newest')
+        throw new ParameterInvalid('A stream cannot have the order `newest`. Ask for JSON.');
       const cursor = lastEventId || query.cursor;
       const reader = await this.openReader.execute(principal, topic, { ...query, filter, cursor });
       return this.responder.respond(reply, kind, reader, topic);
     }
     const page = await this.lookAtEvents.execute(principal, topic, { ...query, filter });
     const data = page.found.map(({ event, place }) => envelopeOf(event, place)).join(',');
-    const cursor = JSON.stringify(page.nextCursor);
-    const scanned = JSON.stringify(page.scanned);
-    const body = `{"data":[${data}],"nextCursor":${cursor},"scanned":${scanned}${gapsMember(page.gaps)}}`;
+    const { nextCursor, scanned, offlinePartitions } = page;
+    const members = JSON.stringify({ nextCursor, scanned, offlinePartitions }).slice(1, -1);
+    const body = `{"data":[${data}],${members}${gapsMember(page.gaps)}}`;
     await reply.type(JSON_BODY).send(body);
   }
 

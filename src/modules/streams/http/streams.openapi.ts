@@ -97,6 +97,11 @@ export const pageOfEvents: ApiResponseOptions = {
           data: { type: 'array', items: storedEvent },
           nextCursor: { ...text, nullable: true },
           scanned: { type: 'array', items: scanned },
+          offlinePartitions: {
+            type: 'array',
+            items: integer,
+            description: 'Partitions without a leader, which the order `newest` leaves out.',
+          },
           gaps: { type: 'array', items: gap },
         },
       },

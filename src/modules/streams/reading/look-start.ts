@@ -38,6 +38,12 @@ function offsetsOf(topic: LookedTopic, cursor: string): Offsets {
   return offsets;
 }
 
+/** A look at the newest events continues without the partitions that have no leader. */
+function neededBy(topic: LookedTopic, { order, partition, cursor }: LookWhere) {
+  if (order !== 'newest' || partition !== undefined) return neededFor(partition);
+  return cursor === undefined ? [] : [...offsetsOf(topic, cursor).keys()];
+}
+
 /** Finds the ranges of a topic that a query must scan. */
 @Injectable()
 export class LookStart {
@@ -66,9 +72,10 @@ export class LookStart {
     where: LookWhere,
     limit: number,
   ): Promise<readonly Stretch[]> {
+    const needed = neededBy(topic, where);
     const [starts, ends] = await Promise.all([
-      this.log.admin.offsets(topic.name, 'earliest', neededFor(where.partition)),
-      this.log.admin.offsets(topic.name, 'latest', neededFor(where.partition)),
+      this.log.admin.offsets(topic.name, 'earliest', needed),
+      this.log.admin.offsets(topic.name, 'latest', needed),
     ]);
     if (where.partition !== undefined && !ends.has(where.partition))
       throw new ParameterInvalid(`The topic has no partition ${where.partition}.`);
@@ -85,9 +92,15 @@ export class LookStart {
 
   private async last(topic: LookedTopic, where: LookWhere, ends: Offsets): Promise<Offsets> {
     let asked = ends;
-    if (where.cursor !== undefined && where.order === 'newest') asked = offsetsOf(topic, where.cursor);
+    if (where.cursor !== undefined && where.order === 'newest')
+      asked = offsetsOf(topic, where.cursor);
     else if (where.to !== undefined)
-      asked = await offsetsAt(this.log, topic.name, parseFrom(where.to, where.partition, 'to'), where.partition);
+      asked = await offsetsAt(
+        this.log,
+        topic.name,
+        parseFrom(where.to, where.partition, 'to'),
+        where.partition,
+      );
     return new Map([...ends].map(([each, end]) => [each, Math.min(end, asked.get(each) ?? 0)]));
   }
 
@@ -97,7 +110,8 @@ export class LookStart {
     limit: number,
     ends: Offsets,
   ): Promise<Offsets> {
-    if (where.cursor !== undefined && where.order !== 'newest') return offsetsOf(topic, where.cursor);
+    if (where.cursor !== undefined && where.order !== 'newest')
+      return offsetsOf(topic, where.cursor);
     return this.beginAt(topic, where, limit, ends);
   }
 

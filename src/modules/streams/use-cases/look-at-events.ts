@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import type { Principal } from '../../../auth/principal.js';
 import { PlaceNames } from '../../../delivery/place-names.js';
+import { offlineOf } from '../../../delivery/topic-ends.js';
 import type { CloudEvent } from '../../../events/cloud-event.js';
 import { compileFilter, type EventPredicate } from '../../../events/filter/compile-filter.js';
 import { applicationHeaders } from '../../../events/record-headers.js';
@@ -72,6 +73,8 @@ export interface LookPage {
   /** Unreadable parts that were skipped. */
   readonly gaps: readonly UnreadablePart[];
   readonly scanned: readonly Scanned[];
+  /** The partitions that were left out because they have no leader, if any. */
+  readonly offlinePartitions?: readonly number[];
   readonly nextCursor: string | null;
 }
 
@@ -99,7 +102,10 @@ export class LookAtEvents {
       const found = await this.scanAll(principal, scans, wanted, query);
       const gaps = scans.flatMap((scan) => scan.gaps);
       const scanned = scans.map((scan, index) => scannedBy(scan, stretches[index]!));
-      return { found, gaps, scanned, nextCursor: nextCursor(topic, scans) };
+      const maySkip = query.order === 'newest' && query.partition === undefined;
+      const read = new Set(stretches.map(({ partition }) => partition));
+      const offlinePartitions = maySkip ? offlineOf(this.log, topicName, read) : undefined;
+      return { found, gaps, scanned, offlinePartitions, nextCursor: nextCursor(topic, scans) };
     } finally {
       await Promise.all(scans.map((scan) => scan.close()));
     }

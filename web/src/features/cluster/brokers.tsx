@@ -14,14 +14,35 @@ const usedOf = ({ disks }: Broker) => disks?.reduce((sum, disk) => sum + disk.us
 const freeOf = ({ disks }: Broker) =>
   disks?.map(({ path, isOnline, freeBytes, totalBytes }) => (
     <div key={path} title={path}>
-      {isOnline ? <>{bytes(freeBytes)} <span className="muted">of {bytes(totalBytes)}</span></> : <Badge tone="bad">disk failed</Badge>}
+      {isOnline ? (
+        <>
+          {bytes(freeBytes)} <span className="muted">of {bytes(totalBytes)}</span>
+        </>
+      ) : (
+        <Badge tone="bad">disk failed</Badge>
+      )}
     </div>
   )) ?? none;
 
 const columns: Column<Broker>[] = [
-  { header: 'Broker', sort: 'id', cell: ({ id }) => <Link to="/cluster/partitions" search={{ broker: String(id) }}>Broker {id}</Link> },
+  {
+    header: 'Broker',
+    sort: 'id',
+    cell: ({ id }) => (
+      <Link to="/cluster/partitions" search={{ broker: String(id) }}>
+        Broker {id}
+      </Link>
+    ),
+  },
   { header: 'State', sort: 'state', cell: ({ state }) => <State state={state} /> },
-  { header: 'Address', cell: ({ address, rack }) => <><span className="mono">{address ?? none}</span> {rack && <Badge>{rack}</Badge>}</> },
+  {
+    header: 'Address',
+    cell: ({ address, rack }) => (
+      <>
+        <span className="mono">{address ?? none}</span> {rack && <Badge>{rack}</Badge>}
+      </>
+    ),
+  },
   { header: 'Leads', sort: 'leaders', numeric: true, cell: ({ leaders }) => count(leaders) },
   { header: 'Copies', sort: 'replicas', numeric: true, cell: ({ replicas }) => count(replicas) },
   { header: 'Stored', sort: 'used', numeric: true, cell: (broker) => bytes(usedOf(broker)) },
@@ -40,7 +61,11 @@ export function Brokers({ brokers, omissions }: Cluster) {
   });
   const { rows, ...changes } = useSteadyRows(sorted, idOf, sort);
   return (
-    <Panel title="Brokers" description="A broker is a server that stores copies of partitions, and leads some of them." actions={<ListChanged {...changes} />}>
+    <Panel
+      title="Brokers"
+      description="A broker is a server that stores copies of partitions, and leads some of them."
+      actions={<ListChanged {...changes} />}
+    >
       <Table label="Brokers" columns={columns} rows={rows} rowKey={idOf} defaultSort="id" />
       <Omissions omissions={omissions.filter(({ part }) => part !== 'quorum')} />
     </Panel>

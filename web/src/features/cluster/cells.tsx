@@ -38,7 +38,9 @@ export function Omissions({ omissions }: Pick<Cluster, 'omissions'>) {
   if (omissions.length === 0) return null;
   return (
     <Notice tone={omissions.some(({ reason }) => reason === 'unavailable') ? 'warn' : 'info'}>
-      {omissions.map(({ detail }) => <div key={detail}>{detail}</div>)}
+      {omissions.map(({ detail }) => (
+        <div key={detail}>{detail}</div>
+      ))}
     </Notice>
   );
 }

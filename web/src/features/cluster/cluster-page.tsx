@@ -11,7 +11,9 @@ export function ClusterPage() {
       {isAdmin ? (
         <>
           <Tabs label="Cluster">
-            <Link to="/cluster" activeOptions={{ exact: true, includeSearch: false }}>Overview</Link>
+            <Link to="/cluster" activeOptions={{ exact: true, includeSearch: false }}>
+              Overview
+            </Link>
             <Link to="/cluster/topics">Topics</Link>
             <Link to="/cluster/partitions">Partitions</Link>
             <Link to="/cluster/groups">Groups</Link>
@@ -19,7 +21,9 @@ export function ClusterPage() {
           <Outlet />
         </>
       ) : (
-        <Notice>Only a key with the scope admin can see the cluster, because all tenants share it.</Notice>
+        <Notice>
+          Only a key with the scope admin can see the cluster, because all tenants share it.
+        </Notice>
       )}
     </>
   );

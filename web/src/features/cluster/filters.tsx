@@ -2,9 +2,19 @@ import { SearchField, SelectField } from '../../components';
 import { useParam } from '../../hooks/use-param';
 
 /** The owners of topics, in plain words. */
-export const OWNERS = { catalog: 'Your catalog', millrace: 'Millrace itself', kafka: 'Kafka itself', other: 'Other programs' };
+export const OWNERS = {
+  catalog: 'Your catalog',
+  millrace: 'Millrace itself',
+  kafka: 'Kafka itself',
+  other: 'Other programs',
+};
 
-const STATES = { offline: 'Offline', 'below-minimum': 'Below minimum', 'under-replicated': 'Under-replicated', healthy: 'Healthy' };
+const STATES = {
+  offline: 'Offline',
+  'below-minimum': 'Below minimum',
+  'under-replicated': 'Under-replicated',
+  healthy: 'Healthy',
+};
 
 /** A choice that writes a search parameter. */
 export function Choice(props: { label: string; param: string; options: Record<string, string> }) {
@@ -12,7 +22,11 @@ export function Choice(props: { label: string; param: string; options: Record<st
   return (
     <SelectField label={props.label} value={value} onChange={setValue}>
       <option value="">All</option>
-      {Object.entries(props.options).map(([name, text]) => <option key={name} value={name}>{text}</option>)}
+      {Object.entries(props.options).map(([name, text]) => (
+        <option key={name} value={name}>
+          {text}
+        </option>
+      ))}
     </SelectField>
   );
 }

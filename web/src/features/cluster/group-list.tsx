@@ -10,11 +10,27 @@ type Group = ResponseOf<'GET', '/v1/cluster/groups'>['data'][number];
 const route = getRouteApi('/app/cluster/groups');
 
 const columns: Column<Group>[] = [
-  { header: 'Group', sort: 'id', cell: ({ id }) => <Link to="/cluster/groups/$group" params={{ group: id }}>{id}</Link> },
-  { header: 'Belongs to', cell: ({ owner }) => <span className="muted nowrap">{OWNERS[owner]}</span> },
+  {
+    header: 'Group',
+    sort: 'id',
+    cell: ({ id }) => (
+      <Link to="/cluster/groups/$group" params={{ group: id }}>
+        {id}
+      </Link>
+    ),
+  },
+  {
+    header: 'Belongs to',
+    cell: ({ owner }) => <span className="muted nowrap">{OWNERS[owner]}</span>,
+  },
   { header: 'State', sort: 'state', cell: ({ state }) => <State state={state} /> },
   { header: 'Members', sort: 'memberCount', numeric: true, cell: (row) => count(row.memberCount) },
-  { header: 'Partitions', sort: 'partitionCount', numeric: true, cell: (row) => count(row.partitionCount) },
+  {
+    header: 'Partitions',
+    sort: 'partitionCount',
+    numeric: true,
+    cell: (row) => count(row.partitionCount),
+  },
   { header: 'Lag', sort: 'lag', numeric: true, cell: lagOf },
 ];
 
@@ -22,10 +38,17 @@ const columns: Column<Group>[] = [
 export function GroupList() {
   const { q, owner } = route.useSearch();
   return (
-    <Panel title="Consumer groups" description="The members of a group share partitions. Its lag is the distance to their ends. A subscription has no group of its own: its page shows its lag.">
+    <Panel
+      title="Consumer groups"
+      description="The members of a group share partitions. Its lag is the distance to their ends. A subscription has no group of its own: its page shows its lag."
+    >
       <div className="toolbar">
         <SearchField label="Group name" />
-        <Choice label="Belongs to" param="owner" options={{ millrace: OWNERS.millrace, other: OWNERS.other }} />
+        <Choice
+          label="Belongs to"
+          param="owner"
+          options={{ millrace: OWNERS.millrace, other: OWNERS.other }}
+        />
       </div>
       <LiveList
         label="Groups"
@@ -34,7 +57,11 @@ export function GroupList() {
         columns={columns}
         rowKey={({ id }) => id}
         defaultSort="-lag"
-        empty={<Empty title="No group matches.">Kafka lists only the groups that Millrace may see.</Empty>}
+        empty={
+          <Empty title="No group matches.">
+            Kafka lists only the groups that Millrace may see.
+          </Empty>
+        }
       />
     </Panel>
   );

@@ -21,9 +21,21 @@ const memberColumns: Column<Member>[] = [
 ];
 
 const positionColumns: Column<Position>[] = [
-  { header: 'Topic', sort: 'topic', cell: ({ topic }) => <Link to="/cluster/partitions" search={{ topic }}>{topic}</Link> },
+  {
+    header: 'Topic',
+    sort: 'topic',
+    cell: ({ topic }) => (
+      <Link to="/cluster/partitions" search={{ topic }}>
+        {topic}
+      </Link>
+    ),
+  },
   { header: 'Partition', numeric: true, cell: ({ partition }) => partition },
-  { header: 'Member', sort: 'member', cell: ({ member }) => <span className="mono">{member ?? none}</span> },
+  {
+    header: 'Member',
+    sort: 'member',
+    cell: ({ member }) => <span className="mono">{member ?? none}</span>,
+  },
   { header: 'Committed', numeric: true, cell: (row) => count(row.committedOffset) },
   { header: 'End', numeric: true, cell: (row) => count(row.endOffset) },
   { header: 'Lag', sort: 'lag', numeric: true, cell: (row) => count(row.lag) },
@@ -31,11 +43,21 @@ const positionColumns: Column<Position>[] = [
 
 function Members({ members, omissions }: Group) {
   const { rows, ...changes } = useSteadyRows(members ?? [], ({ id }) => id);
-  const empty = <Empty title="The group has no members.">Its program is stopped, or only stores its offsets here.</Empty>;
+  const empty = (
+    <Empty title="The group has no members.">
+      Its program is stopped, or only stores its offsets here.
+    </Empty>
+  );
   return (
     <Panel title="Members" actions={members && <ListChanged {...changes} />}>
       {members ? (
-        <Table label="Members" columns={memberColumns} rows={rows} rowKey={({ id }) => id} empty={empty} />
+        <Table
+          label="Members"
+          columns={memberColumns}
+          rows={rows}
+          rowKey={({ id }) => id}
+          empty={empty}
+        />
       ) : (
         <Omissions omissions={omissions.filter(({ part }) => part === 'members')} />
       )}
@@ -45,10 +67,15 @@ function Members({ members, omissions }: Group) {
 
 function Positions({ group }: { group: string }) {
   return (
-    <Panel title="Lag by partition" description="The group resumes at its committed offset. Without a commit, the lag is unknown.">
+    <Panel
+      title="Lag by partition"
+      description="The group resumes at its committed offset. Without a commit, the lag is unknown."
+    >
       <LiveList
         label={`Partitions of ${group}`}
-        load={(request) => api('GET', '/v1/cluster/groups/{group}/partitions', { params: { group }, ...request })}
+        load={(request) =>
+          api('GET', '/v1/cluster/groups/{group}/partitions', { params: { group }, ...request })
+        }
         columns={positionColumns}
         rowKey={({ topic, partition }) => `${topic}/${partition}`}
         defaultSort="-lag"
@@ -66,7 +93,15 @@ export function GroupView() {
       {(group) => (
         <>
           <Panel title={`Group ${id}`}>
-            <Facts facts={{ State: <State state={group.state} />, Lag: lagOf(group), Type: group.type, Protocol: group.protocol || null, Coordinator: `Broker ${group.coordinator}` }} />
+            <Facts
+              facts={{
+                State: <State state={group.state} />,
+                Lag: lagOf(group),
+                Type: group.type,
+                Protocol: group.protocol || null,
+                Coordinator: `Broker ${group.coordinator}`,
+              }}
+            />
           </Panel>
           <Members {...group} />
           <Positions group={id} />

@@ -7,7 +7,11 @@ import { formatCount } from '../../lib/format';
 import { Omissions } from './cells';
 import { REFRESH_MS, type Cluster } from './queries';
 
-type Page<Row> = Pick<Cluster, 'omissions'> & { data: readonly Row[]; nextCursor: string | null; total: number };
+type Page<Row> = Pick<Cluster, 'omissions'> & {
+  data: readonly Row[];
+  nextCursor: string | null;
+  total: number;
+};
 
 interface LiveListProps<Row> {
   /** Names the table and its cached pages. */
@@ -36,7 +40,11 @@ export function LiveList<Row>({ load, filters, ...table }: LiveListProps<Row>) {
     // An old page from the cache would fix an old order.
     gcTime: 0,
   });
-  const { rows, ...changes } = useSteadyRows(page.data?.data ?? [], table.rowKey, JSON.stringify(page.data?.query));
+  const { rows, ...changes } = useSteadyRows(
+    page.data?.data ?? [],
+    table.rowKey,
+    JSON.stringify(page.data?.query),
+  );
   return (
     <>
       <Loaded query={page} what="this list">

@@ -7,34 +7,79 @@ import { clusterQuery, type Cluster } from './queries';
 import { Quorum } from './quorum';
 
 const COUNTS = [
-  { field: 'healthy', state: 'healthy', label: 'Healthy partitions', hint: 'Every copy is in sync.', tone: 'neutral' },
-  { field: 'underReplicated', state: 'under-replicated', label: 'Under-replicated', hint: 'A copy is behind or away.', tone: 'warn' },
-  { field: 'belowMinimum', state: 'below-minimum', label: 'Below minimum', hint: 'Too few copies to publish.', tone: 'bad' },
-  { field: 'offline', state: 'offline', label: 'Offline', hint: 'No leader: no reads or writes.', tone: 'bad' },
+  {
+    field: 'healthy',
+    state: 'healthy',
+    label: 'Healthy partitions',
+    hint: 'with all copies in sync',
+    tone: 'neutral',
+  },
+  {
+    field: 'underReplicated',
+    state: 'under-replicated',
+    label: 'Under-replicated',
+    hint: 'with a copy out of sync',
+    tone: 'warn',
+  },
+  {
+    field: 'belowMinimum',
+    state: 'below-minimum',
+    label: 'Below minimum',
+    hint: 'too few copies to publish',
+    tone: 'bad',
+  },
+  { field: 'offline', state: 'offline', label: 'Offline', hint: 'without a leader', tone: 'bad' },
 ] as const;
 
 function Health({ brokers, partitions, topicCount, warnings, observedAt }: Cluster) {
   const up = brokers.filter(({ state }) => state === 'up').length;
   return (
-    <Panel title="Health" description={<>{plural(topicCount, 'topic')}, as of <Time value={observedAt} /></>}>
+    <Panel
+      title="Health"
+      description={
+        <>
+          {plural(topicCount, 'topic')}, as of <Time value={observedAt} />
+        </>
+      }
+    >
       <Stats>
         <Stat
           label="Brokers up"
           value={`${up} of ${brokers.length}`}
           tone={up < brokers.length ? 'bad' : 'good'}
-          hint={brokers.length === 1 && 'It has the only copy of each event.'}
+          hint={brokers.length === 1 && 'the only copy of your events'}
         />
         {COUNTS.map(({ field, state, tone, ...texts }) =>
           partitions[field] === 0 ? (
             <Stat key={field} value="0" {...texts} />
           ) : (
-            <Stat key={field} tone={tone} value={<Link to="/cluster/partitions" search={{ state }}>{formatCount(partitions[field])}</Link>} {...texts} />
+            <Stat
+              key={field}
+              tone={tone}
+              value={
+                <Link to="/cluster/partitions" search={{ state }}>
+                  {formatCount(partitions[field])}
+                </Link>
+              }
+              {...texts}
+            />
           ),
         )}
       </Stats>
       {warnings.length > 0 && (
-        <Notice tone="warn" action={<Link className="button" to="/cluster/topics" search={{ sort: 'replicationFactor' }}>Show the topics</Link>}>
-          {warnings.map((warning) => <div key={warning}>{warning}</div>)}
+        <Notice
+          tone="warn"
+          action={
+            <Link className="button" to="/cluster/topics" search={{ sort: 'replicationFactor' }}>
+              Show the topics
+            </Link>
+          }
+        >
+          <div className="stack">
+            {warnings.map((warning) => (
+              <div key={warning}>{warning}</div>
+            ))}
+          </div>
         </Notice>
       )}
     </Panel>

@@ -13,9 +13,18 @@ const route = getRouteApi('/app/cluster/partitions');
 function followersOf({ followers, inSyncReplicas, offlineReplicas }: Partition) {
   if (followers.length === 0) return none;
   const badgeOf = (id: number) => {
-    if (offlineReplicas.includes(id)) return <Badge key={id} tone="bad">{id} offline</Badge>;
-    if (inSyncReplicas.includes(id)) return <Badge key={id}>{id}</Badge>;
-    return <Badge key={id} tone="warn">{id} behind</Badge>;
+    if (offlineReplicas.includes(id))
+      return (
+        <Badge key={id} tone="bad">
+          #{id} offline
+        </Badge>
+      );
+    if (inSyncReplicas.includes(id)) return <Badge key={id}>#{id}</Badge>;
+    return (
+      <Badge key={id} tone="warn">
+        #{id} behind
+      </Badge>
+    );
   };
   return <div className="row">{followers.map(badgeOf)}</div>;
 }
@@ -24,9 +33,18 @@ const columns: Column<Partition>[] = [
   { header: 'Topic', sort: 'topic', cell: ({ topic }) => topic },
   { header: 'Partition', numeric: true, cell: ({ partition }) => partition },
   { header: 'State', sort: 'state', cell: ({ state }) => <State state={state} /> },
-  { header: 'Leader', sort: 'leader', cell: ({ leader }) => (leader === null ? 'none' : <Badge tone="info">{leader}</Badge>) },
+  {
+    header: 'Leader',
+    sort: 'leader',
+    cell: ({ leader }) => (leader === null ? 'none' : <Badge tone="info">#{leader}</Badge>),
+  },
   { header: 'Followers', cell: followersOf },
-  { header: 'In sync', sort: 'inSyncReplicas', numeric: true, cell: (row) => `${row.inSyncReplicas.length} of ${row.replicas.length}` },
+  {
+    header: 'In sync',
+    sort: 'inSyncReplicas',
+    numeric: true,
+    cell: (row) => `${row.inSyncReplicas.length} of ${row.replicas.length}`,
+  },
   { header: 'Size', sort: 'sizeBytes', numeric: true, cell: ({ sizeBytes }) => bytes(sizeBytes) },
 ];
 
@@ -36,11 +54,15 @@ export function PartitionList() {
   const setParams = useSetParams();
   const showAll = () => setParams({ topic: undefined, broker: undefined });
   return (
-    <Panel title="Partitions" description="One broker leads a partition and takes its events. Followers copy them, and one that is in sync can take over.">
+    <Panel
+      title="Partitions"
+      description="One broker leads a partition and takes its events. Followers copy them, and one that is in sync can take over."
+    >
       <TopicFilters />
       {(topic || broker) && (
         <Notice action={<Button onClick={showAll}>Show all</Button>}>
-          Only partitions{topic && ` of ${topic}`}{broker && ` with a copy on broker ${broker}`}.
+          Only partitions{topic && ` of ${topic}`}
+          {broker && ` with a copy on broker ${broker}`}.
         </Notice>
       )}
       <LiveList

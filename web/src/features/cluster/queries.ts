@@ -18,6 +18,7 @@ export const clusterQuery = queryOptions({
 export const groupQuery = (group: string) =>
   queryOptions({
     queryKey: ['cluster', 'group', group],
-    queryFn: ({ signal }) => api('GET', '/v1/cluster/groups/{group}', { params: { group }, signal }),
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/cluster/groups/{group}', { params: { group }, signal }),
     refetchInterval: REFRESH_MS,
   });

@@ -12,7 +12,10 @@ const keyOf = ({ id, role }: QuorumNode) => `${id} ${role === 'observer'}`;
 
 const columns: Column<QuorumNode>[] = [
   { header: 'Node', sort: 'id', cell: ({ id }) => <strong>{id}</strong> },
-  { header: 'Role', cell: ({ role }) => <Badge tone={role === 'leader' ? 'info' : 'neutral'}>{role}</Badge> },
+  {
+    header: 'Role',
+    cell: ({ role }) => <Badge tone={role === 'leader' ? 'info' : 'neutral'}>{role}</Badge>,
+  },
   { header: 'State', cell: ({ isBehind }) => <State state={isBehind ? 'behind' : 'current'} /> },
   { header: 'Last caught up', cell: ({ caughtUpAt }) => <Time value={caughtUpAt} /> },
   { header: 'Records behind', sort: 'lag', numeric: true, cell: ({ lag }) => count(lag) },
@@ -32,7 +35,16 @@ export function Quorum({ quorum, omissions }: Cluster) {
       description="The controllers choose the leader of each partition. More than half of them must be running. Observers do not vote."
       actions={quorum && <ListChanged {...changes} />}
     >
-      {quorum && <Table label="Quorum" columns={columns} rows={rows} rowKey={keyOf} sortParam="quorumSort" defaultSort="id" />}
+      {quorum && (
+        <Table
+          label="Quorum"
+          columns={columns}
+          rows={rows}
+          rowKey={keyOf}
+          sortParam="quorumSort"
+          defaultSort="id"
+        />
+      )}
       <Omissions omissions={omissions.filter(({ part }) => part === 'quorum')} />
     </Panel>
   );

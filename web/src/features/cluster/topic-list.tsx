@@ -10,15 +10,44 @@ type Topic = ResponseOf<'GET', '/v1/cluster/topics'>['data'][number];
 const route = getRouteApi('/app/cluster/topics');
 
 const ownerOf = ({ owner, name }: Topic) =>
-  owner === 'catalog' ? <Link to="/topics/$topic" params={{ topic: name }}>{OWNERS.catalog}</Link> : <span className="muted nowrap">{OWNERS[owner]}</span>;
+  owner === 'catalog' ? (
+    <Link to="/topics/$topic" params={{ topic: name }}>
+      {OWNERS.catalog}
+    </Link>
+  ) : (
+    <span className="muted nowrap">{OWNERS[owner]}</span>
+  );
 
 const columns: Column<Topic>[] = [
-  { header: 'Topic', sort: 'name', cell: ({ name }) => <Link to="/cluster/partitions" search={{ topic: name }}>{name}</Link> },
+  {
+    header: 'Topic',
+    sort: 'name',
+    cell: ({ name }) => (
+      <Link to="/cluster/partitions" search={{ topic: name }}>
+        {name}
+      </Link>
+    ),
+  },
   { header: 'Belongs to', sort: 'owner', cell: ownerOf },
   { header: 'State', sort: 'state', cell: ({ state }) => <State state={state} /> },
-  { header: 'Partitions', sort: 'partitionCount', numeric: true, cell: (row) => count(row.partitionCount) },
-  { header: 'Copies', sort: 'replicationFactor', numeric: true, cell: (row) => row.replicationFactor },
-  { header: 'Minimum in sync', sort: 'minInSyncReplicas', numeric: true, cell: (row) => count(row.minInSyncReplicas) },
+  {
+    header: 'Partitions',
+    sort: 'partitionCount',
+    numeric: true,
+    cell: (row) => count(row.partitionCount),
+  },
+  {
+    header: 'Copies',
+    sort: 'replicationFactor',
+    numeric: true,
+    cell: (row) => row.replicationFactor,
+  },
+  {
+    header: 'Minimum in sync',
+    sort: 'minInSyncReplicas',
+    numeric: true,
+    cell: (row) => count(row.minInSyncReplicas),
+  },
   { header: 'Size', sort: 'sizeBytes', numeric: true, cell: (row) => bytes(row.sizeBytes) },
 ];
 
@@ -26,7 +55,10 @@ const columns: Column<Topic>[] = [
 export function TopicList() {
   const { q, owner, state } = route.useSearch();
   return (
-    <Panel title="Topics in Kafka" description="Kafka accepts an event only while the minimum of copies is in sync. The size is that of one copy.">
+    <Panel
+      title="Topics in Kafka"
+      description="Kafka accepts an event only while the minimum of copies is in sync. The size is that of one copy."
+    >
       <TopicFilters />
       <LiveList
         label="Topics"

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { Empty, Loaded, PageHeader, Panel } from '../../components';
+import { ClusterNotice } from '../cluster/notices';
 import { useSession } from '../session/session';
 import { ActivityPlots } from './activity-plots';
 import { FirstSteps } from './first-steps';
@@ -34,6 +35,7 @@ export function StartPage() {
   return (
     <>
       <PageHeader title="Start" description={`What flows, fails and lags${whose}.`} />
+      {can('admin') && <ClusterNotice />}
       {can('manage') ? (
         <Panels />
       ) : (

@@ -3,6 +3,7 @@ import { Link, useSearch } from '@tanstack/react-router';
 import { Empty, Loaded, Notice, Pager, Panel } from '../../../components';
 import { useSetParams } from '../../../hooks/use-param';
 import { formatCount, plural } from '../../../lib/format';
+import { OfflineNotice } from '../../cluster/notices';
 import { stringifySearch } from '../../../lib/search-params';
 import { countOf, rowOf, unreadableOf, type EventPage } from '../event-page';
 import { EventTable } from '../event-table';
@@ -12,7 +13,10 @@ import { SearchForm, type Search } from './search-form';
 function reachOf(page: EventPage, direction: string): string {
   const remaining = countOf(page, 'remaining');
   const examined = plural(countOf(page, 'examined'), 'event');
-  const rest = remaining > 0 ? `Not searched yet: ${plural(remaining, `${direction} event`)}.` : `There are no ${direction} events.`;
+  const rest =
+    remaining > 0
+      ? `Not searched yet: ${plural(remaining, `${direction} event`)}.`
+      : `There are no ${direction} events.`;
   return `This page looked at ${examined} and found ${formatCount(page.data.length)}. ${rest}`;
 }
 
@@ -25,7 +29,10 @@ function Results({ topic, page }: { topic: string; page: EventPage }) {
   );
   return (
     <>
-      {unreadable > 0 && <Notice tone="warn">The search skipped {plural(unreadable, 'unreadable event')}.</Notice>}
+      <OfflineNotice partitions={page.offlinePartitions} />
+      {unreadable > 0 && (
+        <Notice tone="warn">The search skipped {plural(unreadable, 'unreadable event')}.</Notice>
+      )}
       <EventTable topic={topic} rows={page.data.map(rowOf)} empty={empty} />
     </>
   );
@@ -38,7 +45,12 @@ export function SearchView() {
   const setParams = useSetParams();
   const search = { from, partition, key, filter };
   const order = from ? 'oldest' : 'newest';
-  const query = { ...search, partition: partition ? Number(partition) : undefined, order, cursor } as const;
+  const query = {
+    ...search,
+    partition: partition ? Number(partition) : undefined,
+    order,
+    cursor,
+  } as const;
   const events = useQuery({
     queryKey: ['topic-events', topic, query],
     queryFn: ({ signal }) => readEvents(topic, query, signal),
@@ -59,8 +71,16 @@ export function SearchView() {
       </Panel>
       <Panel
         title={`Results, ${order} first`}
-        description={<output>{events.data && reachOf(events.data, from ? 'newer' : 'older')}</output>}
-        actions={(filter || key) && <Link to="/topics/$topic" params={{ topic }} search={{ filter, key }}>Follow new matches</Link>}
+        description={
+          <output>{events.data && reachOf(events.data, from ? 'newer' : 'older')}</output>
+        }
+        actions={
+          (filter || key) && (
+            <Link to="/topics/$topic" params={{ topic }} search={{ filter, key }}>
+              Follow new matches
+            </Link>
+          )
+        }
       >
         <Loaded query={events} what="the events">
           {(page) => <Results topic={topic} page={page} />}

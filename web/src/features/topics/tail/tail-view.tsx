@@ -4,6 +4,7 @@ import { useRef, useState } from 'react';
 import { MillraceError } from '../../../api/client';
 import { Badge, Button, Empty, Failure, Loading, Notice, Panel } from '../../../components';
 import { plural } from '../../../lib/format';
+import { OfflineNotice } from '../../cluster/notices';
 import { EventTable } from '../event-table';
 import { readEvents, useTopicName } from '../queries';
 import { advance, TAIL_ROWS, type Tail } from './tail';
@@ -23,13 +24,16 @@ const useTail = ({ topic, search }: TailProps) =>
       const query = { ...search, order: 'newest', limit: TAIL_ROWS, from: tail?.from } as const;
       return advance(tail, await readEvents(topic, query, signal));
     },
-    refetchInterval: ({ state: { error } }) => (error instanceof MillraceError && !error.transient ? false : 1000),
+    refetchInterval: ({ state: { error } }) =>
+      error instanceof MillraceError && !error.transient ? false : 1000,
     gcTime: 0,
   });
 
 function statusOf({ received, skipped }: Tail): string {
   const fetched = `Fetched ${plural(received, 'new event')}`;
-  return skipped === 0 ? `${fetched}, skipped none.` : `${fetched}, skipped ${plural(skipped, 'event')} to keep up.`;
+  return skipped === 0
+    ? `${fetched}, skipped none.`
+    : `${fetched}, skipped ${plural(skipped, 'event')} to keep up.`;
 }
 
 function LiveTail({ topic, search }: TailProps) {
@@ -57,11 +61,14 @@ function LiveTail({ topic, search }: TailProps) {
       }
       actions={
         <>
-          <Badge tone={error ? 'bad' : held ? 'warn' : 'good'}>{error ? 'Interrupted' : state}</Badge>
+          <Badge tone={error ? 'bad' : held ? 'warn' : 'good'}>
+            {error ? 'Interrupted' : state}
+          </Badge>
           <Button onClick={() => setPaused(!paused)}>{paused ? 'Resume' : 'Pause'}</Button>
         </>
       }
     >
+      <OfflineNotice partitions={latest?.offline} />
       {!rows && !error && <Loading what="the newest events" />}
       {rows && (
         <div ref={list}>
@@ -86,10 +93,22 @@ export function TailView() {
       {(filter || key) && (
         <Notice
           title="This tail shows only some events."
-          action={<Link to="/topics/$topic" params={{ topic }}>Show all events</Link>}
+          action={
+            <Link to="/topics/$topic" params={{ topic }}>
+              Show all events
+            </Link>
+          }
         >
-          {key && <p>Key: <code>{key}</code></p>}
-          {filter && <p>Filter: <code>{filter}</code></p>}
+          {key && (
+            <p>
+              Key: <code>{key}</code>
+            </p>
+          )}
+          {filter && (
+            <p>
+              Filter: <code>{filter}</code>
+            </p>
+          )}
         </Notice>
       )}
       <LiveTail key={`${filter} ${key}`} topic={topic} search={{ filter, key }} />

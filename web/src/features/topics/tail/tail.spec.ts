@@ -36,3 +36,12 @@ describe('a tail', () => {
     expect(rows.map(({ offset }) => offset)).toEqual([1, 0]);
   });
 });
+
+describe('a tail whose partition loses its leader', () => {
+  it('keeps its rows and its position', () => {
+    const offline = { data: [], scanned: [], nextCursor: null, offlinePartitions: [0] };
+    const tail = advance(advance(undefined, page(0, 1)), offline);
+    expect(tail).toMatchObject({ rows: [{ offset: 0 }], from: 'offset:0:1', offline: [0] });
+    expect(advance(undefined, offline).from).toBeUndefined();
+  });
+});

@@ -1,11 +1,12 @@
 import { api, type Schemas } from '../../../../api/client';
-import { Button, Empty, Failure, Notice, Panel, Time, type Column } from '../../../../components';
+import { Button, Empty, Failure, Panel, Time, type Column } from '../../../../components';
 import { useParam, useSetParams } from '../../../../hooks/use-param';
 import { plural } from '../../../../lib/format';
+import { OfflineNotice } from '../../../cluster/notices';
 import { useOperation } from '../actions/use-operation';
 import { EventLink } from '../event-link';
 import { FaultCell } from '../fault';
-import { lagOf, offlineText } from '../overview/findings';
+import { lagOf } from '../overview/findings';
 import { useSubscription } from '../use-subscription';
 import { List, useList } from './list';
 import { WaitingDialog } from './waiting-dialog';
@@ -61,7 +62,6 @@ export function WaitingTab() {
       ),
     },
   ];
-  const offline = list.query.data?.offlinePartitions;
   const inTopic = list.query.data ? lagOf(list.query.data) : 0;
   return (
     <Panel
@@ -80,9 +80,7 @@ export function WaitingTab() {
           </Empty>
         }
       />
-      {offline && (
-        <Notice tone="warn">{offlineText(offline)} This list lacks the events there.</Notice>
-      )}
+      <OfflineNotice partitions={list.query.data?.offlinePartitions} />
       {inTopic > 0 && (
         <p className="muted">
           The topic holds up to {plural(inTopic, 'more event')} for this subscription.

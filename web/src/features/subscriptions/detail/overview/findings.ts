@@ -1,5 +1,6 @@
 import type { Tone } from '../../../../components';
 import { formatCount, formatSeconds, formatTime, plural } from '../../../../lib/format';
+import { offlineText } from '../../../cluster/offline-text';
 import type { Subscription } from '../../queries';
 import type { SubscriptionStats } from '../use-subscription';
 
@@ -31,10 +32,6 @@ const NO_ROOM = finding(
   'It has no room for more undelivered events.',
   'New events wait in the topic until retries succeed, or you redrive or delete dead letters.',
 );
-
-/** Names the partitions that nobody can read now. */
-export const offlineText = (partitions: readonly number[]): string =>
-  `Kafka has no leader for ${partitions.length === 1 ? 'partition' : 'partitions'} ${partitions.join(', ')}.`;
 
 /** The offsets that wait in all partitions. */
 export const lagOf = ({ partitions }: Lagging): number =>

@@ -1,0 +1,35 @@
+import { useQuery } from '@tanstack/react-query';
+import { Link } from '@tanstack/react-router';
+import { Notice } from '../../components';
+import { plural } from '../../lib/format';
+import { offlineText } from './offline-text';
+import { clusterQuery } from './queries';
+
+/** Says that a list of events lacks some partitions. */
+export const OfflineNotice = ({ partitions }: { partitions?: readonly number[] }) =>
+  partitions && (
+    <Notice tone="warn">{offlineText(partitions)} This list lacks the events there.</Notice>
+  );
+
+/** Leads an admin to the cluster if a broker or a leader is missing. That page explains failures. */
+export function ClusterNotice() {
+  const { data } = useQuery({ ...clusterQuery, refetchInterval: 30_000 });
+  const down = data?.brokers.filter(({ state }) => state === 'down').length ?? 0;
+  const offline = data?.partitions.offline ?? 0;
+  if (down + offline === 0) return null;
+  return (
+    <Notice
+      tone={offline > 0 ? 'bad' : 'warn'}
+      title="Kafka needs attention."
+      action={
+        <Link className="button" to="/cluster">
+          See the cluster
+        </Link>
+      }
+    >
+      {down > 0 && `${plural(down, 'broker is', 'brokers are')} down. `}
+      {offline > 0 &&
+        `${plural(offline, 'partition has', 'partitions have')} no leader, so these figures may be too low.`}
+    </Notice>
+  );
+}
