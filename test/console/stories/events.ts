@@ -13,6 +13,7 @@ const rowOf = (page: Page, name: string) => page.getByRole('listitem', { name, e
 const shows = (page: Page, id: string, text: string) =>
   eventually(
     async () => {
+      await rowOf(page, id).waitFor();
       const changes = page.getByRole('button', { name: 'Show changes' });
       if (await changes.isVisible()) await changes.click();
       return rowOf(page, id).innerText();

@@ -6,7 +6,7 @@ import { consumers, type Consumer } from '../support/consumers.js';
 import { finished } from '../support/operations.js';
 import { publishLabels } from '../support/webhooks.js';
 
-const success = { state: 'delivered', attempts: [{ status: 'delivered' }] };
+const success = { state: 'delivered', deliveredAt: expect.any(String) };
 
 /** What proves a delivery for each kind. */
 const evidence: Readonly<Record<SubscriptionKind, object>> = {

@@ -40,7 +40,7 @@ export const STEPS: Words<NonNullable<SubscriptionFate['next']>['step']> = {
 export const ATTEMPTS: Words<SubscriptionFate['attempts'][number]['status'], [label: string, tone: Tone]> = {
   delivered: ['Delivered', 'good'],
   failed: ['Failed', 'bad'],
-  'dead-lettered': ['Failed for good', 'bad'],
+  'dead-lettered': ['Last attempt failed', 'bad'],
   released: ['Released', 'neutral'],
 };
 
