@@ -14,7 +14,9 @@ const BATCH = 1000;
 const WARM_UP = 30;
 
 const option = (value) => ({ type: 'string', default: value });
-const { values } = parseArgs({ options: { events: option('100000'), filtered: option('900'), requests: option('200') } });
+const { values } = parseArgs({
+  options: { events: option('100000'), filtered: option('900'), requests: option('200') },
+});
 const events = Math.ceil(Number(values.events) / BATCH) * BATCH;
 const say = (text) => process.stdout.write(`${text}\n`);
 
@@ -28,17 +30,35 @@ async function times(count, call) {
   const results = [];
   while (results.length < count) {
     const length = Math.min(8, count - results.length);
-    results.push(...(await Promise.all(Array.from({ length }, (_, index) => call(results.length + index)))));
+    results.push(
+      ...(await Promise.all(Array.from({ length }, (_, index) => call(results.length + index)))),
+    );
   }
   return results;
 }
 
 const subscribe = (id, type) =>
-  post('subscriptions', { id, topic: 'orders', kind: 'webhook', filter: { exact: { type } }, webhook: { url: 'http://127.0.0.1:9/' } });
+  post('subscriptions', {
+    id,
+    topic: 'orders',
+    kind: 'webhook',
+    filter: { exact: { type } },
+    webhook: { url: 'http://127.0.0.1:9/' },
+  });
 
 function publishBatch(batch) {
-  const eventOf = (_, index) => ({ specversion: '1.0', id: `${batch}-${index}`, source: '/shop', type: 'paid', data: { note: 'x'.repeat(200) } });
-  return post('topics/orders/events', Array.from({ length: BATCH }, eventOf), 'application/cloudevents-batch+json');
+  const eventOf = (_, index) => ({
+    specversion: '1.0',
+    id: `${batch}-${index}`,
+    source: '/shop',
+    type: 'paid',
+    data: { note: 'x'.repeat(200) },
+  });
+  return post(
+    'topics/orders/events',
+    Array.from({ length: BATCH }, eventOf),
+    'application/cloudevents-batch+json',
+  );
 }
 
 /** The matching webhooks pass all events without an attempt. @returns their uids */
@@ -60,7 +80,10 @@ async function measure(log, state) {
   for (let request = -WARM_UP; request < Number(values.requests); request += 1) {
     const offset = Math.floor(Math.random() * events);
     const begun = performance.now();
-    const { data } = await platform.call('GET', `/v1/topics/orders/events/0/${offset}/fate?limit=${MATCHING}`);
+    const { data } = await platform.call(
+      'GET',
+      `/v1/topics/orders/events/0/${offset}/fate?limit=${MATCHING}`,
+    );
     if (request < 0) continue;
     durations.push(performance.now() - begun);
     if (data.filter((each) => each.state === state).length !== MATCHING)

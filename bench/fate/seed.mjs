@@ -16,7 +16,13 @@ async function connect({ dataDir }) {
   const read = (path) => readFile(join(dataDir, path), 'utf8');
   const port = Number((await read('postgres/postmaster.pid')).split('\n')[3]);
   const password = (await read('postgres.password')).trim();
-  const client = new Client({ host: '127.0.0.1', port, user: CLUSTER_USER, password, database: 'postgres' });
+  const client = new Client({
+    host: '127.0.0.1',
+    port,
+    user: CLUSTER_USER,
+    password,
+    database: 'postgres',
+  });
   await client.connect();
   await client.query('SET search_path = activity');
   return client;
@@ -39,8 +45,10 @@ function rowsOf(events) {
   });
   const rows = [];
   for (let offset = 0; offset < events; offset += 1) {
-    if (offset % FAILS_EVERY === 0) rows.push(rowOf(offset, 1, 'failed', { responseStatus: 500, error: ERROR }));
-    if (offset % SUCCESSES_PER_ROW === 0) rows.push(rowOf(offset, SUCCESSES_PER_ROW, 'delivered', { responseStatus: 200 }));
+    if (offset % FAILS_EVERY === 0)
+      rows.push(rowOf(offset, 1, 'failed', { responseStatus: 500, error: ERROR }));
+    if (offset % SUCCESSES_PER_ROW === 0)
+      rows.push(rowOf(offset, SUCCESSES_PER_ROW, 'delivered', { responseStatus: 200 }));
   }
   return rows;
 }

@@ -6,15 +6,47 @@ const pull = { ...push, leaseMs: 1_000 };
 const until = new Date(1_000).toISOString();
 
 const lane = (more: Partial<LaneStandingRow['lane']> = {}) => ({
-  lane: { offset: 11, reason: null, filterRevision: 1, soughtOffset: null, hasSettled: false, ...more },
+  lane: {
+    offset: 11,
+    reason: null,
+    filterRevision: 1,
+    soughtOffset: null,
+    hasSettled: false,
+    ...more,
+  },
 });
 const exception = (more: Partial<EventException>) => ({
-  exceptions: [{ id: '7', state: 'retry' as const, attempts: 0, due: 1_000, pause: null, error: null, isSetAside: false, isLeased: false, waitsForOffset: null, ...more }],
+  exceptions: [
+    {
+      id: '7',
+      state: 'retry' as const,
+      attempts: 0,
+      due: 1_000,
+      pause: null,
+      error: null,
+      isSetAside: false,
+      isLeased: false,
+      waitsForOffset: null,
+      ...more,
+    },
+  ],
 });
-const standing = (row: Partial<LaneStandingRow>, policy = push, subscription = subscriptionState()) =>
+const standing = (
+  row: Partial<LaneStandingRow>,
+  policy = push,
+  subscription = subscriptionState(),
+) =>
   laneStanding(
     { subscription, policy, place, now: 500 },
-    { uid: 'uid', gapReason: null, truncatedAt: null, requestedSeek: null, exceptions: [], ...lane(), ...row },
+    {
+      uid: 'uid',
+      gapReason: null,
+      truncatedAt: null,
+      requestedSeek: null,
+      exceptions: [],
+      ...lane(),
+      ...row,
+    },
   );
 
 describe('the standing of an event in a lane', () => {
@@ -30,7 +62,11 @@ describe('the standing of an event in a lane', () => {
     ['in a slow first attempt', exception({}), { state: 'due' }],
     ['after a failure', exception({ attempts: 1 }), { state: 'retrying', until }],
     ['as a dead letter', exception({ state: 'dead' }), { state: 'dead-letter' }],
-    ['replayed after it died', { ...lane({ offset: 3 }), ...exception({ state: 'dead', isSetAside: true }) }, { state: 'pending', deadLetterId: '7' }],
+    [
+      'replayed after it died',
+      { ...lane({ offset: 3 }), ...exception({ state: 'dead', isSetAside: true }) },
+      { state: 'pending', deadLetterId: '7' },
+    ],
   ])('%s', (_, row, expected) => {
     expect(standing(row)).toMatchObject(expected);
   });

@@ -43,7 +43,10 @@ export async function standingsOf<Row extends StandingRow>(
   for (const row of rows) {
     const subscription = known.get(row.uid);
     if (subscription === undefined) continue;
- standings[row.uid] = { ...judge(subscription, row), truncatedAt: row.truncatedAt?.toISOString() };
+    standings[row.uid] = {
+      ...judge(subscription, row),
+      truncatedAt: row.truncatedAt?.toISOString(),
+    };
   }
   return { standings };
 }

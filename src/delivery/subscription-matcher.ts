@@ -38,7 +38,10 @@ export class SubscriptionMatcher {
   }
 
   /** The revision of the filter that judges the event at a place. */
-  revisionFor(topicId: string, { partition, offset }: Omit<JudgedEvent, 'event'>): FilterRevision | undefined {
+  revisionFor(
+    topicId: string,
+    { partition, offset }: Omit<JudgedEvent, 'event'>,
+  ): FilterRevision | undefined {
     const { filters, kafkaTopicId } = this.subscription;
     return topicId === kafkaTopicId ? revisionAt(filters, partition, offset) : filters.at(-1);
   }

@@ -15,7 +15,7 @@ describe("the states of an event's fate", () => {
   let topic: string;
   const subscribe = webhooksOf(() => millrace);
   const publish = (...events: string[]) => publishLabels(millrace, topic, ...events);
-  const reaches = (offset: number, id: string, expected: object) =>
+  const expectFate = (offset: number, id: string, expected: object) =>
     reachesFate(millrace, { topic, partition: 0, offset }, id, expected);
   const post = (path: string, json?: object) => millrace.must('POST', path, { json });
   const retry = { scheduleSeconds: [3_600], jitter: 0 };
@@ -38,12 +38,12 @@ describe("the states of an event's fate", () => {
     const hook = await subscribe(topic, { ordering: 'key', retry });
     hook.respond(() => ({ status: 500, body: 'out of stock' }));
     await publish('k1', 'k2');
-    const { next } = await reaches(0, hook.id, {
+    const { next } = await expectFate(0, hook.id, {
       state: 'retrying',
       attempts: [{ responseStatus: 500, error: { answer: 'out of stock' } }],
     });
     expect(next).toEqual({ step: 'attempt', at: (await hook.waiting()).data[0]!.nextAttemptAt });
-    await reaches(1, hook.id, { state: 'parked', waitsForOffset: 0 });
+    await expectFate(1, hook.id, { state: 'parked', waitsForOffset: 0 });
   });
 
   it('names a dead letter, also after a replay, and takes its deletion for no delivery', async () => {
@@ -52,31 +52,35 @@ describe("the states of an event's fate", () => {
     await publish('a1', 'b1');
     const dead = await hook.waitForDeadLetters(2);
     const [first, second] = [0, 1].map((at) => dead.find(({ offset }) => offset === at)!.id);
-    await reaches(0, hook.id, { state: 'dead-letter', deadLetterId: first, next: { step: 'redrive' } });
+    await expectFate(0, hook.id, {
+      state: 'dead-letter',
+      deadLetterId: first,
+      next: { step: 'redrive' },
+    });
     await millrace.must('DELETE', `${hook.path}/dead-letters/${first}`);
-    await reaches(0, hook.id, { state: 'passed', attempts: [{ status: 'dead-lettered' }] });
+    await expectFate(0, hook.id, { state: 'passed', attempts: [{ status: 'dead-lettered' }] });
     hook.respond(failing());
     await post(`${hook.path}/seek`, { to: { offsets: { 0: 1 } } });
-    await reaches(1, hook.id, { state: 'delivered', deadLetterId: second });
+    await expectFate(1, hook.id, { state: 'delivered', deadLetterId: second });
   });
 
   it('shows an open breaker', async () => {
     const hook = await subscribe(topic, { retry, maxInFlight: 1 });
     hook.respond(() => ({ status: 500 }));
     await publish(...labels('k', 40));
-    await reaches(30, hook.id, { heldBy: 'breaker', next: { step: 'probe' } });
+    await expectFate(30, hook.id, { heldBy: 'breaker', next: { step: 'probe' } });
   });
 
   it('shows that a resend overrides the filter, and a seek the start', async () => {
     const filtered = await subscribe(topic, {}, { filter: { not: { exact: { id: 'k2' } } } });
     await publish('k1', 'k2', 'k3');
     const late = await subscribe(topic);
-    for (const offset of [0, 2]) await reaches(offset, filtered.id, { state: 'delivered' });
-    for (const { id } of [filtered, late]) await reaches(1, id, { state: 'not-matched' });
+    for (const offset of [0, 2]) await expectFate(offset, filtered.id, { state: 'delivered' });
+    for (const { id } of [filtered, late]) await expectFate(1, id, { state: 'not-matched' });
     await filtered.operate('resend', { events: [{ partition: 0, offset: 1 }] });
     await post(`${late.path}/seek`, { to: 'earliest' });
-    await reaches(1, filtered.id, { state: 'delivered', match: { result: 'filtered' } });
-    await reaches(1, late.id, { state: 'delivered', match: { result: 'before-start' } });
+    await expectFate(1, filtered.id, { state: 'delivered', match: { result: 'filtered' } });
+    await expectFate(1, late.id, { state: 'delivered', match: { result: 'before-start' } });
   });
 
   it('shows a lease, a nack and a delay, and takes a purge for no delivery', async () => {
@@ -84,14 +88,17 @@ describe("the states of an event's fate", () => {
     const delayed = await millrace.createQueue(topic, { queue: { delaySeconds: 600 } });
     await publish('k1');
     const messages = await worker.lease(1);
-    await reaches(0, worker.id, { state: 'leased', next: { step: 'lease-end', at: expect.any(String) } });
+    await expectFate(0, worker.id, {
+      state: 'leased',
+      next: { step: 'lease-end', at: expect.any(String) },
+    });
     await worker.report('nack', messages, { delaySeconds: 600 });
-    await reaches(0, worker.id, { state: 'retrying', next: { step: 'lease' } });
+    await expectFate(0, worker.id, { state: 'retrying', next: { step: 'lease' } });
     // A queue reads its topic only while workers ask.
     await new QueueWorker(millrace, delayed).receive();
-    await reaches(0, delayed, { state: 'delayed' });
+    await expectFate(0, delayed, { state: 'delayed' });
     await worker.post('purge');
-    await reaches(0, worker.id, { state: 'passed', beforeSeek: true, deliveredAt: null });
+    await expectFate(0, worker.id, { state: 'passed', beforeSeek: true, deliveredAt: null });
   });
 
   it('shows the gap of an event that expired', async () => {
@@ -99,19 +106,26 @@ describe("the states of an event's fate", () => {
     await publish('k1', 'k2');
     await expire(topic, 1);
     await millrace.must('GET', `/v1/streams/${stream}/events?waitSeconds=20`);
-    await reaches(0, stream, { state: 'gap', gapReason: 'expired', match: { result: 'unknown' } });
+    await expectFate(0, stream, {
+      state: 'gap',
+      gapReason: 'expired',
+      match: { result: 'unknown' },
+    });
   });
 
   it('shows when a file closes, and distrusts it after a truncation', async () => {
     const s3 = await S3StandIn.start();
     const id = uniqueName('batch');
-    const batch = { maxSeconds: 3_600, files: { url: 's3://lake', s3: s3.settings, partitionBy: 'none' } };
+    const batch = {
+      maxSeconds: 3_600,
+      files: { url: 's3://lake', s3: s3.settings, partitionBy: 'none' },
+    };
     try {
       const { uid } = await post('/v1/subscriptions', { id, topic, kind: 'batch', batch });
       await publish('k1');
-      await reaches(0, id, { state: 'pending', next: { step: 'file', at: expect.any(String) } });
+      await expectFate(0, id, { state: 'pending', next: { step: 'file', at: expect.any(String) } });
       await post(`/v1/subscriptions/${id}/flush`);
-      await reaches(0, id, { state: 'written', deliveredAt: expect.any(String) });
+      await expectFate(0, id, { state: 'written', deliveredAt: expect.any(String) });
       await withDatabase((database) =>
         database.query(
           `INSERT INTO batches.gaps (subscription_uid, topic, partition, topic_id, reason, from_offset, to_offset)
@@ -120,7 +134,7 @@ describe("the states of an event's fate", () => {
           [uid, topic],
         ),
       );
-      await reaches(0, id, { state: 'passed', attempts: [] });
+      await expectFate(0, id, { state: 'passed', attempts: [] });
     } finally {
       await s3.stop();
     }
@@ -132,7 +146,10 @@ describe("the states of an event's fate", () => {
     const [event] = await publish('k1');
     await withDatabase(async (database) => {
       await database.query('BEGIN; LOCK TABLE streams.positions');
-      const { data } = await eventually(() => fateOf(millrace, event!), (fate) => fate.data[0]?.state === 'pending');
+      const { data } = await eventually(
+        () => fateOf(millrace, event!),
+        (fate) => fate.data[0]?.state === 'pending',
+      );
       expect(data[1]).toMatchObject({ match: { result: 'matched' }, state: 'unavailable' });
     });
   });

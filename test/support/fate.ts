@@ -14,7 +14,12 @@ export const fateOf = (millrace: MillraceClient, place: Place, query = ''): Prom
   millrace.must<Fate>('GET', fatePath(place) + query);
 
 /** Waits until an event's fate in one subscription has these properties. */
-export function reachesFate(millrace: MillraceClient, place: Place, id: string, expected: object): Promise<SubscriptionFate> {
+export function reachesFate(
+  millrace: MillraceClient,
+  place: Place,
+  id: string,
+  expected: object,
+): Promise<SubscriptionFate> {
   return eventually(
     async () => (await fateOf(millrace, place, `?subscription=${id}`)).data[0]!,
     (fate) => {

@@ -42,4 +42,3 @@ export const { tree: anyFilter } = fc.letrec<{ tree: Expression }>((tie) => ({
     tie('tree').map((not) => ({ not })),
   ),
 }));
-

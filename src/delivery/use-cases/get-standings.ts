@@ -2,7 +2,10 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '../../common/clock.js';
 import type { Standings, StandingsRequest } from '../../kafka/contracts/event-standing.js';
-import { subscriptionsState, type SubscriptionState } from '../../kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '../../kafka/contracts/subscriptions.contracts.js';
 import { InjectStateTable } from '../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateTable } from '../../kafka/transport/state/state-table.js';
 import { DELIVERY_POLICIES } from '../delivery-module.options.js';
@@ -17,17 +20,17 @@ export class GetStandings {
   constructor(
     @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
     @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies,
-@Inject(CLOCK) private readonly clock: Clock,
-private readonly store: StandingStore,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly store: StandingStore,
   ) {}
 
   /** @throws DatabaseUnavailable */
   async execute(request: StandingsRequest): Promise<Standings> {
     const rows = await this.store.read(request);
     return standingsOf(this.table, rows, (subscription, row) => {
-const policy = this.policies.policyOf(subscription);
-const now = this.clock.now().getTime();
-return laneStanding({ subscription, policy, place: request, now }, row);
-});
+      const policy = this.policies.policyOf(subscription);
+      const now = this.clock.now().getTime();
+      return laneStanding({ subscription, policy, place: request, now }, row);
+    });
   }
 }

@@ -1,7 +1,10 @@
 import * as fc from 'fast-check';
 
 import { textData } from '../../../test/support/event-arbitraries.js';
-import { anyFilter as tree, filteredEvent as anyEvent } from '../../../test/support/filter-arbitraries.js';
+import {
+  anyFilter as tree,
+  filteredEvent as anyEvent,
+} from '../../../test/support/filter-arbitraries.js';
 import { parseExactly } from '../../common/json/exact-numbers.js';
 import type { CloudEvent } from '../cloud-event.js';
 import { parseJsonEvent } from '../codec/json-format.js';

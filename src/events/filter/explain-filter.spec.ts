@@ -18,7 +18,9 @@ function isMet({ test, negated, expected, found }: Clause): boolean {
 }
 
 const eventWith = (data: string) =>
-  parseJsonEventBytes(Buffer.from(`{"specversion":"1.0","id":"1","source":"/s","type":"t","data":${data}}`));
+  parseJsonEventBytes(
+    Buffer.from(`{"specversion":"1.0","id":"1","source":"/s","type":"t","data":${data}}`),
+  );
 
 describe('explainFilter', () => {
   it('agrees with the compiled filter, and names only clauses that show why', () => {

@@ -3,7 +3,13 @@ import { attributeOf, type CloudEvent } from '../cloud-event.js';
 import { textAt } from '../codec/json-scan.js';
 import { predicateOf } from './compile-filter.js';
 import { valueAt } from './data-path.js';
-import type { AttributeCondition, DataCondition, DataPath, FilterNode, Scalar } from './filter-node.js';
+import type {
+  AttributeCondition,
+  DataCondition,
+  DataPath,
+  FilterNode,
+  Scalar,
+} from './filter-node.js';
 import { parseFilter } from './parse-filter.js';
 
 const MAX_VALUE_LENGTH = 200;
@@ -45,7 +51,10 @@ function judge(node: FilterNode, event: CloudEvent, negated: boolean): Verdict {
   }
   const parts = node.of.map((part) => judge(part, event, negated));
   const passes = parts[node.op === 'all' ? 'every' : 'some']((part) => part.passes);
-  return { passes, deciding: parts.flatMap((part) => (part.passes === passes ? part.deciding : [])) };
+  return {
+    passes,
+    deciding: parts.flatMap((part) => (part.passes === passes ? part.deciding : [])),
+  };
 }
 
 const cut = (text: string): string =>
@@ -62,7 +71,9 @@ function expectedText(value: Scalar): string {
   if (typeof value === 'string') return quoted(value);
   if (typeof value !== 'object' || value === null) return String(value);
   const short = String(value.double);
-  return value.decimal === null || value.decimal === decimalOf(short) ? short : cut(value.decimal.replace(/e0$/, ''));
+  return value.decimal === null || value.decimal === decimalOf(short)
+    ? short
+    : cut(value.decimal.replace(/e0$/, ''));
 }
 
 function foundText(condition: Condition, event: CloudEvent): string | null {
@@ -76,7 +87,8 @@ function foundText(condition: Condition, event: CloudEvent): string | null {
   if (value === undefined) return null;
   if (typeof value === 'string') return quoted(value);
   // The parsed value may have lost the digits that decide.
-  if (typeof value === 'number' && data.mayHaveLongNumbers) return cut(textAt(data.bytes, condition.path));
+  if (typeof value === 'number' && data.mayHaveLongNumbers)
+    return cut(textAt(data.bytes, condition.path));
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   return Array.isArray(value) ? '[…]' : '{…}';
 }
@@ -85,7 +97,11 @@ function foundText(condition: Condition, event: CloudEvent): string | null {
  * Explains why an event passes a filter, or does not. Null passes every event.
  * @throws FilterInvalid, FilterDialectUnknown, FilterTooLarge
  */
-export function explainFilter(expression: unknown, event: CloudEvent, maxClauses: number): FilterExplanation {
+export function explainFilter(
+  expression: unknown,
+  event: CloudEvent,
+  maxClauses: number,
+): FilterExplanation {
   const { passes, deciding } = judge(parseFilter(expression ?? []), event, false);
   const clauses = deciding.slice(0, maxClauses).map(({ condition, negated }) => ({
     field: cut(condition.op === 'attribute' ? condition.name : pathText(condition.path)),

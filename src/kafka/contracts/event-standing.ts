@@ -4,7 +4,14 @@ import type { ModuleName } from './module-names.js';
 import { replyWith } from './request-schemas.js';
 
 /** States that an exception proves for this very event. docs/fate.md explains them. */
-export const exceptionStandings = ['due', 'retrying', 'delayed', 'parked', 'leased', 'dead-letter'] as const;
+export const exceptionStandings = [
+  'due',
+  'retrying',
+  'delayed',
+  'parked',
+  'leased',
+  'dead-letter',
+] as const;
 
 /** States that follow from the event's offset. They apply only if the event matches. */
 export const offsetStandings = ['pending', 'committed', 'written', 'gap', 'passed'] as const;

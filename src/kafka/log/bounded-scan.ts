@@ -90,7 +90,10 @@ export class BoundedScan {
 }
 
 /** Like `peek`, but also returns undefined if the time is up or the range has expired. */
-export async function peekUntil(scan: Pick<BoundedScan, 'peek'>, timeUp: AbortSignal): Promise<LogRecord | undefined> {
+export async function peekUntil(
+  scan: Pick<BoundedScan, 'peek'>,
+  timeUp: AbortSignal,
+): Promise<LogRecord | undefined> {
   try {
     return await scan.peek(timeUp);
   } catch (error) {

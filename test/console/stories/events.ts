@@ -4,9 +4,18 @@ import { webhooksOf } from '../../e2e/support/webhooks.js';
 import type { Published } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { reachesFate } from '../../support/fate.js';
-import { expectGoodLooks, expectHostileAsText, expectText, githubEvents, HOSTILE, publishAll, type ConsoleStory } from '../support/index.js';
+import {
+  expectGoodLooks,
+  expectHostileAsText,
+  expectText,
+  githubEvents,
+  HOSTILE,
+  publishAll,
+  type ConsoleStory,
+} from '../support/index.js';
 
-const pathOf = ({ topic, partition, offset }: Published) => `/topics/${topic}/events/${partition}/${offset}`;
+const pathOf = ({ topic, partition, offset }: Published) =>
+  `/topics/${topic}/events/${partition}/${offset}`;
 const rowOf = (page: Page, name: string) => page.getByRole('listitem', { name, exact: true });
 
 /** Accepts the changes of the fate until a subscription's row has a text. */
@@ -34,9 +43,16 @@ export const eventsStory: ConsoleStory = (world) => {
     it('shows its fate, leads to the causes, and can be resent', async () => {
       const { millrace } = world;
       const good = await subscribe(topic, {}, { filter: { prefix: { type: 'issues.' } } });
-      const failing = await subscribe(topic, { ordering: 'key', retry: { scheduleSeconds: [1, 1800] } });
+      const failing = await subscribe(topic, {
+        ordering: 'key',
+        retry: { scheduleSeconds: [1, 1800] },
+      });
       const dead = await subscribe(topic, { retry: { scheduleSeconds: [] } });
-      const filtered = await subscribe(topic, {}, { filter: { data: { exact: { action: 'closed' } } } });
+      const filtered = await subscribe(
+        topic,
+        {},
+        { filter: { data: { exact: { action: 'closed' } } } },
+      );
       const stream = await millrace.createStream(topic);
       for (const hook of [failing, dead]) hook.respond(() => ({ status: 500, body: HOSTILE }));
       const [first, second] = await publishAll(millrace, topic, [opened, opened]);
@@ -63,7 +79,7 @@ export const eventsStory: ConsoleStory = (world) => {
       await shows(page, dead.id, 'Open the dead letter');
       await page.getByRole('link', { name: 'Open the dead letter' }).click();
       await page.getByRole('heading', { level: 1, name: dead.id }).waitFor();
-await expectText(page, first!.messageId);
+      await expectText(page, first!.messageId);
     });
 
     it('is found by its message id, with its repeats', async () => {
@@ -71,7 +87,10 @@ await expectText(page, first!.messageId);
       const [first] = await publishAll(world.millrace, topic, [repeated, repeated]);
       const page = await world.open('/events?messageId=twice', {
         // One copy per request, so the page must follow the cursors.
-        prepare: (each) => each.route('**/v1/events/*', (route) => route.continue({ url: `${route.request().url()}&limit=1` })),
+        prepare: (each) =>
+          each.route('**/v1/events/*', (route) =>
+            route.continue({ url: `${route.request().url()}&limit=1` }),
+          ),
       });
       await expectText(page, 'A message id is msg_');
       await page.getByLabel('Message id').fill(first!.messageId);
@@ -84,10 +103,16 @@ await expectText(page, first!.messageId);
       await expectText(page, 'Matched nothing');
     });
 
-    it("shows a tenant only its own, and hostile content as text", async () => {
+    it('shows a tenant only its own, and hostile content as text', async () => {
       const { millrace } = world;
-      const key = await millrace.createKey({ scopes: ['publish', 'consume', 'manage'], tenant: 'acme' });
-      const own = await millrace.createStream(topic, { tenant: 'acme', filter: { exact: { type: 'x' } } });
+      const key = await millrace.createKey({
+        scopes: ['publish', 'consume', 'manage'],
+        tenant: 'acme',
+      });
+      const own = await millrace.createStream(topic, {
+        tenant: 'acme',
+        filter: { exact: { type: 'x' } },
+      });
       const foreign = await millrace.createStream(topic, { tenant: 'globex' });
       const mine = await millrace.as(key).publish(topic, { note: HOSTILE }, { type: HOSTILE });
       const other = await millrace.publish(topic, opened.data);

@@ -1,4 +1,7 @@
-import { subscriptionKinds, type SubscriptionKind } from '../../../src/kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionKinds,
+  type SubscriptionKind,
+} from '../../../src/kafka/contracts/subscriptions.contracts.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { fateOf, reachesFate } from '../../support/fate.js';
@@ -20,7 +23,8 @@ const evidence: Readonly<Record<SubscriptionKind, object>> = {
 export function fateStory(millrace: () => MillraceClient): void {
   describe("an event's fate", () => {
     const open: (Consumer & { id: string; path: string; kind: SubscriptionKind })[] = [];
-    const inEachKind = (step: (each: (typeof open)[number]) => Promise<unknown>) => Promise.all(open.map(step));
+    const inEachKind = (step: (each: (typeof open)[number]) => Promise<unknown>) =>
+      Promise.all(open.map(step));
 
     afterEach(() =>
       inEachKind(async ({ path, close }) => {
@@ -40,18 +44,31 @@ export function fateStory(millrace: () => MillraceClient): void {
       }
       const [first] = await publishLabels(millrace(), topic, 'k1');
       await inEachKind(async ({ id, kind, path, step, taken, isPaused }) => {
-        await eventually(() => step?.(), () => taken.length > 0);
+        await eventually(
+          () => step?.(),
+          () => taken.length > 0,
+        );
         await reachesFate(millrace(), first!, id, { ...evidence[kind], next: null });
         await millrace().must('POST', `${path}/pause`);
         await eventually(isPaused, Boolean);
       });
-      expect((await fateOf(millrace(), first!)).totals).toMatchObject({ subscriptions: 4, matched: 4 });
+      expect((await fateOf(millrace(), first!)).totals).toMatchObject({
+        subscriptions: 4,
+        matched: 4,
+      });
 
       const [second] = await publishLabels(millrace(), topic, 'k2');
       await inEachKind(async ({ id, path }) => {
         await reachesFate(millrace(), second!, id, { state: 'pending', next: { step: 'resume' } });
-        await finished(millrace(), await millrace().call('POST', `${path}/seek`, { json: { to: 'latest' } }));
-        await reachesFate(millrace(), second!, id, { state: 'passed', deliveredAt: null, next: null });
+        await finished(
+          millrace(),
+          await millrace().call('POST', `${path}/seek`, { json: { to: 'latest' } }),
+        );
+        await reachesFate(millrace(), second!, id, {
+          state: 'passed',
+          deliveredAt: null,
+          next: null,
+        });
       });
     });
   });

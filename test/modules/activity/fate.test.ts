@@ -5,25 +5,41 @@ import { newUid } from '../../../src/common/ids.js';
 import { subscriptionState } from '../../../src/delivery/testing/subscription-state.js';
 import { messageId } from '../../../src/events/message-id.js';
 import type { TopicState } from '../../../src/kafka/contracts/catalog.contracts.js';
-import { subscriptionsState, type SubscriptionState } from '../../../src/kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '../../../src/kafka/contracts/subscriptions.contracts.js';
 import { LogUnavailable } from '../../../src/kafka/log/log.errors.js';
 import type { FindResult } from '../../../src/modules/activity/fate/use-cases/find-event.js';
 import { expire } from '../../support/expire.js';
 import { fateOf, fatePath } from '../../support/fate.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';
 
-const producer = new Kafka({ brokers: [process.env['MILLRACE_TEST_KAFKA']!], logLevel: logLevel.NOTHING }).producer({ createPartitioner: Partitioners.DefaultPartitioner });
+const producer = new Kafka({
+  brokers: [process.env['MILLRACE_TEST_KAFKA']!],
+  logLevel: logLevel.NOTHING,
+}).producer({ createPartitioner: Partitioners.DefaultPartitioner });
 let app: ModuleApp;
 let topic: TopicState;
 
 const hoursAgo = (hours: number): Date => new Date(Date.now() - hours * 3_600_000);
-const keyWith = (rights: Parameters<ModuleApp['createKey']>[0]) => app.client.as(app.createKey(rights).key);
+const keyWith = (rights: Parameters<ModuleApp['createKey']>[0]) =>
+  app.client.as(app.createKey(rights).key);
 const at = (offset: number) => ({ topic: topic.name, partition: 0, offset });
 
 function store(id: string, { tenant = 'acme', partition = 0, hours = 0 } = {}) {
-  const headers = { ce_specversion: '1.0', ce_id: id, ce_source: '/s', ce_type: 'paid', ce_tenant: tenant };
+  const headers = {
+    ce_specversion: '1.0',
+    ce_id: id,
+    ce_source: '/s',
+    ce_type: 'paid',
+    ce_tenant: tenant,
+  };
   const timestamp = String(hoursAgo(hours).getTime());
-  return producer.send({ topic: topic.name, messages: [{ value: '1', headers, partition, timestamp }] });
+  return producer.send({
+    topic: topic.name,
+    messages: [{ value: '1', headers, partition, timestamp }],
+  });
 }
 
 beforeAll(async () => {
@@ -51,7 +67,15 @@ describe("an event's fate, without the modules that deliver", () => {
 
   function subscribe(id: string, tenant: string | null = null): void {
     const { name, uid: topicUid, kafkaTopicId } = topic;
-    const state = subscriptionState({ uid: newUid(), id, tenant, filters, topic: name, topicUid, kafkaTopicId });
+    const state = subscriptionState({
+      uid: newUid(),
+      id,
+      tenant,
+      filters,
+      topic: name,
+      topicUid,
+      kafkaTopicId,
+    });
     app.apply(subscriptionsState, state.uid, state);
   }
 
@@ -61,9 +85,13 @@ describe("an event's fate, without the modules that deliver", () => {
     const clauses = [{ field: 'type', expected: '"sent"', found: '"paid"' }];
     expect(await fateOf(app.client, at(0))).toMatchObject({
       totals: { subscriptions: 1, matched: 0, filtered: 1 },
-      data: [{ state: 'not-matched', match: { filter: { revision: 1, isCurrent: false, clauses } } }],
+      data: [
+        { state: 'not-matched', match: { filter: { revision: 1, isCurrent: false, clauses } } },
+      ],
     });
-    expect(JSON.stringify(await fateOf(keyWith({ scopes: ['manage'] }), at(0)))).not.toContain('paid');
+    expect(JSON.stringify(await fateOf(keyWith({ scopes: ['manage'] }), at(0)))).not.toContain(
+      'paid',
+    );
   });
 
   it('lists and counts only the subscriptions that a key may see', async () => {
@@ -109,7 +137,9 @@ describe('the search by message id', () => {
     const pages: FindResult[] = [];
     for (let cursor: string | null = ''; cursor !== null; cursor = pages.at(-1)!.nextCursor)
       pages.push(await client.must('GET', pathOf('a') + query + (cursor && `&cursor=${cursor}`)));
-    const places = pages.flatMap(({ data }) => data.map(({ partition, offset }) => `${partition}/${offset}`));
+    const places = pages.flatMap(({ data }) =>
+      data.map(({ partition, offset }) => `${partition}/${offset}`),
+    );
     return { pages, places };
   }
 
@@ -121,7 +151,9 @@ describe('the search by message id', () => {
     expect(places).toEqual(['0/3', '1/1', '0/1', '0/2']);
     const { from, to } = pages[0]!.searched;
     expect([pages[0]!.searched.backTo, pages.at(-1)!.searched.backTo]).toEqual([to, from]);
-    expect((await search(`&topic=${topic.name}&to=${hoursAgo(10).toISOString()}`)).places).toEqual(['0/0']);
+    expect((await search(`&topic=${topic.name}&to=${hoursAgo(10).toISOString()}`)).places).toEqual([
+      '0/0',
+    ]);
   });
 
   it("finds nothing outside a key's tenant and topics, even with another key's cursor", async () => {
@@ -129,7 +161,10 @@ describe('the search by message id', () => {
     expect((await search('', keyWith({ tenant: 'globex' }))).places).toEqual(['0/1']);
     const { nextCursor } = (await search()).pages.find(({ data }) => data.length > 0)!;
     const elsewhere = keyWith({ topics: ['other'] });
-    expect(await elsewhere.must('GET', `${pathOf('a')}&cursor=${nextCursor}`)).toMatchObject({ data: [], searched: { topics: 0 } });
+    expect(await elsewhere.must('GET', `${pathOf('a')}&cursor=${nextCursor}`)).toMatchObject({
+      data: [],
+      searched: { topics: 0 },
+    });
     expect((await elsewhere.call('GET', `${pathOf('a')}&topic=${topic.name}`)).status).toBe(403);
     expect((await app.client.call('GET', `${pathOf('b')}&cursor=${nextCursor}`)).status).toBe(400);
   });

@@ -10,4 +10,11 @@ import { GetFate } from './use-cases/get-fate.js';
 export const fateControllers = [FateController];
 
 /** The providers behind them. They also need the AttemptLog. */
-export const fateProviders = [DeliveryModules, FindEvent, GetFate, PlaceNames, ReadableTopics, StoredEvents];
+export const fateProviders = [
+  DeliveryModules,
+  FindEvent,
+  GetFate,
+  PlaceNames,
+  ReadableTopics,
+  StoredEvents,
+];

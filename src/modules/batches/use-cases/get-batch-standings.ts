@@ -2,7 +2,10 @@ import { Injectable } from '@nestjs/common';
 
 import { standingsOf } from '../../../delivery/standings.js';
 import type { Standings, StandingsRequest } from '../../../kafka/contracts/event-standing.js';
-import { subscriptionsState, type SubscriptionState } from '../../../kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '../../../kafka/contracts/subscriptions.contracts.js';
 import { InjectStateTable } from '../../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateTable } from '../../../kafka/transport/state/state-table.js';
 import { batchStanding } from '../domain/batch-standing.js';
@@ -20,6 +23,8 @@ export class GetBatchStandings {
   /** @throws DatabaseUnavailable */
   async execute(request: StandingsRequest): Promise<Standings> {
     const rows = await this.store.read(request);
-    return standingsOf(this.table, rows, (subscription, row) => batchStanding(subscription as BatchSubscription, request, row));
+    return standingsOf(this.table, rows, (subscription, row) =>
+      batchStanding(subscription as BatchSubscription, request, row),
+    );
   }
 }

@@ -21,7 +21,8 @@ export function streamStanding(
   if (gapReason !== null) return { state: 'gap', gapReason };
   const start = soughtOffset ?? startOffsetOf(subscription, place);
   const next = position === null ? start : rejudgedOffset(subscription, place.partition, position);
-  if (place.offset >= next) return { state: 'pending', heldBy: hasReader ? undefined : 'no-reader' };
+  if (place.offset >= next)
+    return { state: 'pending', heldBy: hasReader ? undefined : 'no-reader' };
   if (place.offset >= start) return { state: 'committed' };
   return { state: 'passed', beforeSeek: soughtOffset !== null };
 }

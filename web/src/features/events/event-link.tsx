@@ -6,7 +6,11 @@ import type { Place } from './queries';
 export function EventLink(props: { place: Place; subscription?: string; children: ReactNode }) {
   const { topic, partition, offset } = props.place;
   return (
-    <Link to="/topics/$topic/events/$partition/$offset" params={{ topic, partition: String(partition), offset: String(offset) }} search={{ subscription: props.subscription }}>
+    <Link
+      to="/topics/$topic/events/$partition/$offset"
+      params={{ topic, partition: String(partition), offset: String(offset) }}
+      search={{ subscription: props.subscription }}
+    >
       {props.children}
     </Link>
   );

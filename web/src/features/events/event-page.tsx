@@ -21,22 +21,53 @@ export function EventPage() {
   const type = (event.data?.event as { type?: string } | undefined)?.type;
 
   function content() {
-    if (!can('consume')) return <Notice>To see the event itself, your key needs the scope consume.</Notice>;
+    if (!can('consume'))
+      return <Notice>To see the event itself, your key needs the scope consume.</Notice>;
     if (hasStatus(event.error, 404))
-      return <Empty title="No attributes or payload to show.">The topic has no event for your key at this offset.</Empty>;
-    return <Loaded query={event} what="the event">{(stored) => <EventContent stored={stored} />}</Loaded>;
+      return (
+        <Empty title="No attributes or payload to show.">
+          The topic has no event for your key at this offset.
+        </Empty>
+      );
+    return (
+      <Loaded query={event} what="the event">
+        {(stored) => <EventContent stored={stored} />}
+      </Loaded>
+    );
   }
 
   return (
     <>
       <PageHeader
         title={type?.slice(0, 120) ?? 'Event'}
-        crumbs={<><Link to="/topics" activeOptions={{ exact: true }}>Topics</Link><Link to="/topics/$topic" params={{ topic }} activeOptions={{ exact: true }}>{topic}</Link></>}
-        description={<>Partition {partition}, offset {offset}{event.data && <>, stored <Time value={event.data.storedAt} /></>}</>}
+        crumbs={
+          <>
+            <Link to="/topics" activeOptions={{ exact: true }}>
+              Topics
+            </Link>
+            <Link to="/topics/$topic" params={{ topic }} activeOptions={{ exact: true }}>
+              {topic}
+            </Link>
+          </>
+        }
+        description={
+          <>
+            Partition {partition}, offset {offset}
+            {event.data && (
+              <>
+                , stored <Time value={event.data.storedAt} />
+              </>
+            )}
+          </>
+        }
       />
       {isAllowed ? (
         <>
-          {can('manage') ? <FatePanel place={place} view={{ match, subscription, cursor }} /> : <Notice>To see the event's fate, your key needs the scope manage.</Notice>}
+          {can('manage') ? (
+            <FatePanel place={place} view={{ match, subscription, cursor }} />
+          ) : (
+            <Notice>To see the event's fate, your key needs the scope manage.</Notice>
+          )}
           {content()}
         </>
       ) : (

@@ -1,7 +1,15 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { hasStatus } from '../../api/client';
-import { Empty, ListChanged, Loaded, Pager, Panel, SearchField, SelectField } from '../../components';
+import {
+  Empty,
+  ListChanged,
+  Loaded,
+  Pager,
+  Panel,
+  SearchField,
+  SelectField,
+} from '../../components';
 import { useDebounced } from '../../hooks/use-debounced';
 import { useSetParams } from '../../hooks/use-param';
 import { FateRow } from './fate-row';
@@ -25,11 +33,17 @@ function Timeline({ latest, place }: { latest: Fate; place: Place }) {
         <div>
           {times.length > 0 && <AxisLabels axis={axis} />}
           <ul className="fate-list">
-            {fate.data.map((row) => <FateRow key={row.subscription.id} row={row} fate={fate} place={place} axis={axis} />)}
+            {fate.data.map((row) => (
+              <FateRow key={row.subscription.id} row={row} fate={fate} place={place} axis={axis} />
+            ))}
           </ul>
         </div>
       ) : (
-        fate.totals.subscriptions > 0 && <Empty title="No subscription fits this selection.">Enter a whole id, or show all subscriptions.</Empty>
+        fate.totals.subscriptions > 0 && (
+          <Empty title="No subscription fits this selection.">
+            Enter a whole id, or show all subscriptions.
+          </Empty>
+        )
       )}
     </>
   );
@@ -43,13 +57,20 @@ export function FatePanel({ place, view: typed }: { place: Place; view: FateView
   if (hasStatus(fate.error, 404))
     return (
       <Panel title="Fate">
-        <Empty title="There is no event at this place.">Check the topic, partition and offset. A tenant's key sees only its own events, until they expire.</Empty>
+        <Empty title="There is no event at this place.">
+          Check the topic, partition and offset. A tenant's key sees only its own events, until they
+          expire.
+        </Empty>
       </Panel>
     );
   return (
     <Panel title="Fate" description="What became of the event in each subscription of its topic.">
       <div className="toolbar">
-        <SelectField label="Show" value={view.match ?? ''} onChange={(match) => setParams({ match })}>
+        <SelectField
+          label="Show"
+          value={view.match ?? ''}
+          onChange={(match) => setParams({ match })}
+        >
           <option value="">All subscriptions</option>
           <option value="matched">Matched</option>
           <option value="before-start">Started later</option>

@@ -15,27 +15,70 @@ function Causes({ row, place }: { row: SubscriptionFate; place: Place }) {
   const event = { partition: String(place.partition), offset: String(place.offset) };
   return (
     <>
-      {deadLetterId && <Link to="/subscriptions/$id/dead-letters/$letter" params={{ ...params, letter: deadLetterId }}>Open the dead letter</Link>}
-      {waitsForOffset !== undefined && <EventLink place={{ ...place, offset: waitsForOffset }} subscription={params.id}>Open the earlier event</EventLink>}
-      {state === 'retrying' && <Link to="/subscriptions/$id/waiting" params={params}>Waiting events</Link>}
-      {state === 'gap' && <Link to="/subscriptions/$id/gaps" params={params}>Gaps</Link>}
-      {state === 'written' && <Link to="/subscriptions/$id/files" params={params}>Files</Link>}
-      {hasEarlierAttempts && <Link to="/subscriptions/$id/attempts" params={params} search={event}>Earlier attempts</Link>}
+      {deadLetterId && (
+        <Link
+          to="/subscriptions/$id/dead-letters/$letter"
+          params={{ ...params, letter: deadLetterId }}
+        >
+          Open the dead letter
+        </Link>
+      )}
+      {waitsForOffset !== undefined && (
+        <EventLink place={{ ...place, offset: waitsForOffset }} subscription={params.id}>
+          Open the earlier event
+        </EventLink>
+      )}
+      {state === 'retrying' && (
+        <Link to="/subscriptions/$id/waiting" params={params}>
+          Waiting events
+        </Link>
+      )}
+      {state === 'gap' && (
+        <Link to="/subscriptions/$id/gaps" params={params}>
+          Gaps
+        </Link>
+      )}
+      {state === 'written' && (
+        <Link to="/subscriptions/$id/files" params={params}>
+          Files
+        </Link>
+      )}
+      {hasEarlierAttempts && (
+        <Link to="/subscriptions/$id/attempts" params={params} search={event}>
+          Earlier attempts
+        </Link>
+      )}
     </>
   );
 }
 
 /** What became of the event in one subscription. */
-export function FateRow({ row, fate, place, axis }: { row: SubscriptionFate; fate: Fate; place: Place; axis: TimeAxis }) {
+export function FateRow({
+  row,
+  fate,
+  place,
+  axis,
+}: {
+  row: SubscriptionFate;
+  fate: Fate;
+  place: Place;
+  axis: TimeAxis;
+}) {
   const { id, kind, tenant, status } = row.subscription;
   const [label, tone] = STATES[row.state];
   return (
     <li className="fate-row" aria-label={id}>
       <div className="stack">
         <div className="row">
-          <h3><Link to="/subscriptions/$id" params={{ id }}>{id}</Link></h3>
+          <h3>
+            <Link to="/subscriptions/$id" params={{ id }}>
+              {id}
+            </Link>
+          </h3>
           <Badge tone={tone}>{label}</Badge>
-          <span className="muted small">{[kind, tenant, status !== 'active' && status].filter(Boolean).join(' · ')}</span>
+          <span className="muted small">
+            {[kind, tenant, status !== 'active' && status].filter(Boolean).join(' · ')}
+          </span>
         </div>
         <MatchReason row={row} />
         <div className="row small">

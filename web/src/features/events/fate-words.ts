@@ -5,7 +5,10 @@ import type { Fate, SubscriptionFate } from './queries';
 type Words<Key extends string | undefined, Value = string> = Record<NonNullable<Key>, Value>;
 
 /** Each state's badge, and what it means if the badge does not say it all. */
-export const STATES: Words<SubscriptionFate['state'], [label: string, tone: Tone, meaning?: string]> = {
+export const STATES: Words<
+  SubscriptionFate['state'],
+  [label: string, tone: Tone, meaning?: string]
+> = {
   delivered: ['delivered', 'good'],
   committed: ['committed', 'good', 'A reader has committed a cursor after the event.'],
   written: ['in a file', 'good'],
@@ -17,9 +20,17 @@ export const STATES: Words<SubscriptionFate['state'], [label: string, tone: Tone
   parked: ['parked', 'warn'],
   'dead-letter': ['dead letter', 'bad'],
   gap: ['gap', 'bad', 'The event expired or became unreadable before the subscription read it.'],
-  passed: ['passed', 'neutral', 'The subscription is past the event, but no delivery is on record.'],
+  passed: [
+    'passed',
+    'neutral',
+    'The subscription is past the event, but no delivery is on record.',
+  ],
   'not-matched': ['not matched', 'neutral'],
-  unavailable: ['unknown', 'warn', 'The module that delivers this kind did not reply, so the present state is unknown.'],
+  unavailable: [
+    'unknown',
+    'warn',
+    'The module that delivers this kind did not reply, so the present state is unknown.',
+  ],
 };
 
 /** What comes next. */
@@ -37,7 +48,10 @@ export const STEPS: Words<NonNullable<SubscriptionFate['next']>['step']> = {
 };
 
 /** The name and the colour of an attempt's result. */
-export const ATTEMPTS: Words<SubscriptionFate['attempts'][number]['status'], [label: string, tone: Tone]> = {
+export const ATTEMPTS: Words<
+  SubscriptionFate['attempts'][number]['status'],
+  [label: string, tone: Tone]
+> = {
   delivered: ['Delivered', 'good'],
   failed: ['Failed', 'bad'],
   'dead-lettered': ['Last attempt failed', 'bad'],
@@ -51,24 +65,39 @@ const HOLDS: Words<SubscriptionFate['heldBy']> = {
   destination: 'Millrace cannot write to the destination.',
 };
 
-function whyPassed({ beforeSeek, attempts, subscription }: SubscriptionFate, fate: Fate): string | undefined {
+function whyPassed(
+  { beforeSeek, attempts, subscription }: SubscriptionFate,
+  fate: Fate,
+): string | undefined {
   const { storedAt, attemptsCompleteSince: since } = fate;
   if (beforeSeek) return 'A seek or purge moved it to a later offset.';
   if (storedAt === null || subscription.kind === 'stream') return undefined;
   if (subscription.kind === 'batch') return 'A seek skipped it, or its file is no longer listed.';
-  if (attempts.at(-1)?.status === 'dead-lettered') return 'Its dead letter was deleted or redriven.';
+  if (attempts.at(-1)?.status === 'dead-lettered')
+    return 'Its dead letter was deleted or redriven.';
   if (since === null) return 'The attempt log is switched off.';
-  return storedAt < since ? 'The attempt log is incomplete for that time.' : 'A success takes some seconds to show.';
+  return storedAt < since
+    ? 'The attempt log is incomplete for that time.'
+    : 'A success takes some seconds to show.';
 }
 
 /** The present state in sentences; empty if the badge says it all. */
 export const meaningOf = (row: SubscriptionFate, fate: Fate): string =>
-  [STATES[row.state][2], row.state === 'passed' && whyPassed(row, fate), row.heldBy && HOLDS[row.heldBy]].filter(Boolean).join(' ');
+  [
+    STATES[row.state][2],
+    row.state === 'passed' && whyPassed(row, fate),
+    row.heldBy && HOLDS[row.heldBy],
+  ]
+    .filter(Boolean)
+    .join(' ');
 
 /** How many subscriptions the event matched. */
 export function summaryOf({ messageId, totals: { subscriptions, matched } }: Fate): string {
-  if (messageId === null) return 'The topic has no readable event at this offset, so its matches are unknown.';
+  if (messageId === null)
+    return 'The topic has no readable event at this offset, so its matches are unknown.';
   if (subscriptions === 0) return 'Matched nothing: your key sees no subscription of this topic.';
   const all = plural(subscriptions, 'subscription');
-  return matched === 0 ? `Matched nothing: 0 of ${all}.` : `Matched ${formatCount(matched)} of ${all}.`;
+  return matched === 0
+    ? `Matched nothing: 0 of ${all}.`
+    : `Matched ${formatCount(matched)} of ${all}.`;
 }

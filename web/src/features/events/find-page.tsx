@@ -23,11 +23,18 @@ export function FindPage() {
   }
   return (
     <>
-      <PageHeader title="Find an event" description="Enter a message id to see where the event is stored, and what became of it." />
+      <PageHeader
+        title="Find an event"
+        description="Enter a message id to see where the event is stored, and what became of it."
+      />
       {can('consume') ? (
         <>
-          <Panel><FindForm search={search} onSearch={start} /></Panel>
-          {!faultsOf(search, readsTopic) && <FindResults key={JSON.stringify(search)} search={search} />}
+          <Panel>
+            <FindForm search={search} onSearch={start} />
+          </Panel>
+          {!faultsOf(search, readsTopic) && (
+            <FindResults key={JSON.stringify(search)} search={search} />
+          )}
         </>
       ) : (
         <Notice>To search for events, your key needs the scope consume.</Notice>

@@ -20,16 +20,34 @@ function Findings({ pages, isRunning }: { pages: SearchPage[]; isRunning: boolea
   const copies = pages.flatMap(({ data }) => data);
   const skipped = new Set(pages.flatMap(({ searched }) => searched.skippedTopics));
   const { searched, nextCursor } = pages.at(-1)!;
-  const empty = nextCursor ? <Empty title="Not found so far." /> : (
-    <Empty title="Not found in this time range.">Try an earlier range. A search finds only events that your key may read, and that have not expired.</Empty>
+  const empty = nextCursor ? (
+    <Empty title="Not found so far." />
+  ) : (
+    <Empty title="Not found in this time range.">
+      Try an earlier range. A search finds only events that your key may read, and that have not
+      expired.
+    </Empty>
   );
   return (
     <>
-      <Table label="Copies of the event" columns={COLUMNS} rows={copies} rowKey={({ partition, offset }) => `${partition}/${offset}`} empty={empty} />
-      {copies.length > 1 && <Notice>The event was published more than once. Each copy has its own fate.</Notice>}
-      {skipped.size > 0 && <Notice tone="warn">Millrace could not read parts of these topics: {[...skipped].join(', ')}.</Notice>}
+      <Table
+        label="Copies of the event"
+        columns={COLUMNS}
+        rows={copies}
+        rowKey={({ partition, offset }) => `${partition}/${offset}`}
+        empty={empty}
+      />
+      {copies.length > 1 && (
+        <Notice>The event was published more than once. Each copy has its own fate.</Notice>
+      )}
+      {skipped.size > 0 && (
+        <Notice tone="warn">
+          Millrace could not read parts of these topics: {[...skipped].join(', ')}.
+        </Notice>
+      )}
       <output className="muted small">
-        Searched {plural(searched.topics, 'topic')} from <Time value={searched.to} /> back to <Time value={searched.backTo} />.{' '}
+        Searched {plural(searched.topics, 'topic')} from <Time value={searched.to} /> back to{' '}
+        <Time value={searched.backTo} />.{' '}
         {nextCursor && (isRunning ? 'The search continues…' : 'The search has paused.')}
       </output>
     </>
@@ -47,7 +65,9 @@ export function FindResults({ search }: { search: Search }) {
     if (isRunning && !isFetching) void fetchNextPage({ cancelRefetch: false });
   }, [isRunning, isFetching, fetchNextPage, done]);
   const toggle = hasNextPage && !isError && (
-    <Button onClick={() => allow(isRunning ? 0 : done + REQUESTS_PER_RUN)}>{isRunning ? 'Pause' : 'Search further'}</Button>
+    <Button onClick={() => allow(isRunning ? 0 : done + REQUESTS_PER_RUN)}>
+      {isRunning ? 'Pause' : 'Search further'}
+    </Button>
   );
   return (
     <Panel title="Result" actions={toggle}>

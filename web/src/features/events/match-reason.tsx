@@ -9,8 +9,14 @@ function ClauseItem({ clause: { field, test, negated, expected, found } }: { cla
   const isNegative = negated !== (test === 'exists' && expected === 'false');
   return (
     <li>
-      <code>{field}</code> must {isNegative && 'not '}{VERBS[test]}
-      {test !== 'exists' && <> <code>{expected}</code></>}
+      <code>{field}</code> must {isNegative && 'not '}
+      {VERBS[test]}
+      {test !== 'exists' && (
+        <>
+          {' '}
+          <code>{expected}</code>
+        </>
+      )}
       {found !== undefined && <>; it is {found === null ? 'missing' : <code>{found}</code>}</>}
     </li>
   );
@@ -20,7 +26,9 @@ function ClauseItem({ clause: { field, test, negated, expected, found } }: { cla
 export function MatchReason({ row: { match, subscription } }: { row: SubscriptionFate }) {
   const { result, filter, startOffset } = match;
   if (result === 'unknown') return null;
-  const name = filter?.isCurrent ? 'Its filter' : `Its filter of that time (revision ${filter?.revision})`;
+  const name = filter?.isCurrent
+    ? 'Its filter'
+    : `Its filter of that time (revision ${filter?.revision})`;
   const reasons = {
     matched: filter ? `${name} accepts the event:` : 'No filter applies.',
     filtered: `${name} rejects the event:`,
@@ -32,7 +40,9 @@ export function MatchReason({ row: { match, subscription } }: { row: Subscriptio
       {reasons[result]}
       {filter && result !== 'before-start' && (
         <ul>
-          {filter.clauses.map((clause, index) => <ClauseItem key={index} clause={clause} />)}
+          {filter.clauses.map((clause, index) => (
+            <ClauseItem key={index} clause={clause} />
+          ))}
           {filter.moreClauses > 0 && <li>and {plural(filter.moreClauses, 'more condition')}</li>}
         </ul>
       )}

@@ -14,7 +14,11 @@ export type Fate = ResponseOf<'GET', typeof FATE>;
 /** What became of an event in one subscription. */
 export type SubscriptionFate = Fate['data'][number];
 /** Selects the subscriptions of a fate. */
-export type FateView = { match?: SubscriptionFate['match']['result']; subscription?: string; cursor?: string };
+export type FateView = {
+  match?: SubscriptionFate['match']['result'];
+  subscription?: string;
+  cursor?: string;
+};
 /** What to search for, and where. */
 export type Search = { messageId: string; topic?: string; from?: string; to?: string };
 /** The result of one request of a search. */
@@ -22,7 +26,10 @@ export type SearchPage = ResponseOf<'GET', '/v1/events/{messageId}'>;
 
 /** One event. */
 export const eventQuery = (params: Place) =>
-  queryOptions({ queryKey: ['event', params], queryFn: ({ signal }) => api('GET', EVENT, { params, signal }) });
+  queryOptions({
+    queryKey: ['event', params],
+    queryFn: ({ signal }) => api('GET', EVENT, { params, signal }),
+  });
 
 /** A page of an event's fate. It is not cached, because the page holds on to its first result. */
 export const fateQuery = (params: Place, view: FateView) =>
@@ -38,7 +45,11 @@ export const searchQuery = ({ messageId, ...range }: Search) =>
   infiniteQueryOptions({
     queryKey: ['event-search', messageId, range],
     queryFn: ({ pageParam: cursor, signal }) =>
-      api('GET', '/v1/events/{messageId}', { params: { messageId }, query: { ...range, cursor }, signal }),
+      api('GET', '/v1/events/{messageId}', {
+        params: { messageId },
+        query: { ...range, cursor },
+        signal,
+      }),
     initialPageParam: undefined as string | undefined,
     getNextPageParam: (page) => page.nextCursor,
     staleTime: Infinity,

@@ -11,22 +11,44 @@ const canResend = ({ subscription: { kind, status }, match, state }: Subscriptio
   ['delivered', 'passed', 'gap', 'not-matched'].includes(state);
 
 /** Sends an event to a webhook or a queue that is not going to get it anyway. */
-export function ResendButton({ row, place: { partition, offset } }: { row: SubscriptionFate; place: Place }) {
+export function ResendButton({
+  row,
+  place: { partition, offset },
+}: {
+  row: SubscriptionFate;
+  place: Place;
+}) {
   const { id, status } = row.subscription;
   const [asks, setAsks] = useState(false);
   const resend = useMutation({
     // Its variable is the row that it was started from.
-    mutationFn: (_from: SubscriptionFate) => api('POST', '/v1/subscriptions/{id}/resend', { params: { id }, body: { events: [{ partition, offset }] } }),
+    mutationFn: (_from: SubscriptionFate) =>
+      api('POST', '/v1/subscriptions/{id}/resend', {
+        params: { id },
+        body: { events: [{ partition, offset }] },
+      }),
     onSuccess: () => setAsks(false),
   });
   if (!canResend(row)) return null;
   return (
     <>
-      <Button onClick={() => setAsks(true)}>{row.state === 'not-matched' ? 'Send anyway' : 'Resend'}</Button>
+      <Button onClick={() => setAsks(true)}>
+        {row.state === 'not-matched' ? 'Send anyway' : 'Resend'}
+      </Button>
       <output>{resend.isSuccess && resend.variables === row && 'The resend has started.'}</output>
       {asks && (
-        <Confirm title={`Send this event to ${id}?`} action="Send 1 event" onConfirm={() => resend.mutate(row)} onClose={() => setAsks(false)} busy={resend.isPending} error={resend.error}>
-          <p>A resend ignores the filter. The event keeps its message id, so a receiver that knows the id may drop it.</p>
+        <Confirm
+          title={`Send this event to ${id}?`}
+          action="Send 1 event"
+          onConfirm={() => resend.mutate(row)}
+          onClose={() => setAsks(false)}
+          busy={resend.isPending}
+          error={resend.error}
+        >
+          <p>
+            A resend ignores the filter. The event keeps its message id, so a receiver that knows
+            the id may drop it.
+          </p>
           {status !== 'active' && <p>The event waits while the subscription is {status}.</p>}
         </Confirm>
       )}

@@ -5,14 +5,27 @@ import type { SubscriptionFate } from './queries';
 
 const TRIGGERS = { schedule: '', probe: 'probe', operation: 'on request' };
 
-function AttemptStep({ attempt, isLast }: { attempt: SubscriptionFate['attempts'][number]; isLast: boolean }) {
+function AttemptStep({
+  attempt,
+  isLast,
+}: {
+  attempt: SubscriptionFate['attempts'][number];
+  isLast: boolean;
+}) {
   const { at, status, responseStatus, durationMs, trigger, error } = attempt;
   const [label, tone] = ATTEMPTS[status];
-  const facts = [responseStatus && `HTTP ${responseStatus}`, durationMs !== null && formatSeconds(durationMs / 1000), TRIGGERS[trigger]];
+  const facts = [
+    responseStatus && `HTTP ${responseStatus}`,
+    durationMs !== null && formatSeconds(durationMs / 1000),
+    TRIGGERS[trigger],
+  ];
   return (
     <li className={`tone-${tone}`}>
       <div className="spread">
-        <span><strong>{label}</strong> <span className="muted">{facts.filter(Boolean).join(' · ')}</span></span>
+        <span>
+          <strong>{label}</strong>{' '}
+          <span className="muted">{facts.filter(Boolean).join(' · ')}</span>
+        </span>
         <Time value={at} />
       </div>
       {error?.answer ? (
@@ -20,7 +33,9 @@ function AttemptStep({ attempt, isLast }: { attempt: SubscriptionFate['attempts'
           <summary>{error.message}</summary>
           <TextView text={error.answer} label="The start of the answer" />
         </details>
-      ) : error?.message}
+      ) : (
+        error?.message
+      )}
     </li>
   );
 }
@@ -30,10 +45,14 @@ export function Steps({ row: { attempts, next } }: { row: SubscriptionFate }) {
   if (attempts.length === 0 && !next) return null;
   return (
     <ol className="fate-steps small">
-      {attempts.map((attempt, index) => <AttemptStep key={index} attempt={attempt} isLast={attempt === attempts.at(-1)} />)}
+      {attempts.map((attempt, index) => (
+        <AttemptStep key={index} attempt={attempt} isLast={attempt === attempts.at(-1)} />
+      ))}
       {next && (
         <li className="tone-info planned spread">
-          <span>{STEPS[next.step]} {next.at && <Time value={next.at} relative />}</span>
+          <span>
+            {STEPS[next.step]} {next.at && <Time value={next.at} relative />}
+          </span>
           {next.at && <Time value={next.at} />}
         </li>
       )}

@@ -15,9 +15,12 @@ export function axisOf(storedAt: string | null, times: readonly string[]): TimeA
   const secondsTo = (time: string) => Math.max(0, Date.parse(time) - start) / 1000;
   const longest = Math.max(0, ...times.map(secondsTo));
   const end = TICK_SECONDS.find((seconds) => seconds >= longest) ?? TICK_SECONDS.at(-1)!;
-  const x = (seconds: number) => `${100 * Math.min(1, Math.log1p(seconds / UNIT_SECONDS) / Math.log1p(end / UNIT_SECONDS))}%`;
+  const x = (seconds: number) =>
+    `${100 * Math.min(1, Math.log1p(seconds / UNIT_SECONDS) / Math.log1p(end / UNIT_SECONDS))}%`;
   return {
-    ticks: [0, ...TICK_SECONDS].filter((seconds) => seconds <= end).map((seconds) => ({ seconds, x: x(seconds) })),
+    ticks: [0, ...TICK_SECONDS]
+      .filter((seconds) => seconds <= end)
+      .map((seconds) => ({ seconds, x: x(seconds) })),
     xOf: (time) => x(secondsTo(time)),
   };
 }

@@ -14,7 +14,11 @@ export function AxisLabels({ axis }: { axis: TimeAxis }) {
   return (
     <div className="fate-axis" aria-hidden>
       <svg className="track">
-        {axis.ticks.map(({ seconds, x }) => <text key={seconds} x={x} y="12">{seconds === 0 ? '0' : `+${formatSeconds(seconds)}`}</text>)}
+        {axis.ticks.map(({ seconds, x }) => (
+          <text key={seconds} x={x} y="12">
+            {seconds === 0 ? '0' : `+${formatSeconds(seconds)}`}
+          </text>
+        ))}
       </svg>
     </div>
   );
@@ -27,8 +31,12 @@ export function Track({ row, axis }: { row: SubscriptionFate; axis: TimeAxis }) 
   return (
     <svg className="track" aria-hidden>
       <line x2="100%" y1="50%" y2="50%" />
-      {axis.ticks.map(({ x }) => <line key={x} x1={x} x2={x} y1="25%" y2="75%" />)}
-      {marks.map(({ at, className }, index) => <circle key={index} className={className} cx={axis.xOf(at)} cy="50%" r="5" />)}
+      {axis.ticks.map(({ x }) => (
+        <line key={x} x1={x} x2={x} y1="25%" y2="75%" />
+      ))}
+      {marks.map(({ at, className }, index) => (
+        <circle key={index} className={className} cx={axis.xOf(at)} cy="50%" r="5" />
+      ))}
     </svg>
   );
 }

@@ -1,5 +1,10 @@
 import { groupBy } from '../../../../common/group-by.js';
-import { decodePageCursor, PageCursorInvalid, pageOf, type Page } from '../../../../common/paging.js';
+import {
+  decodePageCursor,
+  PageCursorInvalid,
+  pageOf,
+  type Page,
+} from '../../../../common/paging.js';
 import type { SubscriptionState } from '../../../../kafka/contracts/subscriptions.contracts.js';
 import { matchResultOf, matchResults, type MatchResult, type PlacedEvent } from './match.js';
 
@@ -14,7 +19,12 @@ export interface MatchQuery {
 
 /** A page of subscriptions, and the numbers of all of them, whatever the query selects. */
 export interface MatchPage extends Page<SubscriptionState> {
-  readonly totals: Readonly<Record<'subscriptions' | 'matched' | 'unknown' | 'beforeStart' | 'filtered' | 'otherTenant', number>>;
+  readonly totals: Readonly<
+    Record<
+      'subscriptions' | 'matched' | 'unknown' | 'beforeStart' | 'filtered' | 'otherTenant',
+      number
+    >
+  >;
 }
 
 function positionOf(cursor: string | undefined): readonly [rank: number, id: string] {
@@ -25,7 +35,11 @@ function positionOf(cursor: string | undefined): readonly [rank: number, id: str
 }
 
 /** Judges all subscriptions, and lists them by result and id. @throws PageCursorInvalid */
-export function matchPage(subscriptions: readonly SubscriptionState[], placed: PlacedEvent, query: MatchQuery): MatchPage {
+export function matchPage(
+  subscriptions: readonly SubscriptionState[],
+  placed: PlacedEvent,
+  query: MatchQuery,
+): MatchPage {
   const [afterRank, afterId] = positionOf(query.cursor);
   const groups = groupBy(subscriptions, (each) => matchResultOf(each, placed));
   const listed = matchResults.flatMap((result, rank) => {
@@ -45,6 +59,9 @@ export function matchPage(subscriptions: readonly SubscriptionState[], placed: P
       filtered: count('filtered'),
       otherTenant: count('other-tenant'),
     },
-    ...pageOf(listed, query.limit, (last) => [matchResults.indexOf(matchResultOf(last, placed)), last.id]),
+    ...pageOf(listed, query.limit, (last) => [
+      matchResults.indexOf(matchResultOf(last, placed)),
+      last.id,
+    ]),
   };
 }

@@ -9,7 +9,9 @@ import { explainMatch, matchResultOf, matchResults } from './match.js';
 
 const tenant = fc.constantFrom(undefined, 'acme', 'globex');
 const offsets = fc.record({ 0: fc.integer({ min: 8, max: 12 }) });
-const anyPlaced = fc.tuple(filteredEvent, tenant).map(([event, owner]) => ({ place, event: { ...event, tenant: owner } }));
+const anyPlaced = fc
+  .tuple(filteredEvent, tenant)
+  .map(([event, owner]) => ({ place, event: { ...event, tenant: owner } }));
 const anySubscription = fc
   .record({
     id: fc.uuid(),
@@ -17,7 +19,10 @@ const anySubscription = fc
     kafkaTopicId: fc.constantFrom(place.topicId, 'former'),
     start: offsets,
     filters: fc
-      .array(fc.record({ from: offsets, filter: fc.option(anyFilter) }), { minLength: 1, maxLength: 3 })
+      .array(fc.record({ from: offsets, filter: fc.option(anyFilter) }), {
+        minLength: 1,
+        maxLength: 3,
+      })
       .map((all) => all.map((each, index) => ({ ...each, number: index + 1 }))),
   })
   .map(subscriptionState);
@@ -28,7 +33,10 @@ describe('the matches of a fate', () => {
       fc.property(anySubscription, anyPlaced, (subscription, placed) => {
         const { event } = placed;
         const { result, filter } = explainMatch(subscription, placed, true);
-        const matches = new SubscriptionMatcher(subscription).matches(place.topicId, { ...place, event });
+        const matches = new SubscriptionMatcher(subscription).matches(place.topicId, {
+          ...place,
+          event,
+        });
         expect(result === 'matched' || result === 'before-start').toBe(matches);
         const named = filter && subscription.filters[filter.revision - 1]!.filter;
         expect(compileFilter(named)(event)).toBe(result !== 'filtered');

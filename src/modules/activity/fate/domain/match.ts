@@ -8,7 +8,13 @@ import type { SubscriptionState } from '../../../../kafka/contracts/subscription
 const MAX_CLAUSES = 10;
 
 /** Whether a subscription wants an event, in the order of a fate's list. */
-export const matchResults = ['matched', 'unknown', 'before-start', 'filtered', 'other-tenant'] as const;
+export const matchResults = [
+  'matched',
+  'unknown',
+  'before-start',
+  'filtered',
+  'other-tenant',
+] as const;
 export type MatchResult = (typeof matchResults)[number];
 
 /** An event and its place. */
@@ -41,7 +47,10 @@ function matcherOf(subscription: SubscriptionState): SubscriptionMatcher {
 }
 
 /** Judges an event as delivery does. An event `before-start` would match after a seek. */
-export function matchResultOf(subscription: SubscriptionState, { place, event }: PlacedEvent): MatchResult {
+export function matchResultOf(
+  subscription: SubscriptionState,
+  { place, event }: PlacedEvent,
+): MatchResult {
   const { topicId, partition, offset } = place;
   const { tenant } = subscription;
   if (event === null) return 'unknown';
@@ -51,7 +60,11 @@ export function matchResultOf(subscription: SubscriptionState, { place, event }:
 }
 
 /** Explains `matchResultOf`. @param showsValues whether the caller may read the event's content */
-export function explainMatch(subscription: SubscriptionState, placed: PlacedEvent, showsValues: boolean): Match {
+export function explainMatch(
+  subscription: SubscriptionState,
+  placed: PlacedEvent,
+  showsValues: boolean,
+): Match {
   const { place, event } = placed;
   const result = matchResultOf(subscription, placed);
   const match = { result, startOffset: startOffsetOf(subscription, place), filter: null };

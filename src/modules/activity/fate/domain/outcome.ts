@@ -1,13 +1,37 @@
-import { exceptionStandings, offsetStandings, type EventStanding } from '../../../../kafka/contracts/event-standing.js';
-import type { SubscriptionKind, SubscriptionState } from '../../../../kafka/contracts/subscriptions.contracts.js';
+import {
+  exceptionStandings,
+  offsetStandings,
+  type EventStanding,
+} from '../../../../kafka/contracts/event-standing.js';
+import type {
+  SubscriptionKind,
+  SubscriptionState,
+} from '../../../../kafka/contracts/subscriptions.contracts.js';
 import type { MatchResult } from './match.js';
 
 /** What has become of an event in a subscription. docs/fate.md explains each state. */
-export const fateStates = ['delivered', ...exceptionStandings, ...offsetStandings, 'not-matched', 'unavailable'] as const;
+export const fateStates = [
+  'delivered',
+  ...exceptionStandings,
+  ...offsetStandings,
+  'not-matched',
+  'unavailable',
+] as const;
 export type FateState = (typeof fateStates)[number];
 
 /** What must happen next. `resume`, `enable` and `redrive` are up to a user. */
-export const nextSteps = ['attempt', 'lease', 'read', 'file', 'lease-end', 'earlier-event', 'probe', 'resume', 'enable', 'redrive'] as const;
+export const nextSteps = [
+  'attempt',
+  'lease',
+  'read',
+  'file',
+  'lease-end',
+  'earlier-event',
+  'probe',
+  'resume',
+  'enable',
+  'redrive',
+] as const;
 type NextStep = (typeof nextSteps)[number];
 
 /** An event's present state in a subscription, and its next step. */
@@ -27,12 +51,14 @@ export interface Evidence {
   readonly succeeded: boolean;
 }
 
-const hasException = ({ state }: EventStanding): boolean => exceptionStandings.some((each) => each === state);
+const hasException = ({ state }: EventStanding): boolean =>
+  exceptionStandings.some((each) => each === state);
 
 function stateOf({ match, standing, succeeded }: Evidence): FateState {
   // A resend ignores the filter, so exceptions and successes count without a match.
   if (standing !== undefined && hasException(standing)) return standing.state;
-  if (match === 'filtered' || match === 'other-tenant') return succeeded ? 'delivered' : 'not-matched';
+  if (match === 'filtered' || match === 'other-tenant')
+    return succeeded ? 'delivered' : 'not-matched';
   if (standing === undefined) return 'unavailable';
   const { state } = standing;
   if (succeeded && (state === 'passed' || state === 'gap')) return 'delivered';
@@ -51,7 +77,10 @@ const usualSteps: Readonly<Record<SubscriptionKind, NextStep>> = {
 
 const waitingStates: ReadonlySet<FateState> = new Set(['pending', ...exceptionStandings]);
 
-function nextOf({ subscription: { kind, status }, match }: Evidence, { state, until, heldBy }: EventStanding): Outcome['next'] {
+function nextOf(
+  { subscription: { kind, status }, match }: Evidence,
+  { state, until, heldBy }: EventStanding,
+): Outcome['next'] {
   if (!waitingStates.has(state) || status === 'broken') return null;
   if (state === 'pending' && match === 'unknown') return null;
   if (state === 'dead-letter') return { step: 'redrive', at: null };

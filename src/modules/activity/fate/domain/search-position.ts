@@ -1,4 +1,8 @@
-import { decodePageCursor, encodePageCursor, PageCursorInvalid } from '../../../../common/paging.js';
+import {
+  decodePageCursor,
+  encodePageCursor,
+  PageCursorInvalid,
+} from '../../../../common/paging.js';
 
 /** Most searches are for recent events. Periods grow, because each costs lookups in every topic. */
 const FIRST_PERIOD_MS = 5 * 60_000;
@@ -23,8 +27,10 @@ export interface SearchPosition {
 }
 
 /** The position before a topic's events of the period. */
-export const beforeTopic = (times: Pick<SearchPosition, 'from' | 'to' | 'backTo'>, topic = ''): SearchPosition =>
-  ({ ...times, topic, topicId: '', partition: 0, offset: 0 });
+export const beforeTopic = (
+  times: Pick<SearchPosition, 'from' | 'to' | 'backTo'>,
+  topic = '',
+): SearchPosition => ({ ...times, topic, topicId: '', partition: 0, offset: 0 });
 
 /** The start of the present period. */
 export const periodStart = ({ from, to, backTo }: SearchPosition): number =>
@@ -33,7 +39,10 @@ export const periodStart = ({ from, to, backTo }: SearchPosition): number =>
 /** The position after the present topic. @param topics all that are searched, sorted */
 export function afterTopic(position: SearchPosition, topics: readonly string[]): SearchPosition {
   const next = topics.find((name) => name > position.topic);
-  return beforeTopic(next === undefined ? { ...position, backTo: periodStart(position) } : position, next);
+  return beforeTopic(
+    next === undefined ? { ...position, backTo: periodStart(position) } : position,
+    next,
+  );
 }
 
 /** Whether the whole range was searched. */
@@ -41,7 +50,16 @@ export const isComplete = ({ from, backTo }: SearchPosition): boolean => backTo 
 
 /** Encodes a cursor. It grants nothing. @param search identifies the search's parameters */
 export const encodeSearch = (search: string, at: SearchPosition): string =>
-  encodePageCursor([search, at.topic, at.topicId, at.from, at.to, at.backTo, at.partition, at.offset]);
+  encodePageCursor([
+    search,
+    at.topic,
+    at.topicId,
+    at.from,
+    at.to,
+    at.backTo,
+    at.partition,
+    at.offset,
+  ]);
 
 /** @throws PageCursorInvalid also for the cursor of another search */
 export function decodeSearch(search: string, cursor: string): SearchPosition {

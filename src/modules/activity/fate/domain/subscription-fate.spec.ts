@@ -1,5 +1,9 @@
 import { subscriptionState } from '../../../../delivery/testing/subscription-state.js';
-import { exceptionStandings, offsetStandings, type EventStanding } from '../../../../kafka/contracts/event-standing.js';
+import {
+  exceptionStandings,
+  offsetStandings,
+  type EventStanding,
+} from '../../../../kafka/contracts/event-standing.js';
 import type { SubscriptionState } from '../../../../kafka/contracts/subscriptions.contracts.js';
 import type { Attempt } from '../../attempts/domain/attempt.js';
 import { matchResults, type MatchResult } from './match.js';
@@ -10,9 +14,18 @@ const later = '2026-01-02T00:00:00.000Z';
 const success = { at, status: 'delivered' } as Attempt;
 const failure = { at, status: 'failed' } as Attempt;
 
-function fate(result: MatchResult, standing?: EventStanding, attempts: Attempt[] = [], more: Partial<SubscriptionState> = {}) {
+function fate(
+  result: MatchResult,
+  standing?: EventStanding,
+  attempts: Attempt[] = [],
+  more: Partial<SubscriptionState> = {},
+) {
   const subscription = { ...subscriptionState({ kind: 'webhook' }), ...more };
-  return subscriptionFate({ subscription, match: { result, startOffset: 0, filter: null } }, standing, attempts);
+  return subscriptionFate(
+    { subscription, match: { result, startOffset: 0, filter: null } },
+    standing,
+    attempts,
+  );
 }
 
 describe("an event's fate in a subscription", () => {
@@ -24,27 +37,47 @@ describe("an event's fate in a subscription", () => {
   });
 
   it('ignores the success of an event that a truncated log had at the same offset', () => {
-    expect(fate('matched', { state: 'passed', truncatedAt: later }, [success])).toMatchObject({ state: 'passed', attempts: [] });
+    expect(fate('matched', { state: 'passed', truncatedAt: later }, [success])).toMatchObject({
+      state: 'passed',
+      attempts: [],
+    });
   });
 
   it('does not take the range of a file as proof for an event that is gone', () => {
-    expect(fate('unknown', { state: 'written' }, [success], { kind: 'batch' }).state).toBe('passed');
+    expect(fate('unknown', { state: 'written' }, [success], { kind: 'batch' }).state).toBe(
+      'passed',
+    );
   });
 
   it('keeps an earlier success during a replay, and while the module is away', () => {
-    expect(fate('matched', { state: 'pending' }, [success])).toMatchObject({ state: 'pending', deliveredAt: at });
-    expect(fate('matched', undefined, [success])).toMatchObject({ state: 'unavailable', deliveredAt: at });
+    expect(fate('matched', { state: 'pending' }, [success])).toMatchObject({
+      state: 'pending',
+      deliveredAt: at,
+    });
+    expect(fate('matched', undefined, [success])).toMatchObject({
+      state: 'unavailable',
+      deliveredAt: at,
+    });
   });
 
   it('promises no time while a pause or the breaker holds a retry', () => {
     const retrying = { state: 'retrying', until: later } as const;
     expect(fate('matched', retrying).next).toEqual({ step: 'attempt', at: later });
-    expect(fate('matched', retrying, [], { status: 'paused' }).next).toEqual({ step: 'resume', at: null });
-    expect(fate('matched', { ...retrying, heldBy: 'breaker' }).next).toEqual({ step: 'probe', at: null });
+    expect(fate('matched', retrying, [], { status: 'paused' }).next).toEqual({
+      step: 'resume',
+      at: null,
+    });
+    expect(fate('matched', { ...retrying, heldBy: 'breaker' }).next).toEqual({
+      step: 'probe',
+      at: null,
+    });
   });
 
   it('does not wait for a filtered event, unless it is resent', () => {
-    expect(fate('filtered', { state: 'pending' })).toMatchObject({ state: 'not-matched', next: null });
+    expect(fate('filtered', { state: 'pending' })).toMatchObject({
+      state: 'not-matched',
+      next: null,
+    });
     expect(fate('filtered', { state: 'due' }).state).toBe('due');
   });
 });

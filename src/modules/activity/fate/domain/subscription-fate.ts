@@ -21,7 +21,10 @@ export interface SubscriptionFate extends JudgedSubscription, Outcome {
 }
 
 /** Whether a delivery is possible. Webhooks and queues can get a filtered event by a resend. */
-export const mayGetEvent = ({ subscription: { kind }, match: { result } }: JudgedSubscription): boolean =>
+export const mayGetEvent = ({
+  subscription: { kind },
+  match: { result },
+}: JudgedSubscription): boolean =>
   result === 'filtered' ? kind === 'webhook' || kind === 'queue' : result !== 'other-tenant';
 
 /**

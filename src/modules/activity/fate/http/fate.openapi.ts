@@ -3,7 +3,10 @@ import { getSchemaPath } from '@nestjs/swagger';
 import { objectSchema } from '../../../../common/openapi/object-schema.js';
 import { AttemptFaultView } from '../../../../delivery/http/attempt-fault.view.js';
 import { holds } from '../../../../kafka/contracts/event-standing.js';
-import { subscriptionKinds, subscriptionStatuses } from '../../../../kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionKinds,
+  subscriptionStatuses,
+} from '../../../../kafka/contracts/subscriptions.contracts.js';
 import { AttemptView } from '../../attempts/http/attempt.views.js';
 import { matchResults } from '../domain/match.js';
 import { fateStates, nextSteps } from '../domain/outcome.js';
@@ -15,7 +18,11 @@ const boolean = { type: 'boolean' as const };
 const time = { ...text, format: 'date-time' };
 const choice = (words: readonly string[]) => ({ ...text, enum: [...words] });
 const listOf = (items: object) => ({ type: 'array' as const, items });
-const orNull = (schema: object, description: string) => ({ ...schema, nullable: true, description });
+const orNull = (schema: object, description: string) => ({
+  ...schema,
+  nullable: true,
+  description,
+});
 const withOptional = (required: object, optional: object) => ({
   ...objectSchema(required),
   properties: { ...required, ...optional },
@@ -28,7 +35,12 @@ const clause = withOptional(
     negated: { ...boolean, description: 'Whether the filter requires the test to fail.' },
     expected: { ...text, description: 'JSON text, cut if it is long.' },
   },
-  { found: orNull(text, 'Like `expected`. Null: the event lacks the field. Needs the scope `consume`.') },
+  {
+    found: orNull(
+      text,
+      'Like `expected`. Null: the event lacks the field. Needs the scope `consume`.',
+    ),
+  },
 );
 
 const filter = objectSchema({
@@ -51,10 +63,20 @@ const subscriptionFate = withOptional(
       startOffset: { ...integer, description: "The subscription's start in the partition." },
       filter: orNull(filter, 'Null: no filter has judged the event.'),
     }),
-    state: { ...choice(fateStates), description: '`passed`: the subscription is past the event, but nothing proves a delivery. `unavailable`: its module has not replied.' },
-    next: orNull(objectSchema({ step: choice(nextSteps), at: orNull(time, 'Null: it has no fixed time.') }), 'Null: nothing more happens, or that is not known.'),
+    state: {
+      ...choice(fateStates),
+      description:
+        '`passed`: the subscription is past the event, but nothing proves a delivery. `unavailable`: its module has not replied.',
+    },
+    next: orNull(
+      objectSchema({ step: choice(nextSteps), at: orNull(time, 'Null: it has no fixed time.') }),
+      'Null: nothing more happens, or that is not known.',
+    ),
     deliveredAt: orNull(time, 'The newest success in the attempt log.'),
-    attempts: { ...listOf({ $ref: getSchemaPath(AttemptView) }), description: `The newest ${SHOWN_ATTEMPTS}, oldest first.` },
+    attempts: {
+      ...listOf({ $ref: getSchemaPath(AttemptView) }),
+      description: `The newest ${SHOWN_ATTEMPTS}, oldest first.`,
+    },
     hasEarlierAttempts: boolean,
   },
   {
@@ -74,9 +96,19 @@ const storedAt = orNull(time, 'The time of the Kafka record.');
 export const fateSchema = objectSchema({
   messageId: orNull(text, 'Null: the log has no readable event at this offset.'),
   storedAt,
-  attemptsCompleteSince: orNull(time, 'Earlier attempts may be missing. Null: the attempt log is switched off.'),
+  attemptsCompleteSince: orNull(
+    time,
+    'Earlier attempts may be missing. Null: the attempt log is switched off.',
+  ),
   totals: objectSchema(
-    { subscriptions: integer, matched: integer, unknown: integer, beforeStart: integer, filtered: integer, otherTenant: integer },
+    {
+      subscriptions: integer,
+      matched: integer,
+      unknown: integer,
+      beforeStart: integer,
+      filtered: integer,
+      otherTenant: integer,
+    },
     "All of the topic's subscriptions that the key may see, whatever the query selects.",
   ),
   data: listOf(subscriptionFate),
@@ -86,7 +118,17 @@ export const fateSchema = objectSchema({
 /** The schema of a search's result. */
 export const foundSchema = objectSchema({
   data: listOf(
-    objectSchema({ messageId: text, topic: text, partition: integer, offset: integer, storedAt, eventId: text, source: text, type: text, key: orNull(text, "The event's partitionkey.") }),
+    objectSchema({
+      messageId: text,
+      topic: text,
+      partition: integer,
+      offset: integer,
+      storedAt,
+      eventId: text,
+      source: text,
+      type: text,
+      key: orNull(text, "The event's partitionkey."),
+    }),
   ),
   nextCursor: orNull(text, 'Continues the search, also after an empty page. Null: it is complete.'),
   searched: objectSchema({

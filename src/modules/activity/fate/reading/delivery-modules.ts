@@ -6,7 +6,11 @@ import { getBatchStandings } from '../../../../kafka/contracts/batches.contracts
 import type { StandingPlace, Standings } from '../../../../kafka/contracts/event-standing.js';
 import { queueRequests } from '../../../../kafka/contracts/queues.contracts.js';
 import { getStreamStandings } from '../../../../kafka/contracts/streams.contracts.js';
-import { subscriptionKinds, type SubscriptionKind, type SubscriptionState } from '../../../../kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionKinds,
+  type SubscriptionKind,
+  type SubscriptionState,
+} from '../../../../kafka/contracts/subscriptions.contracts.js';
 import { webhookRequests } from '../../../../kafka/contracts/webhooks.contracts.js';
 import { InjectRequestClient } from '../../../../kafka/transport/client/inject-request-client.decorator.js';
 import type { RequestClient } from '../../../../kafka/transport/client/request-client.js';
@@ -26,13 +30,22 @@ export class DeliveryModules {
   constructor(@InjectRequestClient('activity') private readonly client: RequestClient) {}
 
   /** Sends one request per kind, all at once. The result lacks the kinds that fail to reply. */
-  async standings(place: StandingPlace, subscriptions: readonly SubscriptionState[]): Promise<Standings['standings']> {
+  async standings(
+    place: StandingPlace,
+    subscriptions: readonly SubscriptionState[],
+  ): Promise<Standings['standings']> {
     const byKind = groupBy(subscriptions, ({ kind }) => kind);
-    const replies = await Promise.all(subscriptionKinds.map((kind) => this.ask(kind, place, byKind.get(kind) ?? [])));
+    const replies = await Promise.all(
+      subscriptionKinds.map((kind) => this.ask(kind, place, byKind.get(kind) ?? [])),
+    );
     return Object.fromEntries(replies.flatMap(({ standings }) => Object.entries(standings)));
   }
 
-  private async ask(kind: SubscriptionKind, place: StandingPlace, subscriptions: readonly SubscriptionState[]): Promise<Standings> {
+  private async ask(
+    kind: SubscriptionKind,
+    place: StandingPlace,
+    subscriptions: readonly SubscriptionState[],
+  ): Promise<Standings> {
     if (subscriptions.length === 0) return { standings: {} };
     const subscriptionUids = subscriptions.map(({ uid }) => uid);
     try {

@@ -2,8 +2,19 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { BoundedScan } from '../../../../kafka/log/bounded-scan.js';
 import type { EventLog, LogRecord } from '../../../../kafka/log/event-log.js';
-import { LogError, LogOffsetOutOfRange, LogTopicGone, LogUnavailable } from '../../../../kafka/log/log.errors.js';
-import { afterTopic, beforeTopic, isComplete, periodStart, type SearchPosition } from '../domain/search-position.js';
+import {
+  LogError,
+  LogOffsetOutOfRange,
+  LogTopicGone,
+  LogUnavailable,
+} from '../../../../kafka/log/log.errors.js';
+import {
+  afterTopic,
+  beforeTopic,
+  isComplete,
+  periodStart,
+  type SearchPosition,
+} from '../domain/search-position.js';
 
 /** Limits of one request. */
 const MAX_BYTES = 64 * 1024 * 1024;
@@ -49,7 +60,11 @@ export class LogSearch<Found> {
   }
 
   private get isSpent(): boolean {
-    return this.found.length >= this.task.limit || this.bytes >= MAX_BYTES || performance.now() > this.endsAt;
+    return (
+      this.found.length >= this.task.limit ||
+      this.bytes >= MAX_BYTES ||
+      performance.now() > this.endsAt
+    );
   }
 
   /** @returns whether the topic is done for this period */
@@ -78,8 +93,16 @@ export class LogSearch<Found> {
     ]);
     while (this.position.partition < topic.partitions.length) {
       const { partition, offset } = this.position;
-      const stretch = { partition, from: Math.max(offset, starts.get(partition) ?? 0), to: ends.get(partition) ?? 0 };
-      if (stretch.from < stretch.to && !(await this.read(new BoundedScan(this.log, topic, stretch)))) return false;
+      const stretch = {
+        partition,
+        from: Math.max(offset, starts.get(partition) ?? 0),
+        to: ends.get(partition) ?? 0,
+      };
+      if (
+        stretch.from < stretch.to &&
+        !(await this.read(new BoundedScan(this.log, topic, stretch)))
+      )
+        return false;
       this.position = { ...this.position, partition: partition + 1, offset: 0 };
     }
     return true;

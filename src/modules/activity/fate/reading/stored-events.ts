@@ -30,7 +30,11 @@ export class StoredEvents {
    * The event at a place. The tenant of a lost event is unknown, so only the operator gets it.
    * @throws FateTopicUnknown, FateEventNotFound, LogUnavailable
    */
-  async require(principal: Principal, topic: string, { partition, offset }: ChosenEvent): Promise<StoredEvent> {
+  async require(
+    principal: Principal,
+    topic: string,
+    { partition, offset }: ChosenEvent,
+  ): Promise<StoredEvent> {
     const description = await this.log.admin.describeTopic(topic);
     if (description === undefined) throw new FateTopicUnknown(topic);
     if (partition >= description.partitions.length) throw new FateEventNotFound();

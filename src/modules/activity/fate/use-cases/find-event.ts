@@ -10,7 +10,13 @@ import { messageId } from '../../../../events/message-id.js';
 import { recordTime } from '../../../../events/record-time.js';
 import type { ChosenEvent, EventSummary } from '../../../../kafka/contracts/delivery-shapes.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '../../../../kafka/log/event-log.js';
-import { beforeTopic, decodeSearch, encodeSearch, isComplete, type SearchPosition } from '../domain/search-position.js';
+import {
+  beforeTopic,
+  decodeSearch,
+  encodeSearch,
+  isComplete,
+  type SearchPosition,
+} from '../domain/search-position.js';
 import { LogSearch } from '../reading/log-search.js';
 import { ReadableTopics } from '../reading/readable-topics.js';
 
@@ -53,11 +59,13 @@ export class FindEvent {
 
   /** @throws TopicForbidden, FateTopicUnknown, RequestInvalid, PageCursorInvalid */
   async execute(principal: Principal, id: string, query: FindQuery): Promise<FindResult> {
-    const topics = query.topic === undefined
+    const topics =
+      query.topic === undefined
         ? await this.topics.names(principal)
         : [(await this.topics.require(principal, query.topic)).name];
     const name = [id, query.topic, query.from, query.to].join();
-    const start = query.cursor === undefined ? this.startOf(query) : decodeSearch(name, query.cursor);
+    const start =
+      query.cursor === undefined ? this.startOf(query) : decodeSearch(name, query.cursor);
     const pick = (record: LogRecord) => this.copyOf(principal, id, record);
     const task = { topics, pick, limit: query.limit, toEnd: query.to === undefined };
     const search = new LogSearch(this.log, task, start);
@@ -86,8 +94,15 @@ export class FindEvent {
 
   private copyOf(principal: Principal, wanted: string, record: LogRecord): FoundCopy | undefined {
     const { topic, partition, offset, timestamp } = record;
-    const { id: eventId, source, type, partitionkey: key = null, tenant = null } = this.names.eventOf(record);
-    if (!seesTenant(principal, tenant) || messageId(topic, source, eventId) !== wanted) return undefined;
+    const {
+      id: eventId,
+      source,
+      type,
+      partitionkey: key = null,
+      tenant = null,
+    } = this.names.eventOf(record);
+    if (!seesTenant(principal, tenant) || messageId(topic, source, eventId) !== wanted)
+      return undefined;
     const storedAt = recordTime(timestamp) ?? null;
     return { messageId: wanted, topic, partition, offset, storedAt, eventId, source, type, key };
   }

@@ -5,13 +5,20 @@ import type { Principal } from '../../../../auth/principal.js';
 import { messageId } from '../../../../events/message-id.js';
 import { recordTime } from '../../../../events/record-time.js';
 import type { ChosenEvent } from '../../../../kafka/contracts/delivery-shapes.js';
-import { subscriptionsState, type SubscriptionState } from '../../../../kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '../../../../kafka/contracts/subscriptions.contracts.js';
 import { InjectStateTable } from '../../../../kafka/transport/state/inject-state-table.decorator.js';
 import type { StateTable } from '../../../../kafka/transport/state/state-table.js';
 import { AttemptLog } from '../../attempts/domain/attempt.js';
 import { matchPage, type MatchPage, type MatchQuery } from '../domain/match-page.js';
 import { explainMatch, type PlacedEvent } from '../domain/match.js';
-import { mayGetEvent, subscriptionFate, type SubscriptionFate } from '../domain/subscription-fate.js';
+import {
+  mayGetEvent,
+  subscriptionFate,
+  type SubscriptionFate,
+} from '../domain/subscription-fate.js';
 import { DeliveryModules } from '../reading/delivery-modules.js';
 import { ReadableTopics } from '../reading/readable-topics.js';
 import { StoredEvents } from '../reading/stored-events.js';
@@ -39,14 +46,21 @@ export class GetFate {
    * @throws TopicForbidden, FateTopicUnknown, FateEventNotFound, PageCursorInvalid, LogUnavailable,
    *   DatabaseUnavailable
    */
-  async execute(principal: Principal, topic: string, chosen: ChosenEvent, query: MatchQuery): Promise<Fate> {
+  async execute(
+    principal: Principal,
+    topic: string,
+    chosen: ChosenEvent,
+    query: MatchQuery,
+  ): Promise<Fate> {
     const { uid } = await this.topics.require(principal, topic);
     const [stored, completeSince] = await Promise.all([
       this.events.require(principal, topic, chosen),
       this.attempts.completeSince(),
       this.table.caughtUp(),
     ]);
-    const visible = [...this.table.values()].filter((each) => each.topicUid === uid && seesSubscription(principal, each));
+    const visible = [...this.table.values()].filter(
+      (each) => each.topicUid === uid && seesSubscription(principal, each),
+    );
     const page = matchPage(visible, stored, query);
     const { event, record } = stored;
     return {
@@ -58,12 +72,22 @@ export class GetFate {
     };
   }
 
-  private async fatesOf(subscriptions: readonly SubscriptionState[], placed: PlacedEvent, showsValues: boolean): Promise<readonly SubscriptionFate[]> {
-    const judged = subscriptions.map((subscription) => ({ subscription, match: explainMatch(subscription, placed, showsValues) }));
+  private async fatesOf(
+    subscriptions: readonly SubscriptionState[],
+    placed: PlacedEvent,
+    showsValues: boolean,
+  ): Promise<readonly SubscriptionFate[]> {
+    const judged = subscriptions.map((subscription) => ({
+      subscription,
+      match: explainMatch(subscription, placed, showsValues),
+    }));
     const asked = judged.filter(mayGetEvent).map(({ subscription }) => subscription);
     const [standings, attempts] = await Promise.all([
       this.modules.standings(placed.place, asked),
-      this.attempts.ofEvent(placed.place, asked.map(({ uid }) => uid)),
+      this.attempts.ofEvent(
+        placed.place,
+        asked.map(({ uid }) => uid),
+      ),
     ]);
     return judged.map((each) => {
       const { uid } = each.subscription;
