@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { commandLineOf } from '../../src/platform/running-processes.js';
+import { eventually } from '../support/eventually.js';
 import { MillraceProcess, withDataDir } from './millrace-process.js';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -12,7 +13,7 @@ const preloaded = join(import.meta.dirname, 'support/list-modules.cjs');
 describe('the bundle that npm start runs', () => {
   beforeAll(() => promisify(execFile)(process.execPath, [join(root, 'scripts/bundle.mjs')]));
 
-  it('contains every package once, and names classes as the sources do', () =>
+  it('contains every package once, finds the console, and names classes as the sources do', () =>
     withDataDir(async (dataDir) => {
       const list = join(dataDir, 'modules.json');
       const millrace = await MillraceProcess.start(dataDir, {
@@ -23,6 +24,10 @@ describe('the bundle that npm start runs', () => {
       expect(await commandLineOf(await millrace.brokerPid())).toContain('broker.cjs');
       expect(millrace.text).toContain('WebhooksModule dependencies initialized');
       expect(millrace.text).not.toMatch(/\b[A-Z][a-z]+\w*\$\d/);
+      await eventually(
+        () => fetch(`${millrace.url}/console`),
+        ({ ok }) => ok,
+      );
       expect(await millrace.end()).toBe(0);
       // A package that is loaded from node_modules too would keep its state twice.
       const modules = JSON.parse(await readFile(list, 'utf8')) as string[];

@@ -15,7 +15,7 @@ async function signIn(page: Page, key: string): Promise<void> {
 /** Signing in and out, and the protection of the session's cookie. */
 export const sessionStory: ConsoleStory = (world) => {
   describe('signing in', () => {
-    it('returns to a shared URL without an error, keeps no key, and signs out', async () => {
+    it('returns to a shared URL without an error, keeps no key, and signs all tabs out', async () => {
       const topic = await world.millrace.createTopic({}, uniqueName('shop.orders'));
       const key = await world.millrace.createKey({ scopes: ['consume', 'manage'], tenant: 'acme' });
       const shared = `/topics/${topic}?key=a%26b`;
@@ -32,13 +32,19 @@ export const sessionStory: ConsoleStory = (world) => {
 
       // A page that still makes requests could get a 401 while it signs out.
       await page.goto(world.url('/keys'));
+      const second = await page.context().newPage();
+      await second.goto(world.url('/keys'));
+      for (const tab of [page, second]) await expectText(tab, 'Your key');
       await page.getByRole('button', { name: 'Sign out' }).click();
-      await page.getByLabel('API key').waitFor();
+      for (const tab of [page, second]) await tab.getByLabel('API key').waitFor();
       expect(await page.context().cookies()).toEqual([]);
     });
 
     it('explains a wrong key, and never leaves the console', async () => {
-      const page = await world.open('/login?next=https://other.example', { key: null, allowErrors: /status of 401/ });
+      const page = await world.open('/login?next=https://other.example', {
+        key: null,
+        allowErrors: /status of 401/,
+      });
       await signIn(page, 'my password');
       await expectText(page, 'An API key begins with mr_');
       await signIn(page, `mr_${'x'.repeat(43)}`);
@@ -53,7 +59,10 @@ export const sessionStory: ConsoleStory = (world) => {
       const page = await world.open('/keys', { key, allowErrors: /status of 401/ });
       await expectText(page, 'Your key');
       await world.millrace.must('DELETE', `/v1/keys/${id}`);
-      await eventually(() => world.millrace.call('GET', '/v1/topics', { key }), ({ status }) => status === 401);
+      await eventually(
+        () => world.millrace.call('GET', '/v1/topics', { key }),
+        ({ status }) => status === 401,
+      );
       await page.getByRole('link', { name: 'Topics' }).click();
       await signIn(page, world.millrace.installation.adminKey);
       await page.waitForURL(world.url('/topics'));
@@ -70,7 +79,9 @@ export const sessionStory: ConsoleStory = (world) => {
       try {
         await once(neighbour, 'listening');
         const other = `http://127.0.0.1:${(neighbour.address() as AddressInfo).port}`;
-        const page = await world.open('/keys', { allowErrors: new RegExp(`status of 403|favicon|${other}`) });
+        const page = await world.open('/keys', {
+          allowErrors: new RegExp(`status of 403|favicon|${other}`),
+        });
         await expectText(page, 'Your key');
         for (const name of ['Read', 'Write']) {
           await page.goto(other);

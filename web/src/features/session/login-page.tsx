@@ -6,6 +6,7 @@ import logo from '../../app/logo.svg';
 import { Button, PageHeader, TextField } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { returnUrl } from './return-url';
+import { sessionChanged } from './session-changed';
 import './session.css';
 
 async function signIn(key: string): Promise<void> {
@@ -16,7 +17,9 @@ async function signIn(key: string): Promise<void> {
 }
 
 const reasonOf = (error: Error): string =>
-  hasStatus(error, 401) ? 'Millrace does not know this key. It may be incomplete or revoked.' : explain(error);
+  hasStatus(error, 401)
+    ? 'Millrace does not know this key. It may be incomplete or revoked.'
+    : explain(error);
 
 /** Exchanges an API key for a session. */
 export function LoginPage() {
@@ -24,8 +27,7 @@ export function LoginPage() {
   const [key, setKey] = useState('');
   const login = useMutation({
     mutationFn: () => signIn(key.trim()),
-    // A new document has neither the key nor the data of an earlier session in its memory.
-    onSuccess: () => location.replace(returnUrl(next, location.origin)),
+    onSuccess: () => sessionChanged(returnUrl(next, location.origin)),
   });
   return (
     <main className="login stack">
@@ -56,7 +58,8 @@ export function LoginPage() {
         </Button>
       </form>
       <p className="muted small">
-        The first key is in <code>.millrace/admin.key</code> or <code>MILLRACE_ADMIN_KEY</code>. If somebody else runs this Millrace, ask them for a key.
+        The first key is in <code>.millrace/admin.key</code> or <code>MILLRACE_ADMIN_KEY</code>. If
+        somebody else runs this Millrace, ask them for a key.
       </p>
     </main>
   );

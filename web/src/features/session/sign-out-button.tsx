@@ -2,6 +2,7 @@ import { useMutation } from '@tanstack/react-query';
 import { api } from '../../api/client';
 import { Button, Dialog, Failure } from '../../components';
 import { useSession } from './session';
+import { sessionChanged } from './session-changed';
 import './session.css';
 
 /** Names the session's key, and ends the session. */
@@ -9,14 +10,17 @@ export function SignOutButton() {
   const { keyId, tenant } = useSession();
   const signOut = useMutation({
     mutationFn: () => api('DELETE', '/v1/session'),
-    // A new document has none of the session's data in its memory.
-    onSuccess: () => location.replace('/console/login'),
+    onSuccess: () => sessionChanged('/console/login'),
   });
   return (
     <>
       <div className="signed-in small">
         <strong title={keyId}>{keyId}</strong>
-        {tenant !== null && <span className="muted" title={tenant}>Tenant {tenant}</span>}
+        {tenant !== null && (
+          <span className="muted" title={tenant}>
+            Tenant {tenant}
+          </span>
+        )}
       </div>
       <Button variant="quiet" busy={signOut.isPending} onClick={() => signOut.mutate()}>
         Sign out
