@@ -1,5 +1,10 @@
+/** Each violation checks every source file against every pattern. */
+const compiled = new Map<string, RegExp>();
+
 /** `*`, `?` and `**` as Docker reads them, for a whole path with forward slashes. */
 function patternOf(glob: string): RegExp {
+  const known = compiled.get(glob);
+  if (known) return known;
   const source = glob
     .replace(/^\/|\/$/g, '')
     .split(/(\*\*\/|\*\*|\*|\?)/)
@@ -11,7 +16,9 @@ function patternOf(glob: string): RegExp {
       return part.replace(/[.+^${}()|[\]\\]/g, '\\$&');
     })
     .join('');
-  return new RegExp(`^${source}$`);
+  const pattern = new RegExp(`^${source}$`);
+  compiled.set(glob, pattern);
+  return pattern;
 }
 
 /** The path and the folders above it, longest first. */
