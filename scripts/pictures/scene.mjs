@@ -27,7 +27,10 @@ export async function seed({ call }, receiver) {
   const hook = (path, more) => ({ kind: 'webhook', webhook: { url: receiver + path, ...more } });
   const subscriptions = {
     'audit-log': hook('/audit'),
-    'issue-tracker': { ...hook('/tracker', { retry: { scheduleSeconds: [2] } }), filter: { prefix: { type: 'issue' } } },
+    'issue-tracker': {
+      ...hook('/tracker', { retry: { scheduleSeconds: [2] } }),
+      filter: { prefix: { type: 'issue' } },
+    },
     'ci-builds': { kind: 'queue', filter: { exact: { type: 'push' } } },
     'acme-crm': { ...hook('/crm'), topic: 'orders', tenant: 'acme' },
     'orders-lake': { kind: 'batch', topic: 'orders', batch: { files: { url: 'file:lake' } } },

@@ -50,6 +50,12 @@ export const frameStory: ConsoleStory = (world) => {
       await page.locator('html[data-theme=dark]').waitFor();
     });
 
+    it('loads its plots in a browser with the POSIX locale', async () => {
+      const script = "Object.defineProperty(navigator, 'language', { value: 'en-US@posix' })";
+      const page = await world.open('/', { prepare: (blank) => blank.addInitScript(script) });
+      await expectText(page.getByRole('heading', { level: 1 }), 'Start');
+    });
+
     it('is tested by checks that detect faults', async () => {
       const page = await world.open('/nowhere');
       await expectText(page, 'Page not found');

@@ -8,14 +8,20 @@ export const DESKTOP = { width: 1280, height: 800 };
 const PHONE = { width: 375, height: 740 };
 
 const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
-const TWO_FRAMES = 'new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))';
+const TWO_FRAMES =
+  'new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))';
 const OVERFLOW = 'document.documentElement.scrollWidth - innerWidth';
 
 /** Each view with the rules of axe that it can break after the first view has passed. */
 const VIEWS = [
   { view: 'light', theme: 'light', size: DESKTOP, rules: undefined },
   { view: 'dark', theme: 'dark', size: DESKTOP, rules: ['color-contrast', 'link-in-text-block'] },
-  { view: 'phone', theme: 'light', size: PHONE, rules: ['scrollable-region-focusable', 'button-name'] },
+  {
+    view: 'phone',
+    theme: 'light',
+    size: PHONE,
+    rules: ['scrollable-region-focusable', 'button-name'],
+  },
 ] as const;
 
 /** Saves a picture of the page if MILLRACE_TEST_SCREENSHOTS names a folder. */

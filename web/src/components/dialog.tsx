@@ -62,7 +62,12 @@ export function Confirm(props: ConfirmProps) {
         <Failure error={error} />
         <div className="dialog-actions">
           <Button onClick={dialog.onClose}>Cancel</Button>
-          <Button type="submit" variant={danger ? 'danger' : 'primary'} disabled={disabled} busy={busy}>
+          <Button
+            type="submit"
+            variant={danger ? 'danger' : 'primary'}
+            disabled={disabled}
+            busy={busy}
+          >
             {action}
           </Button>
         </div>

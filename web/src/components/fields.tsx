@@ -57,7 +57,12 @@ export function SelectField({ label, hint, error, onChange, ...select }: Props<'
 }
 
 /** A checkbox, or a radio button with `type="radio"`. */
-export function Checkbox({ label, hint, onChange, ...input }: Omit<Props<'input', boolean>, 'error'>) {
+export function Checkbox({
+  label,
+  hint,
+  onChange,
+  ...input
+}: Omit<Props<'input', boolean>, 'error'>) {
   return (
     <label className="checkbox">
       <input type="checkbox" onChange={(event) => onChange(event.target.checked)} {...input} />

@@ -3,7 +3,13 @@ import { useParam } from '../hooks/use-param';
 import { Button } from './button';
 
 /** Pages through a list with a search parameter. Render it outside `Loaded`: it knows the way back. */
-export function Pager({ nextCursor, param = 'cursor' }: { nextCursor?: string | null; param?: string }) {
+export function Pager({
+  nextCursor,
+  param = 'cursor',
+}: {
+  nextCursor?: string | null;
+  param?: string;
+}) {
   const [cursor, setCursor] = useParam(param);
   const [before, setBefore] = useState(new Map<string, string | undefined>());
   if (!cursor && !nextCursor) return null;
@@ -27,5 +33,11 @@ export function Pager({ nextCursor, param = 'cursor' }: { nextCursor?: string | 
 
 /** Offers the changes that `useSteadyRows` holds back. Put it below the list, or in a panel's actions. */
 export function ListChanged({ changed, update }: { changed: boolean; update: () => void }) {
-  return changed && <Button className="list-changed" onClick={update}>Show changes</Button>;
+  return (
+    changed && (
+      <Button className="list-changed" onClick={update}>
+        Show changes
+      </Button>
+    )
+  );
 }

@@ -5,7 +5,12 @@ import type { Tone } from './badge';
 import { Button } from './button';
 
 /** A message in a coloured box. Screen readers announce it. */
-export function Notice(props: { tone?: Tone; title?: string; action?: ReactNode; children?: ReactNode }) {
+export function Notice(props: {
+  tone?: Tone;
+  title?: string;
+  action?: ReactNode;
+  children?: ReactNode;
+}) {
   const { tone = 'info', title, action, children } = props;
   return (
     <div className={`notice spread tone-${tone}`} role={tone === 'bad' ? 'alert' : 'status'}>
@@ -41,7 +46,8 @@ export function Failure(props: { error: unknown; title?: string; onRetry?: () =>
   const retry = onRetry && <Button onClick={() => onRetry()}>Try again</Button>;
   return (
     <Notice tone="bad" title={title} action={retry}>
-      {explain(error)} {error instanceof MillraceError && <code className="muted">{error.code}</code>}
+      {explain(error)}{' '}
+      {error instanceof MillraceError && <code className="muted">{error.code}</code>}
     </Notice>
   );
 }

@@ -34,7 +34,11 @@ interface TableProps<Row> extends Sorting {
 const classOf = (column: { numeric?: boolean; hideHeader?: boolean }) =>
   column.numeric ? 'numeric' : column.hideHeader ? 'controls' : undefined;
 
-function Header<Row>({ column, sortParam = 'sort', defaultSort }: Sorting & { column: Column<Row> }) {
+function Header<Row>({
+  column,
+  sortParam = 'sort',
+  defaultSort,
+}: Sorting & { column: Column<Row> }) {
   const [current = defaultSort, setSort] = useParam(sortParam);
   const { header, sort, numeric, hideHeader } = column;
   if (!sort)

@@ -16,7 +16,8 @@ export function useSteadyRows<Row>(
   const current = new Map(latest.map((row) => [keyOf(row), row]));
   return {
     rows: held.rows.map((row) => current.get(keyOf(row)) ?? row),
-    changed: held.rows.length !== latest.length || held.rows.some((row) => !current.has(keyOf(row))),
+    changed:
+      held.rows.length !== latest.length || held.rows.some((row) => !current.has(keyOf(row))),
     update,
   };
 }

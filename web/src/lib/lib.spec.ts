@@ -8,7 +8,9 @@ describe('indentJson', () => {
   it('indents like JSON.stringify', () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 6 }), fc.nat(4), (value, indent) => {
-        expect(indentJson(JSON.stringify(value, null, indent))).toBe(JSON.stringify(value, null, 2));
+        expect(indentJson(JSON.stringify(value, null, indent))).toBe(
+          JSON.stringify(value, null, 2),
+        );
       }),
     );
   });
@@ -35,7 +37,9 @@ describe('sortRows', () => {
     ['-length', ['b10', 'b2', 'a']],
     ['constructor', ['b2', 'a', 'b10']],
   ])('sorts by %s', (sort, sorted) => {
-    expect(sortRows(['b2', 'a', 'b10'], sort, { name: String, length: (row) => row.length })).toEqual(sorted);
+    expect(
+      sortRows(['b2', 'a', 'b10'], sort, { name: String, length: (row) => row.length }),
+    ).toEqual(sorted);
   });
 });
 
@@ -43,7 +47,11 @@ describe('formats', () => {
   it('choose the largest unit that fits', () => {
     expect([0, 1_500_000].map(formatBytes)).toEqual(['0 B', '1.5 MB']);
     expect([0.25, 90, 604_800].map(formatSeconds)).toEqual(['250 ms', '1.5 min', '7 d']);
-    expect([-300_000, 0, 30_000].map((ms) => formatRelative(ms, 0))).toEqual(['5 min ago', 'now', 'in 30 s']);
+    expect([-300_000, 0, 30_000].map((ms) => formatRelative(ms, 0))).toEqual([
+      '5 min ago',
+      'now',
+      'in 30 s',
+    ]);
   });
 
   it('carry a time through an input', () => {

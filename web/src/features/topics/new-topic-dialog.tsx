@@ -11,11 +11,21 @@ export function NewTopicDialog({ onClose }: { onClose: () => void }) {
   const navigate = useNavigate();
   const create = useMutation({
     mutationFn: () =>
-      api('PUT', '/v1/topics/{topic}', { params: { topic }, body: { partitions: Number(partitions) || undefined } }),
+      api('PUT', '/v1/topics/{topic}', {
+        params: { topic },
+        body: { partitions: Number(partitions) || undefined },
+      }),
     onSuccess: ({ name }) => navigate({ to: '/topics/$topic', params: { topic: name } }),
   });
   return (
-    <Confirm title="New topic" action="Create the topic" onConfirm={create.mutate} onClose={onClose} busy={create.isPending} error={create.error}>
+    <Confirm
+      title="New topic"
+      action="Create the topic"
+      onConfirm={create.mutate}
+      onClose={onClose}
+      busy={create.isPending}
+      error={create.error}
+    >
       <TextField
         label="Name"
         required

@@ -20,4 +20,5 @@ export const readEvents = (
   topic: string,
   query: RequestOptions<'GET', Path>['query'],
   signal: AbortSignal,
-): Promise<EventPage> => api('GET', '/v1/topics/{topic}/events', { params: { topic }, query, signal });
+): Promise<EventPage> =>
+  api('GET', '/v1/topics/{topic}/events', { params: { topic }, query, signal });

@@ -29,12 +29,19 @@ function Views({ topic }: { topic: string }) {
     <>
       <Tabs label="Views of the topic">
         {VIEWS.filter((view) => session.can(view.scope)).map(({ to, label }) => (
-          <Link key={to} to={to} params={{ topic }} activeOptions={{ exact: true, includeSearch: false }}>
+          <Link
+            key={to}
+            to={to}
+            params={{ topic }}
+            activeOptions={{ exact: true, includeSearch: false }}
+          >
             {label}
           </Link>
         ))}
       </Tabs>
-      <NeedsScope scope={scope}><Outlet /></NeedsScope>
+      <NeedsScope scope={scope}>
+        <Outlet />
+      </NeedsScope>
     </>
   );
 }
@@ -44,19 +51,28 @@ export function TopicPage() {
   const name = useTopicName();
   const session = useSession();
   const allowed = session.topics?.includes(name) ?? true;
-  const { data, error, refetch, isLoading } = useQuery({ ...topicQuery(name), enabled: allowed && session.can('manage') });
+  const { data, error, refetch, isLoading } = useQuery({
+    ...topicQuery(name),
+    enabled: allowed && session.can('manage'),
+  });
   return (
     <>
       <PageHeader
         title={name}
-        crumbs={<Link to="/topics" activeOptions={{ exact: true }}>Topics</Link>}
+        crumbs={
+          <Link to="/topics" activeOptions={{ exact: true }}>
+            Topics
+          </Link>
+        }
         badges={data && <TopicBadges topic={data} />}
         description={data ? summaryOf(data) : isLoading && '…'}
       />
       {!allowed ? (
         <Empty title="Your key may not see this topic." />
       ) : hasStatus(error, 404) ? (
-        <Empty title="This topic does not exist.">Check the name. Someone may have deleted it.</Empty>
+        <Empty title="This topic does not exist.">
+          Check the name. Someone may have deleted it.
+        </Empty>
       ) : (
         <>
           <Failure title="Could not load the topic's settings." error={error} onRetry={refetch} />

@@ -2,7 +2,17 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Link, useSearch } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api, type Schemas } from '../../api/client';
-import { Button, Empty, Loaded, PageHeader, Pager, Panel, SearchField, Table, type Column } from '../../components';
+import {
+  Button,
+  Empty,
+  Loaded,
+  PageHeader,
+  Pager,
+  Panel,
+  SearchField,
+  Table,
+  type Column,
+} from '../../components';
 import { useDebounced } from '../../hooks/use-debounced';
 import { useSession } from '../session/session';
 import { NewTopicDialog } from './new-topic-dialog';
@@ -49,7 +59,15 @@ function TopicList() {
         <SearchField label="Search by name" />
       </div>
       <Loaded query={topics} what="the topics">
-        {({ data }) => <Table label="Topics" columns={COLUMNS} rows={data} rowKey={({ uid }) => uid} empty={empty} />}
+        {({ data }) => (
+          <Table
+            label="Topics"
+            columns={COLUMNS}
+            rows={data}
+            rowKey={({ uid }) => uid}
+            empty={empty}
+          />
+        )}
       </Loaded>
       <Pager nextCursor={topics.data?.nextCursor} />
     </>
@@ -60,13 +78,20 @@ function TopicList() {
 export function TopicsPage() {
   const session = useSession();
   const [creating, setCreating] = useState(false);
-  const mayCreate = session.can('manage') && session.tenant === null && session.topics?.length !== 0;
+  const mayCreate =
+    session.can('manage') && session.tenant === null && session.topics?.length !== 0;
   return (
     <>
       <PageHeader
         title="Topics"
         description="Open a topic to watch, search and publish its events."
-        actions={mayCreate && <Button variant="primary" onClick={() => setCreating(true)}>New topic</Button>}
+        actions={
+          mayCreate && (
+            <Button variant="primary" onClick={() => setCreating(true)}>
+              New topic
+            </Button>
+          )
+        }
       />
       <Panel>
         {session.can('manage') || session.can('consume') ? (

@@ -9,7 +9,8 @@ const WRAPPERS = new Set(['properties', 'items', 'prefixItems', '$ref', 'allOf',
  * which the content security policy forbids, so Millrace may judge a rare case differently.
  */
 export function schemaFaults(schema: Schema | boolean, json: string): string[] {
-  const draft = typeof schema === 'object' && schema.$schema?.includes('draft-07') ? '7' : '2020-12';
+  const draft =
+    typeof schema === 'object' && schema.$schema?.includes('draft-07') ? '7' : '2020-12';
   try {
     const { errors } = new Validator(schema, draft).validate(JSON.parse(json));
     const causes = errors.filter(({ keyword }) => !WRAPPERS.has(keyword));

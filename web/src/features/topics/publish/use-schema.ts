@@ -7,7 +7,11 @@ async function typesWithSchemas(topic: string, signal: AbortSignal): Promise<str
   let cursor: string | undefined;
   do {
     const query = { cursor, limit: 200 };
-    const page = await api('GET', '/v1/topics/{topic}/schemas', { params: { topic }, query, signal });
+    const page = await api('GET', '/v1/topics/{topic}/schemas', {
+      params: { topic },
+      query,
+      signal,
+    });
     types.push(...page.data.map(({ type }) => type));
     cursor = page.nextCursor ?? undefined;
   } while (cursor);
@@ -25,7 +29,8 @@ export function useSchema(topic: string, eventType: string) {
   const type = [eventType, '*'].find((name) => list.data?.includes(name));
   const one = useQuery({
     queryKey: ['schemas', topic, type],
-    queryFn: ({ signal }) => api('GET', '/v1/topics/{topic}/schemas/{type}', { params: { topic, type: type! }, signal }),
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/topics/{topic}/schemas/{type}', { params: { topic, type: type! }, signal }),
     enabled: type !== undefined,
   });
   return {

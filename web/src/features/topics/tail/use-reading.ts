@@ -9,7 +9,10 @@ export function useReading(ref: RefObject<HTMLElement | null>): boolean {
     const listening = new AbortController();
     const check = () => {
       const element = ref.current;
-      if (element) setReading(element.matches(':hover, :focus-within') || element.getBoundingClientRect().top < 0);
+      if (element)
+        setReading(
+          element.matches(':hover, :focus-within') || element.getBoundingClientRect().top < 0,
+        );
     };
     for (const name of EVENTS) addEventListener(name, check, { signal: listening.signal });
     return () => listening.abort();
