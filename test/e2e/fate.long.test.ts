@@ -15,7 +15,7 @@ describe("the states of an event's fate", () => {
   let topic: string;
   const subscribe = webhooksOf(() => millrace);
   const publish = (...events: string[]) => publishLabels(millrace, topic, ...events);
-  const expectFate = (offset: number, id: string, expected: object) =>
+  const reaches = (offset: number, id: string, expected: object) =>
     reachesFate(millrace, { topic, partition: 0, offset }, id, expected);
   const post = (path: string, json?: object) => millrace.must('POST', path, { json });
   const retry = { scheduleSeconds: [3_600], jitter: 0 };
@@ -38,12 +38,12 @@ describe("the states of an event's fate", () => {
     const hook = await subscribe(topic, { ordering: 'key', retry });
     hook.respond(() => ({ status: 500, body: 'out of stock' }));
     await publish('k1', 'k2');
-    const { next } = await expectFate(0, hook.id, {
+    const { next } = await reaches(0, hook.id, {
       state: 'retrying',
       attempts: [{ responseStatus: 500, error: { answer: 'out of stock' } }],
     });
     expect(next).toEqual({ step: 'attempt', at: (await hook.waiting()).data[0]!.nextAttemptAt });
-    await expectFate(1, hook.id, { state: 'parked', waitsForOffset: 0 });
+    await reaches(1, hook.id, { state: 'parked', waitsForOffset: 0 });
   });
 
   it('names a dead letter, also after a replay, and takes its deletion for no delivery', async () => {
@@ -52,35 +52,37 @@ describe("the states of an event's fate", () => {
     await publish('a1', 'b1');
     const dead = await hook.waitForDeadLetters(2);
     const [first, second] = [0, 1].map((at) => dead.find(({ offset }) => offset === at)!.id);
-    await expectFate(0, hook.id, {
+    await reaches(0, hook.id, {
       state: 'dead-letter',
       deadLetterId: first,
       next: { step: 'redrive' },
     });
     await millrace.must('DELETE', `${hook.path}/dead-letters/${first}`);
-    await expectFate(0, hook.id, { state: 'passed', attempts: [{ status: 'dead-lettered' }] });
+    await reaches(0, hook.id, { state: 'passed', attempts: [{ status: 'dead-lettered' }] });
     hook.respond(failing());
     await post(`${hook.path}/seek`, { to: { offsets: { 0: 1 } } });
-    await expectFate(1, hook.id, { state: 'delivered', deadLetterId: second });
+    expect((await reaches(1, hook.id, { state: 'delivered' })).deadLetterId).toBe(second);
   });
 
   it('shows an open breaker', async () => {
     const hook = await subscribe(topic, { retry, maxInFlight: 1 });
     hook.respond(() => ({ status: 500 }));
     await publish(...labels('k', 40));
-    await expectFate(30, hook.id, { heldBy: 'breaker', next: { step: 'probe' } });
+    const { next } = await reaches(30, hook.id, { heldBy: 'breaker' });
+    expect(next).toEqual({ step: 'probe', at: null });
   });
 
   it('shows that a resend overrides the filter, and a seek the start', async () => {
     const filtered = await subscribe(topic, {}, { filter: { not: { exact: { id: 'k2' } } } });
     await publish('k1', 'k2', 'k3');
     const late = await subscribe(topic);
-    for (const offset of [0, 2]) await expectFate(offset, filtered.id, { state: 'delivered' });
-    for (const { id } of [filtered, late]) await expectFate(1, id, { state: 'not-matched' });
+    for (const offset of [0, 2]) await reaches(offset, filtered.id, { state: 'delivered' });
+    for (const { id } of [filtered, late]) await reaches(1, id, { state: 'not-matched' });
     await filtered.operate('resend', { events: [{ partition: 0, offset: 1 }] });
     await post(`${late.path}/seek`, { to: 'earliest' });
-    await expectFate(1, filtered.id, { state: 'delivered', match: { result: 'filtered' } });
-    await expectFate(1, late.id, { state: 'delivered', match: { result: 'before-start' } });
+    await reaches(1, filtered.id, { state: 'delivered', match: { result: 'filtered' } });
+    const { match } = await reaches(1, late.id, { state: 'delivered' });
+    expect(match).toMatchObject({ result: 'before-start', startOffset: 3 });
   });
 
   it('shows a lease, a nack and a delay, and takes a purge for no delivery', async () => {
@@ -88,17 +90,17 @@ describe("the states of an event's fate", () => {
     const delayed = await millrace.createQueue(topic, { queue: { delaySeconds: 600 } });
     await publish('k1');
     const messages = await worker.lease(1);
-    await expectFate(0, worker.id, {
+    await reaches(0, worker.id, {
       state: 'leased',
       next: { step: 'lease-end', at: expect.any(String) },
     });
     await worker.report('nack', messages, { delaySeconds: 600 });
-    await expectFate(0, worker.id, { state: 'retrying', next: { step: 'lease' } });
+    await reaches(0, worker.id, { state: 'retrying', next: { step: 'lease' } });
     // A queue reads its topic only while workers ask.
     await new QueueWorker(millrace, delayed).receive();
-    await expectFate(0, delayed, { state: 'delayed' });
+    await reaches(0, delayed, { state: 'delayed' });
     await worker.post('purge');
-    await expectFate(0, worker.id, { state: 'passed', beforeSeek: true, deliveredAt: null });
+    await reaches(0, worker.id, { state: 'passed', beforeSeek: true, deliveredAt: null });
   });
 
   it('shows the gap of an event that expired', async () => {
@@ -106,8 +108,7 @@ describe("the states of an event's fate", () => {
     await publish('k1', 'k2');
     await expire(topic, 1);
     await millrace.must('GET', `/v1/streams/${stream}/events?waitSeconds=20`);
-    await expectFate(0, stream, {
-      state: 'gap',
+    expect(await reaches(0, stream, { state: 'gap' })).toMatchObject({
       gapReason: 'expired',
       match: { result: 'unknown' },
     });
@@ -123,9 +124,9 @@ describe("the states of an event's fate", () => {
     try {
       const { uid } = await post('/v1/subscriptions', { id, topic, kind: 'batch', batch });
       await publish('k1');
-      await expectFate(0, id, { state: 'pending', next: { step: 'file', at: expect.any(String) } });
+      await reaches(0, id, { state: 'pending', next: { step: 'file', at: expect.any(String) } });
       await post(`/v1/subscriptions/${id}/flush`);
-      await expectFate(0, id, { state: 'written', deliveredAt: expect.any(String) });
+      await reaches(0, id, { state: 'written', deliveredAt: expect.any(String) });
       await withDatabase((database) =>
         database.query(
           `INSERT INTO batches.gaps (subscription_uid, topic, partition, topic_id, reason, from_offset, to_offset)
@@ -134,7 +135,7 @@ describe("the states of an event's fate", () => {
           [uid, topic],
         ),
       );
-      await expectFate(0, id, { state: 'passed', attempts: [] });
+      await reaches(0, id, { state: 'passed', attempts: [] });
     } finally {
       await s3.stop();
     }
