@@ -166,18 +166,17 @@ async function reviveDead(
     [subscriptionUid],
   );
   await shareFloors(manager, lanes);
-  // Inside an OR, Postgres could not make a join of the counted letters.
-  const chosen = deaths
-    ? `(id, dead_at) IN (SELECT * FROM unnest($2::bigint[], $5::timestamptz[]))`
-    : `($2::bigint[] IS NULL OR id = ANY($2))`;
+  // A lookup, because a join may compare all pairs while the table's statistics are stale.
+  const deathById = ids && deaths && Object.fromEntries(ids.map((each, at) => [each, deaths[at]]));
   const [, revived] = await manager.query<[unknown[], number]>(
     `UPDATE exceptions SET state = 'redrive', taken = false, attempts = 0, due = $3,
        operation_id = $4, dead_at = NULL, updated_at = clock_timestamp()
      WHERE id IN (
        SELECT id FROM exceptions
-       WHERE subscription_uid = $1 AND state = 'dead' AND ${chosen}
+       WHERE subscription_uid = $1 AND state = 'dead' AND ($2::bigint[] IS NULL OR id = ANY($2))
+         AND ($5::jsonb IS NULL OR dead_at = ($5::jsonb ->> id::text)::timestamptz)
        FOR UPDATE SKIP LOCKED)`,
-    [subscriptionUid, ids, new Date(), id, ...(deaths ? [deaths] : [])],
+    [subscriptionUid, ids, new Date(), id, deathById],
   );
   return revived;
 }

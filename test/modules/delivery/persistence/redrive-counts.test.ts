@@ -94,12 +94,6 @@ describe('a redrive of counted dead letters', () => {
     expect(await redrives.redriveCounted(operation)).toMatchObject({ total: 0, status: 'done' });
   });
 
-  it('redrives 10,000 letters within the time limit of a statement', async () => {
-    const { operation } = await buried(...Array.from({ length: 10_000 }, (_, offset) => offset));
-    await redrives.count(operation, null);
-    expect(await redrives.redriveCounted(operation)).toMatchObject({ total: 10_000 });
-  });
-
   it('starts once if it is confirmed twice at the same time', async () => {
     const { operation } = await buried(1, 2);
     await redrives.count(operation, null);

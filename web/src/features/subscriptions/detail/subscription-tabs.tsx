@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { Badge, Tabs } from '../../../components';
 import { formatCount } from '../../../lib/format';
-import { deadLettersOf } from './overview/findings';
+import { deadLettersOf } from './totals';
 import { useStats, useSubscription } from './use-subscription';
 
 /** The tabs that the subscription's kind has. They keep an operation's progress in view. */

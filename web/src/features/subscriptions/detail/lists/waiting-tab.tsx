@@ -6,7 +6,7 @@ import { OfflineNotice } from '../../../cluster/notices';
 import { useOperation } from '../actions/use-operation';
 import { EventLink } from '../event-link';
 import { FaultCell } from '../fault';
-import { lagOf } from '../overview/findings';
+import { lagOf } from '../totals';
 import { useSubscription } from '../use-subscription';
 import { List, useList } from './list';
 import { WaitingDialog } from './waiting-dialog';

@@ -2,6 +2,7 @@ import type { Tone } from '../../../../components';
 import { formatCount, formatSeconds, formatTime, plural } from '../../../../lib/format';
 import { offlineText } from '../../../cluster/offline-text';
 import type { Subscription } from '../../queries';
+import { deadLettersOf, lagOf } from '../totals';
 import type { SubscriptionStats } from '../use-subscription';
 
 /** One answer to "Why is this consumer behind?". */
@@ -14,12 +15,17 @@ export interface Finding {
 }
 
 type StatsWith<Field extends string> = Extract<SubscriptionStats, Record<Field, unknown>>;
-type Lagging = { partitions: readonly { partition: number; lag: number }[] };
 
 /** A queue stores this many rows more than its `maxOutstanding`. */
 const QUEUE_ROWS = 10_000;
 
-const finding = (tone: Tone, title: string, advice: string, tab?: Finding['tab']): Finding => ({
+/** Creates a finding. */
+export const finding = (
+  tone: Tone,
+  title: string,
+  advice: string,
+  tab?: Finding['tab'],
+): Finding => ({
   tone,
   title,
   advice,
@@ -32,39 +38,6 @@ const NO_ROOM = finding(
   'It has no room for more undelivered events.',
   'New events wait in the topic until retries succeed, or you redrive or delete dead letters.',
 );
-
-/** The offsets that wait in all partitions. */
-export const lagOf = ({ partitions }: Lagging): number =>
-  partitions.reduce((sum, { lag }) => sum + lag, 0);
-
-/** The number of dead letters; 0 for a kind that has none. */
-export function deadLettersOf(stats: SubscriptionStats): number {
-  if ('exceptions' in stats) return stats.exceptions.deadLetters;
-  return 'deadLetters' in stats ? stats.deadLetters : 0;
-}
-
-/** Why a subscription that is not active gets no events. */
-export function statusFinding({ status, since }: Subscription): Finding | undefined {
-  const kept = 'Events wait for as long as the topic keeps them.';
-  return {
-    active: undefined,
-    paused: finding(
-      'warn',
-      `It was paused at ${formatTime(since)}.`,
-      `${kept} Resume it to continue.`,
-    ),
-    disabled: finding(
-      'bad',
-      'It is disabled, because the receiver answered 410 Gone.',
-      `${kept} Fix the receiver or change the URL, then enable it.`,
-    ),
-    broken: finding(
-      'bad',
-      'Its topic was deleted.',
-      'It cannot get events again. Delete it, and create another subscription.',
-    ),
-  }[status];
-}
 
 function* ofStream(stats: StatsWith<'readers'>): Generator<Finding> {
   const lag = lagOf(stats);

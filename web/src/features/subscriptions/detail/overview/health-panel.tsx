@@ -2,8 +2,10 @@ import { Link } from '@tanstack/react-router';
 import { Loaded, Notice, Panel, Stat, Stats, Time } from '../../../../components';
 import { formatBytes, formatCount, formatSeconds } from '../../../../lib/format';
 import { FaultView } from '../fault';
+import { lagOf } from '../totals';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
-import { findingsOf, lagOf, statusFinding, type Finding } from './findings';
+import { findingsOf, type Finding } from './findings';
+import { statusFinding } from './status-finding';
 
 const LINKS = {
   attempts: 'See the attempts',
