@@ -14,9 +14,9 @@ const unexplained = (sources: readonly Source[]): readonly string[] =>
 
 describe('files', () => {
   it(`stay under ${LIMIT} lines or give the reason in their first comment`, () => {
-    expect(unexplained(readSources(root, 'src', 'test', 'bench', CONSOLE_SOURCES, ...WORKSPACE_SOURCES))).toEqual(
-      [],
-    );
+    expect(
+      unexplained(readSources(root, 'src', 'test', 'bench', CONSOLE_SOURCES, ...WORKSPACE_SOURCES)),
+    ).toEqual([]);
   });
 
   it('are found out when they grow without a reason', () => {

@@ -2,7 +2,8 @@ import { resolve } from 'node:path';
 
 import { CONSOLE_SOURCES, readSources } from './support/sources.js';
 
-const RAW_HTML = /(inner|outer|insertAdjacent|set)HTML|srcdoc|document\.write|DOMParser|createContextualFragment/i;
+const RAW_HTML =
+  /(inner|outer|insertAdjacent|set)HTML|srcdoc|document\.write|DOMParser|createContextualFragment/i;
 
 describe('the console', () => {
   it('never turns text into HTML', () => {
@@ -11,7 +12,11 @@ describe('the console', () => {
     expect(sources.filter(({ text }) => RAW_HTML.test(text)).map(({ path }) => path)).toEqual([]);
   });
 
-  it.each(['<p dangerouslySetInnerHTML={html} />', 'node.innerHTML = text', '<iframe srcDoc={text} />'])('is found out by %s', (code) => {
+  it.each([
+    '<p dangerouslySetInnerHTML={html} />',
+    'node.innerHTML = text',
+    '<iframe srcDoc={text} />',
+  ])('is found out by %s', (code) => {
     expect(code).toMatch(RAW_HTML);
   });
 });

@@ -1,7 +1,14 @@
 import { startGateway, type Gateway } from '../../src/platform/gateway/gateway.js';
 import { MillraceClient } from '../support/client.js';
 import { startInstallation, type StartedInstallation } from '../support/installation.js';
-import { expectGoodLooks, expectText, githubEvents, publishAll, tellInBrowser, type ConsoleStory } from './support/index.js';
+import {
+  expectGoodLooks,
+  expectText,
+  githubEvents,
+  publishAll,
+  tellInBrowser,
+  type ConsoleStory,
+} from './support/index.js';
 
 const splitStory: ConsoleStory = (world) => {
   let installation: StartedInstallation;

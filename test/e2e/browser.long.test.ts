@@ -70,7 +70,8 @@ describe('pages in Chromium', () => {
     millrace = new MillraceClient(installation);
     stream = await millrace.createStream(await millrace.createTopic());
     browser = await launchChromium();
-    for (const path of READERS) await (await browser.newPage()).goto(origin + path, { waitUntil: 'commit' });
+    for (const path of READERS)
+      await (await browser.newPage()).goto(origin + path, { waitUntil: 'commit' });
   });
 
   afterAll(async () => {

@@ -17,7 +17,9 @@ export interface Violation {
  * @param root folder that holds `src`
  */
 export async function violationsIn(root: string): Promise<readonly Violation[]> {
-  const folders = ['src', CONSOLE_SOURCES, ...WORKSPACE_SOURCES].filter((path) => existsSync(join(root, path)));
+  const folders = ['src', CONSOLE_SOURCES, ...WORKSPACE_SOURCES].filter((path) =>
+    existsSync(join(root, path)),
+  );
   const { output } = await cruise(folders, {
     baseDir: root,
     validate: true,

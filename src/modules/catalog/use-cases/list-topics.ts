@@ -20,7 +20,12 @@ export class ListTopics {
   ): Promise<Page<Topic>> {
     if (!hasScope(principal, 'manage')) requireScope(principal, 'consume');
     const afterName = cursor === undefined ? undefined : String(decodePageCursor(cursor, 1)[0]);
-    const rows = await this.topics.list({ names: principal.topics, text, afterName, limit: limit + 1 });
+    const rows = await this.topics.list({
+      names: principal.topics,
+      text,
+      afterName,
+      limit: limit + 1,
+    });
     return pageOf(rows, limit, ({ name }) => [name]);
   }
 }

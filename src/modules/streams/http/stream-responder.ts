@@ -37,7 +37,8 @@ export class StreamResponder {
     this.vanishedClients.watch(reply.request.socket);
     const until = principalOfCall(reply.request)?.sessionExpiresAt;
     const expiry =
-      until && setTimeout(() => reader.end('expired'), until.getTime() - this.clock.now().getTime());
+      until &&
+      setTimeout(() => reader.end('expired'), until.getTime() - this.clock.now().getTime());
     try {
       await serveStream(reply.raw, reader, kind === 'sse' ? serverSentEvents : ndjson, this.limits);
     } catch (error) {

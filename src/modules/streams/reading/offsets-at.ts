@@ -9,7 +9,12 @@ export type Offsets = ReadonlyMap<number, number>;
 export const neededFor = (only?: number) => (only === undefined ? undefined : [only]);
 
 /** The offsets that a place names. @throws LogUnavailable */
-export async function offsetsAt(log: EventLog, topic: string, place: From, only?: number): Promise<Offsets> {
+export async function offsetsAt(
+  log: EventLog,
+  topic: string,
+  place: From,
+  only?: number,
+): Promise<Offsets> {
   if (place.kind === 'offsets') return place.offsets;
   const at = place.kind === 'time' ? { timestamp: place.timestamp } : place.kind;
   return log.admin.offsets(topic, at, neededFor(only));

@@ -57,8 +57,7 @@ export class OpenTopicReader {
 
   private async checkEnds(reader: TopicReader, topic: string, only?: number): Promise<void> {
     const ends = await this.log.admin.offsets(topic, 'highWatermark', neededFor(only));
-    for (const [partition, end] of ends)
-      reader.cutAt(partition, end);
+    for (const [partition, end] of ends) reader.cutAt(partition, end);
   }
 
   /** Checks the topic for changes until the reader ends. */
