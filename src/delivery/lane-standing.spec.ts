@@ -53,7 +53,8 @@ describe('the standing of an event in a lane', () => {
   it.each<[string, Partial<LaneStandingRow>, object]>([
     ['without a lane', { lane: null }, { state: 'pending' }],
     ['at the floor', lane({ offset: 10 }), { state: 'pending' }],
-    ['below the floor', {}, { state: 'passed', beforeSeek: false }],
+    ['below the floor', {}, { state: 'passed', beforeSeek: undefined }],
+    ['after a seek', lane({ soughtOffset: 10 }), { state: 'passed', beforeSeek: false }],
     ['settled beyond the floor', lane({ offset: 3, hasSettled: true }), { state: 'passed' }],
     ['behind a breaker', lane({ offset: 3, reason: 'breaker' }), { heldBy: 'breaker' }],
     ['before a seek', lane({ soughtOffset: 11 }), { state: 'passed', beforeSeek: true }],
@@ -77,10 +78,12 @@ describe('the standing of an event in a lane', () => {
     expect(standing(exception({ due: 400 }), pull)).toEqual({ state: 'due' });
   });
 
-  it('is pending before the start only after a seek', () => {
+  it('is pending before the start only after a seek or a truncation', () => {
     const late = subscriptionState({ start: { 0: 20 } });
     expect(standing(lane({ offset: 3 }), push, late).state).toBe('passed');
     expect(standing(lane({ offset: 3, soughtOffset: 0 }), push, late).state).toBe('pending');
+    const truncated = { ...lane({ offset: 3 }), truncatedAt: new Date(0) };
+    expect(standing(truncated, push, late).state).toBe('pending');
   });
 
   it('is pending while a newer filter has yet to judge it', () => {

@@ -80,17 +80,19 @@ function placeStanding(question: LaneQuestion, row: LaneStandingRow): EventStand
   if (!hasPassed(question, row))
     return { state: 'pending', heldBy: lane?.reason ? holdsByReason[lane.reason] : undefined };
   if (gapReason !== null) return { state: 'gap', gapReason };
-  const soughtOffset = requestedSeek ?? lane?.soughtOffset ?? 0;
-  return { state: 'passed', beforeSeek: question.place.offset < soughtOffset };
+  const soughtOffset = requestedSeek ?? lane?.soughtOffset ?? null;
+  const beforeSeek = soughtOffset === null ? undefined : question.place.offset < soughtOffset;
+  return { state: 'passed', beforeSeek };
 }
 
 function hasPassed(
   { subscription, place }: LaneQuestion,
-  { lane, requestedSeek, exceptions }: LaneStandingRow,
+  { lane, requestedSeek, exceptions, truncatedAt }: LaneStandingRow,
 ): boolean {
   const { topicId, partition, offset } = place;
   if (requestedSeek !== null) return offset < requestedSeek;
-  if (lane?.soughtOffset == null && offset < startOffsetOf(subscription, place)) return true;
+  const keepsStart = lane?.soughtOffset == null && truncatedAt === null;
+  if (keepsStart && offset < startOffsetOf(subscription, place)) return true;
   if (lane === null) return false;
   if (exceptions.some(({ state, isSetAside }) => state === 'done' && !isSetAside)) return true;
   return lane.hasSettled || offset < rejudgedOffset(subscription, partition, { ...lane, topicId });

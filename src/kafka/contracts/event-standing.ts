@@ -25,7 +25,7 @@ export interface EventStanding {
   /** When the retry or delay is due, the lease ends, or the open file closes at the latest. */
   readonly until?: string;
   readonly heldBy?: (typeof holds)[number];
-  /** For `passed`: the newest seek or purge has put the subscription after the event. */
+  /** For `passed`: whether the newest seek or purge went past the event. Absent without one. */
   readonly beforeSeek?: boolean;
   /** The error of the last failed attempt, or that of the destination. */
   readonly error?: Omit<AttemptFault, 'answer'>;

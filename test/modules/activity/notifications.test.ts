@@ -122,6 +122,23 @@ describe('notifications', () => {
     expect(ids).toEqual([expect.stringMatching(/^msg_/), ids[0]]);
   });
 
+  it('are not repeated while Kafka rejects those of another subscription', async () => {
+    const [stuck, other] = [subscribe(app, orders), subscribe(app, orders)];
+    jest.restoreAllMocks();
+    const publish = app.log.publisher.publish.bind(app.log.publisher);
+    let rejections = 3;
+    jest
+      .spyOn(app.log.publisher, 'publish')
+      .mockImplementation(async (topic, records) =>
+        topic === alerts.name && rejections-- > 0
+          ? [new LogUnavailable('No leader.'), ...(await publish(topic, records.slice(1)))]
+          : publish(topic, records),
+      );
+    await raise(failing(stuck, 1), failing(other, 2), recovered(stuck, 3));
+    expect(await typesAbout(other)).toEqual(['failing']);
+    expect((await typesAbout(stuck)).slice(-2)).toEqual(['failing', 'recovered']);
+  });
+
   it("are not raised by the topic's own subscriptions, nor held up by an odd tenant", async () => {
     const [own, odd, other] = [
       subscribe(app, alerts),

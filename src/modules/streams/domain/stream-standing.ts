@@ -16,13 +16,13 @@ export interface StreamStandingRow extends StandingRow {
 export function streamStanding(
   subscription: SubscriptionState,
   place: StandingPlace,
-  { position, soughtOffset, hasReader, gapReason }: StreamStandingRow,
+  { position, soughtOffset, hasReader, gapReason, truncatedAt }: StreamStandingRow,
 ): EventStanding {
   if (gapReason !== null) return { state: 'gap', gapReason };
-  const start = soughtOffset ?? startOffsetOf(subscription, place);
+  const start = soughtOffset ?? (truncatedAt === null ? startOffsetOf(subscription, place) : 0);
   const next = position === null ? start : rejudgedOffset(subscription, place.partition, position);
   if (place.offset >= next)
     return { state: 'pending', heldBy: hasReader ? undefined : 'no-reader' };
   if (place.offset >= start) return { state: 'committed' };
-  return { state: 'passed', beforeSeek: soughtOffset !== null };
+  return soughtOffset === null ? { state: 'passed' } : { state: 'passed', beforeSeek: true };
 }

@@ -15,7 +15,7 @@ import {
   type PositionLost,
   type ReadFrom,
 } from '../../../../kafka/log/partition-loop.js';
-import { sleep } from '../../../../kafka/log/waiting.js';
+import { sleep, unlessAborted } from '../../../../kafka/log/waiting.js';
 import { ReportTopic } from '../../../../reports/report-topic.js';
 import { ReportStore, type ReportPosition } from '../persistence/report.store.js';
 import { StoreReports } from '../use-cases/store-reports.js';
@@ -24,6 +24,7 @@ import { StoreReports } from '../use-cases/store-reports.js';
 const SLICE_BYTES = 256 * 1024;
 /** The pause at the end of the log. Reports that arrive in it share a transaction. */
 const LINGER_MS = 100;
+const DRAIN_MS = 200;
 
 /**
  * Follows the topic of reports from the stored position. Every process of `activity` does so,
@@ -50,10 +51,11 @@ export class ReportReader implements LoopOwner, OnApplicationBootstrap, OnModule
     void this.loop.run();
   }
 
-  /** Lets a running transaction end. The loop handles its failure. */
+  /** Waits only briefly for a running transaction: if it is cut off, its slice is read again. */
   async onModuleDestroy(): Promise<void> {
     this.loop?.close();
-    await Promise.allSettled([this.storing]);
+    if (this.storing === undefined) return;
+    await Promise.allSettled([unlessAborted(this.storing, AbortSignal.timeout(DRAIN_MS))]);
   }
 
   get next(): ReadFrom {

@@ -54,6 +54,10 @@ export interface Evidence {
 const hasException = ({ state }: EventStanding): boolean =>
   exceptionStandings.some((each) => each === state);
 
+/** A seek or a truncation can lead a subscription to events before its start. */
+const keepsStart = ({ beforeSeek, truncatedAt }: EventStanding): boolean =>
+  beforeSeek === undefined && truncatedAt === undefined;
+
 function stateOf({ match, standing, succeeded }: Evidence): FateState {
   // A resend ignores the filter, so exceptions and successes count without a match.
   if (standing !== undefined && hasException(standing)) return standing.state;
@@ -62,9 +66,10 @@ function stateOf({ match, standing, succeeded }: Evidence): FateState {
   if (standing === undefined) return 'unavailable';
   const { state } = standing;
   if (succeeded && (state === 'passed' || state === 'gap')) return 'delivered';
-  if (match === 'before-start' && state === 'passed' && !standing.beforeSeek) return 'not-matched';
+  if (match === 'before-start' && state === 'passed' && keepsStart(standing)) return 'not-matched';
   // A commit or a file also covers the offsets of events that did not match.
-  if (match === 'unknown' && (state === 'committed' || state === 'written')) return 'passed';
+  if (match === 'unknown' && !succeeded && (state === 'committed' || state === 'written'))
+    return 'passed';
   return state;
 }
 

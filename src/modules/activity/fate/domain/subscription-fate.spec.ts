@@ -44,9 +44,20 @@ describe("an event's fate in a subscription", () => {
   });
 
   it('does not take the range of a file as proof for an event that is gone', () => {
-    expect(fate('unknown', { state: 'written' }, [success], { kind: 'batch' }).state).toBe(
-      'passed',
-    );
+    expect(fate('unknown', { state: 'written' }, [], { kind: 'batch' }).state).toBe('passed');
+  });
+
+  it("takes a file's attempt as proof for an event that is gone", () => {
+    expect(fate('unknown', { state: 'written' }, [success], { kind: 'batch' })).toMatchObject({
+      state: 'written',
+      attempts: [success],
+    });
+  });
+
+  it('wants an event before the start once a seek or a truncation has led there', () => {
+    expect(fate('before-start', { state: 'passed' }).state).toBe('not-matched');
+    expect(fate('before-start', { state: 'passed', beforeSeek: false }).state).toBe('passed');
+    expect(fate('before-start', { state: 'passed', truncatedAt: at }).state).toBe('passed');
   });
 
   it('keeps an earlier success during a replay, and while the module is away', () => {

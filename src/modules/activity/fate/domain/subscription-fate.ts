@@ -38,8 +38,8 @@ export function subscriptionFate(
   logged: readonly Attempt[],
 ): SubscriptionFate {
   const { id, kind, tenant, status } = subscription;
-  // The range of a file also covers gaps, and events that did not match.
-  const isDoubtful = kind === 'batch' && (match.result === 'unknown' || standing?.state === 'gap');
+  // A file that was written again lacks the events that were lost meanwhile.
+  const isDoubtful = kind === 'batch' && standing?.state === 'gap';
   const attempts = isDoubtful ? [] : logged.filter(({ at }) => at > (standing?.truncatedAt ?? ''));
   const deliveredAt = attempts.findLast((each) => each.status === 'delivered')?.at ?? null;
   return {

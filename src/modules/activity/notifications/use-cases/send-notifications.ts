@@ -8,6 +8,7 @@ import {
 
 import { BackgroundJob } from '../../../../common/background-job.js';
 import { SETTINGS, type Settings } from '../../../../config/settings.js';
+import type { CloudEvent } from '../../../../events/cloud-event.js';
 import { toRecord } from '../../../../events/codec/kafka-binding.js';
 import { topicsState, type TopicState } from '../../../../kafka/contracts/catalog.contracts.js';
 import {
@@ -34,6 +35,8 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
     onError: (error) => this.logger.warn(`Notifications cannot be sent yet: ${String(error)}`),
   });
   private hasAdvised = false;
+  /** The ids that Kafka has of the last round. After a failure, the whole round comes again. */
+  private stored: ReadonlySet<string> = new Set();
 
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -73,15 +76,30 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
       ({ name }) => name === this.settings.notificationsTopic,
     );
     if (topic === undefined) return this.advise();
-    const records = incidents.flatMap((incident) => {
+    const events = incidents.flatMap((incident) => {
       const subscription = this.subscriptions.get(incident.subscriptionUid);
       // A notification about the topic's own subscription would fail there, and raise the next.
       if (subscription === undefined || subscription.topic === topic.name) return [];
-      return [toRecord(notificationOf(incident, subscription))];
+      return [notificationOf(incident, subscription)];
     });
-    if (records.length === 0) return;
-    for (const outcome of await this.log.publisher.publish(topic.name, records))
-      if (outcome instanceof Error) throw outcome;
+    await this.publishMissing(topic.name, events);
+  }
+
+  /** Sends each subscription's events from its first missing one, so that they end with the newest. */
+  private async publishMissing(topic: string, events: readonly CloudEvent[]): Promise<void> {
+    const incomplete = new Set<CloudEvent['subject']>();
+    const due = events.filter(({ id, subject }) => {
+      if (!this.stored.has(id)) incomplete.add(subject);
+      return incomplete.has(subject);
+    });
+    if (due.length === 0) return;
+    const outcomes = await this.log.publisher.publish(
+      topic,
+      due.map((event) => toRecord(event)),
+    );
+    const failed = new Set(due.filter((_, index) => outcomes[index] instanceof Error));
+    this.stored = new Set(events.filter((event) => !failed.has(event)).map(({ id }) => id));
+    for (const outcome of outcomes) if (outcome instanceof Error) throw outcome;
   }
 
   private advise(): void {
