@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: b6c90c7f3b57c362ddfeb0a0c61077ecd87a1835e53a39ffbdb8d536737ae2a5
+ * Source: be3090a63929c1553d05ee13d15652c01b25934b4d56957369db45769d0c495b
  */
 export interface paths {
     "/livez": {
@@ -6260,6 +6260,8 @@ export interface operations {
                             /** @description The offsets that are left for further pages. */
                             remaining: number;
                         }[];
+                        /** @description Partitions without a leader, which the order `newest` leaves out. */
+                        offlinePartitions?: number[];
                         gaps?: {
                             partition?: number;
                             fromOffset?: number;
@@ -8542,6 +8544,7 @@ export interface operations {
                      *         {
                      *           "topic": "orders",
                      *           "partition": 0,
+                     *           "owner": "catalog",
                      *           "state": "under-replicated",
                      *           "leader": 1,
                      *           "leaderEpoch": 2,
@@ -8574,6 +8577,8 @@ export interface operations {
                         data: {
                             topic: string;
                             partition: number;
+                            /** @enum {string} */
+                            owner: "catalog" | "millrace" | "kafka" | "other";
                             /** @enum {string} */
                             state: "offline" | "below-minimum" | "under-replicated" | "healthy";
                             /** @description Null while the partition is offline. */
