@@ -126,7 +126,7 @@ export function stoppedBrokerStory(stage: Stage): void {
       ['/topics/FRAIL/events/0/0', 'payments'],
       ['/subscriptions/mail', 'has no leader'],
       ['/subscriptions/payments', 'has no leader'],
-    ])('keeps the page %s working', async (path, text) => {
+    ])('keeps the page %s working: it shows "%s"', async (path, text) => {
       const page = await world.open(path.replace('FRAIL', frail), UNAVAILABLE);
       await expectText(page, text.replace('FRAIL', frail));
       await expectGoodLooks(page, `stopped${path}`);

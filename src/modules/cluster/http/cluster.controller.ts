@@ -24,7 +24,6 @@ import {
 /** Shows Kafka to the operator. No other key may see it, because it spans tenants and programs. */
 @ApiTags('cluster')
 @Controller('cluster')
-@RequireScope('admin')
 export class ClusterController {
   constructor(
     private readonly describeCluster: DescribeCluster,
@@ -34,36 +33,42 @@ export class ClusterController {
   ) {}
 
   @Get()
+  @RequireScope('admin')
   @ApiOkResponse({ schema: clusterSchema })
   read() {
     return this.describeCluster.execute();
   }
 
   @Get('topics')
+  @RequireScope('admin')
   @ApiOkResponse({ schema: topicsSchema })
   topics(@Query() query: ClusterTopicsQuery) {
     return this.listTopics.execute(query);
   }
 
   @Get('partitions')
+  @RequireScope('admin')
   @ApiOkResponse({ schema: partitionsSchema })
   partitions(@Query() query: PartitionsQuery) {
     return this.listTopics.partitions(query);
   }
 
   @Get('groups')
+  @RequireScope('admin')
   @ApiOkResponse({ schema: groupsSchema })
   groups(@Query() query: GroupsQuery) {
     return this.listGroups.execute(query);
   }
 
   @Get('groups/:group')
+  @RequireScope('admin')
   @ApiOkResponse({ schema: groupSchema })
   group(@Param('group') group: string) {
     return this.describeGroup.execute(group);
   }
 
   @Get('groups/:group/partitions')
+  @RequireScope('admin')
   @ApiOkResponse({ schema: groupPartitionsSchema })
   groupPartitions(@Param('group') group: string, @Query() query: GroupPartitionsQuery) {
     return this.describeGroup.partitions(group, query);
