@@ -1,7 +1,7 @@
 import type { SubscriptionFate } from '../../src/modules/activity/fate/domain/subscription-fate.js';
 import type { Fate } from '../../src/modules/activity/fate/use-cases/get-fate.js';
 import type { MillraceClient, Published } from './client.js';
-import { eventually } from './eventually.js';
+import { untilPasses } from './until-passes.js';
 
 type Place = Pick<Published, 'topic' | 'partition' | 'offset'>;
 
@@ -20,16 +20,9 @@ export function reachesFate(
   id: string,
   expected: object,
 ): Promise<SubscriptionFate> {
-  return eventually(
-    async () => (await fateOf(millrace, place, `?subscription=${id}`)).data[0]!,
-    (fate) => {
-      try {
-        expect(fate).toMatchObject(expected);
-        return true;
-      } catch {
-        // `eventually` reports the last fate.
-        return false;
-      }
-    },
-  );
+  return untilPasses(async () => {
+    const [fate] = (await fateOf(millrace, place, `?subscription=${id}`)).data;
+    expect(fate).toMatchObject(expected);
+    return fate!;
+  });
 }

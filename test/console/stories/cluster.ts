@@ -13,9 +13,6 @@ import {
   type ConsoleStory,
 } from '../support/index.js';
 
-/** A broker that is busy with other tests can miss a refresh. */
-const BUSY = { allowErrors: /status of 503 .*\/v1\/cluster/ };
-
 /** The page Cluster with one broker. test/kafka shows it with three, of which one is stopped. */
 export const clusterStory: ConsoleStory = (world) => {
   describe('the page Cluster', () => {
@@ -39,7 +36,7 @@ export const clusterStory: ConsoleStory = (world) => {
     afterAll(() => Promise.all(consumers.map((consumer) => consumer.disconnect())));
 
     it('leads from the brokers and the quorum to the partitions of a topic', async () => {
-      const page = await world.open('/cluster', BUSY);
+      const page = await world.open('/cluster');
       await expectText(page, '1 of 1');
       await expectText(page.getByRole('table', { name: 'Quorum' }), 'leader');
       await expectGoodLooks(page, 'cluster');
@@ -56,7 +53,7 @@ export const clusterStory: ConsoleStory = (world) => {
     });
 
     it('sorts groups by keyboard, keeps their rows in place, and shows their names as text', async () => {
-      const page = await world.open(`/cluster/groups?q=${name}&sort=-id`, BUSY);
+      const page = await world.open(`/cluster/groups?q=${name}&sort=-id`);
       const first = page.locator('tbody tr').first();
       await expectText(first, `${name} b`);
       await page.getByRole('button', { name: 'Group', exact: true }).press('Enter');

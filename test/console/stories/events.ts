@@ -1,6 +1,5 @@
 import type { Page } from 'playwright-core';
 
-import { webhooksOf } from '../../e2e/support/webhooks.js';
 import type { Published } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { reachesFate } from '../../support/fate.js';
@@ -13,6 +12,7 @@ import {
   publishAll,
   type ConsoleStory,
 } from '../support/index.js';
+import { watchedWebhooks } from '../support/subscription-page.js';
 
 const pathOf = ({ topic, partition, offset }: Published) =>
   `/topics/${topic}/events/${partition}/${offset}`;
@@ -24,7 +24,8 @@ const shows = (page: Page, id: string, text: string) =>
     async () => {
       await rowOf(page, id).waitFor();
       const changes = page.getByRole('button', { name: 'Show changes' });
-      if (await changes.isVisible()) await changes.click();
+      // In one step, because the button leaves when the next refresh undoes the change.
+      await changes.evaluateAll((buttons) => buttons[0]?.click());
       return rowOf(page, id).innerText();
     },
     (shown) => shown.includes(text),
@@ -33,7 +34,7 @@ const shows = (page: Page, id: string, text: string) =>
 /** The pages Event and Find. */
 export const eventsStory: ConsoleStory = (world) => {
   describe('an event', () => {
-    const subscribe = webhooksOf(() => world.millrace);
+    const subscribe = watchedWebhooks(world);
     const opened = githubEvents('issues.opened')[0]!;
     let topic: string;
     beforeEach(async () => {

@@ -10,13 +10,13 @@ import {
   publishAll,
   type ConsoleStory,
 } from '../support/index.js';
+import { press } from '../support/subscription-page.js';
 
 /** Chromium logs each check that rejects unfinished input. */
 const allowErrors = /status of (400|409).*(dryRun=true|try-filter)$|status of 412/;
 const url = 'http://127.0.0.1:1/hook';
 
 const field = (page: Page, label: string) => page.getByLabel(label, { exact: true });
-const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 const unfold = (page: Page, title: string) => page.locator('summary', { hasText: title }).click();
 const expectFault = (page: Page, label: string, text: string) =>
   expectText(page.locator('.field', { has: field(page, label) }).locator('.field-error'), text);

@@ -11,10 +11,10 @@ import {
   publishAll,
   type ConsoleStory,
 } from '../support/index.js';
+import { press } from '../support/subscription-page.js';
 
 const link = (page: Page, name: string) =>
   page.getByRole('main').getByRole('link', { name, exact: true });
-const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 const field = (page: Page, name: string) => page.getByLabel(name, { exact: true });
 const types = (page: Page) => page.locator('tbody a').allTextContents();
 const numbered = (length: number) => Array.from({ length }, (_, n) => ({ type: `n${n}`, data: n }));

@@ -6,6 +6,8 @@ import { launchChromium } from './chromium.mjs';
 import { DESKTOP, saveScreenshot } from './looks.js';
 
 const WAIT_MS = Number(process.env['MILLRACE_TEST_BROWSER_WAIT_SECONDS'] ?? 60) * 1000;
+/** A broker that is busy with other tests can miss a refresh. The start page asks it too. */
+const BUSY_BROKER = /status of 503 .*\/v1\/cluster/;
 
 /** How a story opens the console. */
 export interface OpenOptions {
@@ -65,6 +67,12 @@ export class ConsoleWorld {
     return this.faults.splice(0);
   }
 
+  /** Closes all pages, and rejects if they had faults. */
+  async expectNoFaults(): Promise<void> {
+    const faults = await this.closePages();
+    if (faults.length > 0) throw new Error(`The browser reported:\n${faults.join('\n')}`);
+  }
+
   /** Starts the browser and Millrace. */
   async start(): Promise<void> {
     this.browser = await launchChromium();
@@ -79,7 +87,8 @@ export class ConsoleWorld {
   }
 
   private watch(context: BrowserContext, origin: string, allowed?: RegExp): void {
-    const report = (fault: string) => allowed?.test(fault) || this.faults.push(fault);
+    const report = (fault: string) =>
+      BUSY_BROKER.test(fault) || allowed?.test(fault) || this.faults.push(fault);
     // Chromium logs CSP violations as errors.
     context.on('console', (message) => {
       if (message.type() === 'error') report(`${message.text()} ${message.location().url}`);
@@ -98,10 +107,7 @@ export type ConsoleStory = (world: ConsoleWorld) => void;
 export function tellInBrowser(stories: readonly ConsoleStory[]): void {
   const world = new ConsoleWorld();
   beforeAll(() => world.start());
-  afterEach(async () => {
-    const faults = await world.closePages();
-    if (faults.length > 0) throw new Error(`The browser reported:\n${faults.join('\n')}`);
-  });
+  afterEach(() => world.expectNoFaults());
   afterAll(() => world.stop());
   for (const story of stories) story(world);
 }

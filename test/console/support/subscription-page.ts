@@ -5,10 +5,7 @@ import type { ConsoleWorld } from './console-world.js';
 
 /** Like `webhooksOf`, but closes the pages first: they would report the deletions as errors. */
 export function watchedWebhooks(world: ConsoleWorld): ReturnType<typeof webhooksOf> {
-  afterEach(async () => {
-    const faults = await world.closePages();
-    if (faults.length > 0) throw new Error(`The browser reported:\n${faults.join('\n')}`);
-  });
+  afterEach(() => world.expectNoFaults());
   return webhooksOf(() => world.millrace);
 }
 

@@ -3,7 +3,7 @@ import type { Consumer } from 'kafkajs';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import { startCommand } from '../../support/command-line.js';
 import { foreignKafka, stuckConsumer } from '../../support/kafka-groups.js';
-import { untilPasses } from '../../support/until-passes.js';
+import { untilMatches, untilPasses } from '../../support/until-passes.js';
 
 /** An operator looks at a Kafka of one broker. test/kafka has the story of three. */
 export function clusterStory(millrace: () => MillraceClient): void {
@@ -15,8 +15,7 @@ export function clusterStory(millrace: () => MillraceClient): void {
     let consumer: Consumer;
 
     const get = (path: string) => millrace().must('GET', `/v1/cluster${path}`);
-    const expectAt = (path: string, expected: object) =>
-      untilPasses(async () => expect(await get(path)).toMatchObject(expected));
+    const expectAt = (path: string, expected: object) => untilMatches(() => get(path), expected);
 
     beforeAll(async () => {
       topic = await millrace().createTopic({ partitions: 3 });

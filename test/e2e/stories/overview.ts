@@ -3,6 +3,7 @@ import type { Overview } from '../../../src/modules/activity/counters/use-cases/
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { notificationsAbout, notificationsTopicOf } from '../../support/notifications.js';
+import { untilPasses } from '../../support/until-passes.js';
 import { consumers } from '../support/consumers.js';
 import { QueueWorker } from '../support/queue-worker.js';
 import { publishLabels, webhooksOf } from '../support/webhooks.js';
@@ -50,12 +51,15 @@ export function overviewStory(millrace: () => MillraceClient): void {
       }
       await publishLabels(client, topic, 'k2');
       await publishLabels(millrace(), topic, 'k3');
-      const { flows, lagging } = await shows(
-        client,
-        ({ published, lag }) => published >= 2 && lag === 8,
+      // Each kind's lag is read at its own time, so the sum can be right before its parts are.
+      await untilPasses(async () =>
+        expect(await shows(client, () => true)).toMatchObject({
+          published: 2,
+          lag: 8,
+          flows: { data: [{ topic, published: 2, delivered: 4 }] },
+          lagging: { data: paused.map(() => ({ lag: 2, lagReason: 'paused' })) },
+        }),
       );
-      expect(flows.data).toMatchObject([{ topic, published: 2, delivered: 4 }]);
-      expect(lagging.data).toMatchObject(paused.map(() => ({ lag: 2, lagReason: 'paused' })));
       for (const { id, consumer } of paused) {
         await client.must('DELETE', `/v1/subscriptions/${id}`);
         await consumer.close();

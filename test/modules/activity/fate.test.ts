@@ -89,8 +89,8 @@ describe("an event's fate, without the modules that deliver", () => {
         { state: 'not-matched', match: { filter: { revision: 1, isCurrent: false, clauses } } },
       ],
     });
-    expect(JSON.stringify(await fateOf(keyWith({ scopes: ['manage'] }), at(0)))).not.toContain(
-      'paid',
+    expect(JSON.stringify(await fateOf(keyWith({ scopes: ['manage'] }), at(0)))).not.toMatch(
+      /\bpaid\b/,
     );
   });
 

@@ -112,11 +112,13 @@ describe('notifications', () => {
   it("are repeated with the same message id if Kafka's answer is lost", async () => {
     const state = subscribe(app, orders);
     const publish = app.log.publisher.publish.bind(app.log.publisher);
-    jest
-      .spyOn(app.log.publisher, 'publish')
-      .mockImplementationOnce(async (topic, records) =>
-        (await publish(topic, records)).map(() => new LogUnavailable('No answer.')),
-      );
+    let losses = 1;
+    jest.spyOn(app.log.publisher, 'publish').mockImplementation(async (topic, records) => {
+      const outcomes = await publish(topic, records);
+      // The process also publishes requests and replies, at the start of each minute.
+      const isLost = topic === alerts.name && losses-- > 0;
+      return isLost ? outcomes.map(() => new LogUnavailable('No answer.')) : outcomes;
+    });
     await raise(failing(state, 1));
     const ids = (await about(state)).map(({ messageId }) => messageId);
     expect(ids).toEqual([expect.stringMatching(/^msg_/), ids[0]]);
