@@ -93,3 +93,22 @@ export function SearchField(props: FieldTexts & { param?: string; placeholder?: 
     />
   );
 }
+
+/** A choice that writes a search parameter. */
+export function ChoiceField(props: {
+  label: string;
+  param: string;
+  options: Record<string, string>;
+}) {
+  const [value = '', setValue] = useParam(props.param);
+  return (
+    <SelectField label={props.label} value={value} onChange={setValue}>
+      <option value="">All</option>
+      {Object.entries(props.options).map(([name, text]) => (
+        <option key={name} value={name}>
+          {text}
+        </option>
+      ))}
+    </SelectField>
+  );
+}

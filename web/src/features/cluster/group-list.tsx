@@ -1,8 +1,8 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
 import { api, type ResponseOf } from '../../api/client';
-import { Empty, Panel, SearchField, type Column } from '../../components';
+import { ChoiceField, Empty, Panel, SearchField, type Column } from '../../components';
 import { count, lagOf, State } from './cells';
-import { Choice, OWNERS } from './filters';
+import { OWNERS } from './filters';
 import { LiveList } from './live-list';
 
 type Group = ResponseOf<'GET', '/v1/cluster/groups'>['data'][number];
@@ -44,7 +44,7 @@ export function GroupList() {
     >
       <div className="toolbar">
         <SearchField label="Group name" />
-        <Choice
+        <ChoiceField
           label="Belongs to"
           param="owner"
           options={{ millrace: OWNERS.millrace, other: OWNERS.other }}

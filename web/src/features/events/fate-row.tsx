@@ -1,6 +1,5 @@
 import { Link } from '@tanstack/react-router';
-import { Badge } from '../../components';
-import { EventLink } from './event-link';
+import { Badge, EventLink } from '../../components';
 import { meaningOf, STATES } from './fate-words';
 import { MatchReason } from './match-reason';
 import type { Fate, Place, SubscriptionFate } from './queries';

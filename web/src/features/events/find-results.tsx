@@ -1,8 +1,17 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
-import { Button, Empty, Loaded, Notice, Panel, Table, Time, type Column } from '../../components';
+import {
+  Button,
+  Empty,
+  EventLink,
+  Loaded,
+  Notice,
+  Panel,
+  Table,
+  Time,
+  type Column,
+} from '../../components';
 import { plural } from '../../lib/format';
-import { EventLink } from './event-link';
 import { searchQuery, type Search, type SearchPage } from './queries';
 
 /** A forgotten tab must not read a whole log. */

@@ -1,6 +1,5 @@
-import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import { Table, Time, type Column } from '../../components';
+import { EventLink, Table, Time, type Column } from '../../components';
 import type { EventRow } from './event-page';
 
 const placeOf = ({ partition, offset }: EventRow) => `${partition}:${offset}`;
@@ -9,12 +8,7 @@ const columns = (topic: string): Column<EventRow>[] => [
   {
     header: 'Type',
     cell: ({ type, partition, offset }) => (
-      <Link
-        to="/topics/$topic/events/$partition/$offset"
-        params={{ topic, partition: String(partition), offset: String(offset) }}
-      >
-        {type}
-      </Link>
+      <EventLink place={{ topic, partition, offset }}>{type}</EventLink>
     ),
   },
   { header: 'Stored', cell: ({ storedAt }) => <Time value={storedAt} /> },

@@ -1,7 +1,6 @@
-import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { Schemas } from '../../../api/client';
-import { Badge, Button, Empty, Progress, Time } from '../../../components';
+import { Badge, Button, Empty, EventLink, Progress, Time } from '../../../components';
 import { plural } from '../../../lib/format';
 
 type Tried = { topic: string; events: readonly Schemas['TriedEventView'][] };
@@ -27,14 +26,13 @@ function EventList({ topic, events, label, tone }: Tried & { label: string; tone
           .map(({ partition, offset, type, subject, storedAt }) => (
             <li key={`${partition}/${offset}`}>
               <span>
-                <Link
-                  to="/topics/$topic/events/$partition/$offset"
-                  params={{ topic, partition: String(partition), offset: String(offset) }}
+                <EventLink
+                  place={{ topic, partition, offset }}
                   target="_blank"
                   title="Opens the event in a new tab"
                 >
                   {type}
-                </Link>{' '}
+                </EventLink>{' '}
                 <span className="muted small">{subject}</span>
               </span>
               <span className="muted small nowrap">

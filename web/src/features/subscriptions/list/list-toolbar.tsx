@@ -1,20 +1,17 @@
-import { Button, SearchField, SelectField } from '../../../components';
+import { Button, ChoiceField, SearchField } from '../../../components';
 import { useParam } from '../../../hooks/use-param';
 import { KINDS } from '../kinds';
 
-const STATUSES = ['active', 'failing', 'paused', 'disabled', 'broken'];
-
-function Choice({ label, param, words }: { label: string; param: string; words: string[] }) {
-  const [value = '', setValue] = useParam(param);
-  return (
-    <SelectField label={label} value={value} onChange={setValue}>
-      <option value="">all</option>
-      {words.map((word) => (
-        <option key={word}>{word}</option>
-      ))}
-    </SelectField>
-  );
-}
+const STATUSES = {
+  active: 'Active',
+  failing: 'Failing',
+  paused: 'Paused',
+  disabled: 'Disabled',
+  broken: 'Broken',
+};
+const KIND_LABELS = Object.fromEntries(
+  Object.entries(KINDS).map(([kind, { label }]) => [kind, label]),
+);
 
 /** A condition that a link has set. */
 function Condition({ param }: { param: string }) {
@@ -36,8 +33,8 @@ export function ListToolbar() {
     <>
       <search className="toolbar">
         <SearchField label="Search" placeholder="Id, topic, tenant or URL" />
-        <Choice label="Kind" param="kind" words={Object.keys(KINDS)} />
-        <Choice label="Status" param="status" words={STATUSES} />
+        <ChoiceField label="Kind" param="kind" options={KIND_LABELS} />
+        <ChoiceField label="Status" param="status" options={STATUSES} />
       </search>
       <Condition param="topic" />
       <Condition param="tenant" />

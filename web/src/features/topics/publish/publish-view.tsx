@@ -1,8 +1,15 @@
 import { useMutation } from '@tanstack/react-query';
-import { Link } from '@tanstack/react-router';
 import { useId, useMemo, useState } from 'react';
 import { api } from '../../../api/client';
-import { Button, Failure, JsonEditor, Notice, Panel, TextField } from '../../../components';
+import {
+  Button,
+  EventLink,
+  Failure,
+  JsonEditor,
+  Notice,
+  Panel,
+  TextField,
+} from '../../../components';
 import { readJson } from '../../../lib/json';
 import { useSession } from '../../session/session';
 import { useTopicName } from '../queries';
@@ -30,11 +37,8 @@ function Stored({
   partition: number;
   offset: number;
 }) {
-  const params = { topic, partition: String(partition), offset: String(offset) };
   const link = useSession().can('consume') && (
-    <Link to="/topics/$topic/events/$partition/$offset" params={params}>
-      See its fate
-    </Link>
+    <EventLink place={{ topic, partition, offset }}>See its fate</EventLink>
   );
   return (
     <Notice tone="good" action={link}>

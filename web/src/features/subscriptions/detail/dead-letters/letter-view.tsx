@@ -3,7 +3,7 @@ import { getRouteApi, useNavigate } from '@tanstack/react-router';
 import { api, hasStatus, type Schemas } from '../../../../api/client';
 import { Empty, Facts, JsonView, Loaded, Panel, Time } from '../../../../components';
 import { DialogButton } from '../actions/dialog-button';
-import { EventLink } from '../event-link';
+import { EventName } from '../event-name';
 import { FaultView } from '../fault';
 import { useSubscription } from '../use-subscription';
 import { DeleteLettersDialog } from './delete-letters-dialog';
@@ -16,7 +16,7 @@ function Contents({ letter }: { letter: Schemas['DeadLetterWithEventView'] }) {
     <>
       <Facts
         facts={{
-          Event: <EventLink event={letter} />,
+          Event: <EventName event={letter} />,
           'Message id': <code>{letter.messageId}</code>,
           Key: letter.key,
           Attempts: letter.attempts,

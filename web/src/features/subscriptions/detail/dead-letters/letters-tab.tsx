@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { api, type Schemas } from '../../../../api/client';
 import { Badge, Checkbox, Empty, Panel, Time, type Column } from '../../../../components';
 import { DialogButton } from '../actions/dialog-button';
-import { EventLink } from '../event-link';
+import { EventName } from '../event-name';
 import { FaultCell } from '../fault';
 import { List, useList } from '../lists/list';
 import { useSubscription } from '../use-subscription';
@@ -16,7 +16,7 @@ type Letter = Schemas['DeadLetterSummaryView'];
 const keyOf = ({ id, deadAt }: Letter) => `${id} ${deadAt}`;
 
 const facts: Column<Letter>[] = [
-  { header: 'Event', cell: (letter) => <EventLink event={letter} /> },
+  { header: 'Event', cell: (letter) => <EventName event={letter} /> },
   { header: 'Last error', cell: ({ error }) => <FaultCell fault={error} /> },
   { header: 'Attempts', numeric: true, cell: ({ attempts }) => attempts },
   { header: 'Dead since', cell: ({ deadAt }) => <Time value={deadAt} /> },

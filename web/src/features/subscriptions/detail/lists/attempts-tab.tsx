@@ -10,7 +10,7 @@ import {
   type Tone,
 } from '../../../../components';
 import { formatSeconds } from '../../../../lib/format';
-import { EventLink } from '../event-link';
+import { EventName } from '../event-name';
 import { AttemptFilters } from './attempt-filters';
 import { List, useList } from './list';
 
@@ -44,7 +44,7 @@ const columns: Column<Attempt>[] = [
     header: 'Event',
     cell: (attempt) => (
       <span className="nowrap">
-        <EventLink event={attempt} />
+        <EventName event={attempt} />
       </span>
     ),
   },

@@ -3,7 +3,7 @@ import { api, hasStatus, type Schemas } from '../../../../api/client';
 import { Dialog, Empty, Facts, JsonView, Loaded, Notice, Time } from '../../../../components';
 import { useRights } from '../../use-rights';
 import type { Closable } from '../actions/dialog-button';
-import { EventLink } from '../event-link';
+import { EventName } from '../event-name';
 import { FaultView } from '../fault';
 
 type Waiting = Schemas['WaitingEventView'];
@@ -39,7 +39,7 @@ export function WaitingDialog({ event, onClose }: Closable & { event?: Waiting }
         <>
           <Facts
             facts={{
-              Event: <EventLink event={event} />,
+              Event: <EventName event={event} />,
               'Message id': <code>{event.messageId}</code>,
               Key: event.key,
               'Failed attempts': event.attempts,

@@ -4,7 +4,7 @@ import { useParam, useSetParams } from '../../../../hooks/use-param';
 import { plural } from '../../../../lib/format';
 import { OfflineNotice } from '../../../cluster/notices';
 import { useOperation } from '../actions/use-operation';
-import { EventLink } from '../event-link';
+import { EventName } from '../event-name';
 import { FaultCell } from '../fault';
 import { lagOf } from '../totals';
 import { useSubscription } from '../use-subscription';
@@ -44,7 +44,7 @@ export function WaitingTab() {
       </Button>
     );
   const columns: Column<Waiting>[] = [
-    { header: 'Event', cell: (event) => <EventLink event={event} /> },
+    { header: 'Event', cell: (event) => <EventName event={event} /> },
     { header: 'Last error', cell: ({ error }) => error && <FaultCell fault={error} /> },
     { header: 'Attempts', numeric: true, cell: ({ attempts }) => attempts },
     {

@@ -1,4 +1,4 @@
-import { Link } from '@tanstack/react-router';
+import { EventLink } from '../../../components';
 import { useSession } from '../../session/session';
 import { useSubscription } from './use-subscription';
 
@@ -9,18 +9,15 @@ interface PlacedEvent {
 }
 
 /** Names an event, and links to its page if the key may open that. */
-export function EventLink({ event: { partition, offset, type } }: { event: PlacedEvent }) {
+export function EventName({ event: { partition, offset, type } }: { event: PlacedEvent }) {
   const { topic } = useSubscription();
   const { readsTopic } = useSession();
   const place = `partition ${partition}, offset ${offset}`;
-  const params = { topic, partition: String(partition), offset: String(offset) };
   const name = type ?? place;
   return (
     <>
       {readsTopic(topic) ? (
-        <Link to="/topics/$topic/events/$partition/$offset" params={params}>
-          {name}
-        </Link>
+        <EventLink place={{ topic, partition, offset }}>{name}</EventLink>
       ) : (
         name
       )}
