@@ -1,11 +1,23 @@
-import { request as send, type Agent, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
+import {
+  request as send,
+  type Agent,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type ServerResponse,
+} from 'node:http';
 
 import { problemOf } from '../../common/http/problem.js';
 import { ModuleAway } from './gateway.errors.js';
 import type { Upstream } from './upstreams.js';
 
-/** These headers describe one connection, not the message. */
-const OF_CONNECTION: ReadonlySet<string> = new Set(['connection', 'keep-alive', 'upgrade', 'expect']);
+/** These headers describe one connection. Node throws if it must send `Trailer` without chunks. */
+const OF_CONNECTION: ReadonlySet<string> = new Set([
+  'connection',
+  'keep-alive',
+  'upgrade',
+  'expect',
+  'trailer',
+]);
 
 const passedOn = (headers: IncomingHttpHeaders): IncomingHttpHeaders =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => !OF_CONNECTION.has(name)));

@@ -13,7 +13,10 @@ export function sessionsStory(millrace: () => MillraceClient): void {
 
     /** Starts a session, and makes requests like a page that has it. */
     const signIn = async (key?: string, expiresInSeconds?: number) => {
-      const started = await millrace().call('POST', '/v1/session', { key, json: { expiresInSeconds } });
+      const started = await millrace().call('POST', '/v1/session', {
+        key,
+        json: { expiresInSeconds },
+      });
       const cookie = started.headers.get('set-cookie')!.split(';')[0]!;
       const call = (method: string, path: string, json?: unknown, from?: string) => {
         const { origin } = new URL(from ?? millrace().installation.url(method, path));
@@ -28,7 +31,11 @@ export function sessionsStory(millrace: () => MillraceClient): void {
 
     it('has the rights of its key, does not contain it, and ends with it', async () => {
       const id = uniqueName('key');
-      const key = await millrace().createKey({ id, scopes: ['publish', 'consume'], tenant: 'acme' });
+      const key = await millrace().createKey({
+        id,
+        scopes: ['publish', 'consume'],
+        tenant: 'acme',
+      });
       const { view, cookie, call, open } = await signIn(key);
       expect(cookie).not.toContain(key.slice(3));
       expect(view).toMatchObject({ keyId: id, tenant: 'acme', topics: null });
@@ -44,10 +51,14 @@ export function sessionsStory(millrace: () => MillraceClient): void {
       expect((await call('GET', '/v1/subscriptions')).body['code']).toBe('AUTH.SCOPE_MISSING');
 
       const tail = await open(events);
+      expect(tail.headers.get('cache-control')).toContain('no-store');
       await millrace().must('DELETE', `/v1/keys/${id}`);
       expect(await tail.text()).toContain('"revoked"');
       expect((await call('GET', events)).body['code']).toBe('AUTH.SESSION_INVALID');
-      await eventually(() => call('GET', '/v1/session'), ({ status }) => status === 204);
+      await eventually(
+        () => call('GET', '/v1/session'),
+        ({ status }) => status === 204,
+      );
     });
 
     it('ends its streams when it expires', async () => {

@@ -22,7 +22,7 @@ export async function serveStream(
   if (response.destroyed) gone.abort();
   response.writeHead(200, {
     'content-type': format.contentType,
-    'cache-control': 'no-cache, no-transform',
+    'cache-control': 'no-cache, no-store, no-transform',
     'x-accel-buffering': 'no',
   });
   response.flushHeaders();
