@@ -1,4 +1,4 @@
-import type { Retry } from '@millrace/client';
+import type { MillraceError, Retry } from '@millrace/client';
 
 import { Failure } from './failure.js';
 
@@ -9,7 +9,7 @@ export class Patience {
   /** Set it to wait without a limit. */
   endless = false;
   private timers: NodeJS.Timeout[] = [];
-  private reported: string | undefined;
+  private reported: MillraceError | undefined;
 
   constructor(
     private readonly seconds: number,
@@ -29,8 +29,8 @@ export class Patience {
 
   /** Reports each new reason for a retry. */
   onRetry({ error }: Retry): void {
-    if (error.message !== this.reported) this.note(`${error.message} Retrying…`);
-    this.reported = error.message;
+    if (error.message !== this.reported?.message) this.note(`${error.message} Retrying…`);
+    this.reported = error;
     // This wait is short and expected.
     if (error.code === 'STREAMS.RANGE_NOT_OVER') this.stop();
   }
@@ -44,8 +44,13 @@ export class Patience {
   private start(): void {
     this.timers.push(setTimeout(() => this.note('Waiting for Millrace…'), SILENCE_MS));
     if (this.endless) return;
-    const message = `Millrace was not available for ${this.seconds} s. Check that it runs, and check MILLRACE_URL.`;
-    const giveUp = () => this.giveUp(new Failure('unavailable', message));
+    const giveUp = () => {
+      const advice = this.reported?.problem['code']
+        ? this.reported.message
+        : 'Check that it runs, and check MILLRACE_URL.';
+      const message = `Millrace was not available for ${this.seconds} s. ${advice}`;
+      this.giveUp(new Failure('unavailable', message));
+    };
     this.timers.push(setTimeout(giveUp, Math.min(this.seconds * 1000, 2 ** 31 - 1)));
   }
 }

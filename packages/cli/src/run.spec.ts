@@ -121,6 +121,14 @@ describe('millrace', () => {
     expect(ended).toMatchObject({ code: 3, stderr: expect.stringContaining('with --id seven') });
   });
 
+  it('gives up with the reason that a running Millrace has named', async () => {
+    const problem = { code: 'LOG.UNAVAILABLE', detail: 'Kafka did not respond.' };
+    const fetch = async () => Response.json(problem, { status: 503 });
+    const { code, stderr } = await millrace('cluster --patience 1', { fetch });
+    expect(code).toBe(3);
+    expect(stderr).toContain('for 1 s. Kafka did not respond.');
+  });
+
   it('finds a part that is not ready, and a wrong clock', async () => {
     const problem = {
       code: 'HEALTH.NOT_READY',
