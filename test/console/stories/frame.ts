@@ -56,6 +56,29 @@ export const frameStory: ConsoleStory = (world) => {
       await expectText(page.getByRole('heading', { level: 1 }), 'Start');
     });
 
+    it('keeps the page when its plots cannot be drawn', async () => {
+      await world.millrace.createTopic();
+      const script = "window.ResizeObserver = function () { throw new Error('planted'); }";
+      const page = await world.open('/', {
+        allowErrors: /planted/,
+        prepare: (blank) => blank.addInitScript(script),
+      });
+      await expectText(page, 'Could not draw the plots.');
+      await page.getByRole('button', { name: 'Show as table' }).click();
+      await page.getByText('Could not draw the plots.').waitFor({ state: 'detached' });
+      await expectText(page, 'Busiest topics');
+    });
+
+    it('shows a failed refresh without scrolling', async () => {
+      const page = await world.open('/cluster', { allowErrors: /503/ });
+      const screen = { width: 390, height: 700 };
+      await page.setViewportSize(screen);
+      await expectText(page, 'Brokers up');
+      await page.route('**/v1/cluster', (route) => route.fulfill({ status: 503 }));
+      const { y, height } = (await page.getByRole('alert').boundingBox())!;
+      expect(y + height).toBeLessThanOrEqual(screen.height);
+    });
+
     it('is tested by checks that detect faults', async () => {
       const page = await world.open('/nowhere');
       await expectText(page, 'Page not found');

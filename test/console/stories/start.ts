@@ -75,7 +75,7 @@ export const startStory: ConsoleStory = (world) => {
         const page = await world.open('/', { key });
         await expectHostileAsText(page);
         await expectText(panel(page, 'Lagging'), 'No reader is connected.');
-        await expectText(panel(page, 'Lagging'), 'Workers have not finished');
+        await expectText(panel(page, 'Lagging'), 'Workers have not taken or finished');
         expect(await page.getByText(foreign).count()).toBe(0);
         await page.getByRole('figure', { name: 'Lag' }).locator('canvas').waitFor();
         await expectGoodLooks(page, 'start');
@@ -103,12 +103,13 @@ export const startStory: ConsoleStory = (world) => {
         prepare: async (opened) => {
           await opened.route('**/activity/series*', (route) => route.fulfill(series));
           await opened.route('**/activity/overview', (route) =>
-            route.fulfill({ json: { ...overview, topics: 1, unavailable: ['queue'] } }),
+            route.fulfill({ json: { ...overview, topics: 1, lag: 0, unavailable: ['queue'] } }),
           );
         },
       });
       await expectText(panel(page, 'Activity'), 'Could not load the activity.');
       await expectText(page, 'The module queues does not answer');
+      await expectText(page, 'not known now');
       await panel(page, 'Busiest topics').waitFor();
       series = { json: { data: HOUR } };
       const rates = page.getByRole('figure', { name: 'Events per minute' });

@@ -67,7 +67,11 @@ export function Loaded<Data>({ query, what, children }: LoadedProps<Data>) {
   return (
     <>
       {data !== undefined && children(data)}
-      <Failure error={error} title={title} onRetry={refetch} />
+      {Boolean(error) && (
+        <div className="load-failure">
+          <Failure error={error} title={title} onRetry={refetch} />
+        </div>
+      )}
     </>
   );
 }

@@ -1,5 +1,5 @@
 import { useQueryClient } from '@tanstack/react-query';
-import { getRouteApi } from '@tanstack/react-router';
+import { getRouteApi, Link } from '@tanstack/react-router';
 import { Notice, PageHeader, Panel } from '../../components';
 import { useSetParams } from '../../hooks/use-param';
 import { useSession } from '../session/session';
@@ -31,6 +31,10 @@ export function FindPage() {
         <>
           <Panel>
             <FindForm search={search} onSearch={start} />
+            <p className="muted small">
+              Without a message id, open the <Link to="/topics">event’s topic</Link> and search by
+              key, id or payload.
+            </p>
           </Panel>
           {!faultsOf(search, readsTopic) && (
             <FindResults key={JSON.stringify(search)} search={search} />

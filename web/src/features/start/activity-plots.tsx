@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
-import { Button, Empty, ListChanged, Loaded, Panel, Table } from '../../components';
+import { CatchBoundary } from '@tanstack/react-router';
+import { Button, Empty, Failure, ListChanged, Loaded, Panel, Table } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { useSteadyRows } from '../../hooks/use-steady-rows';
 import { useSession } from '../session/session';
@@ -20,13 +21,19 @@ interface ViewProps {
   points: readonly Point[];
 }
 
+const NoPlots = ({ error }: { error: unknown }) => (
+  <Failure error={error} title="Could not draw the plots." />
+);
+
 function Plots({ charts, points }: ViewProps) {
   return (
-    <div className="columns plots">
-      {charts.map((chart) => (
-        <Plot key={chart.title} chart={chart} points={points} />
-      ))}
-    </div>
+    <CatchBoundary getResetKey={() => points.length} errorComponent={NoPlots}>
+      <div className="columns plots">
+        {charts.map((chart) => (
+          <Plot key={chart.title} chart={chart} points={points} />
+        ))}
+      </div>
+    </CatchBoundary>
   );
 }
 

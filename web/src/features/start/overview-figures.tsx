@@ -26,6 +26,10 @@ function figure(count: number, what: string, hash: string) {
 export function OverviewFigures({ overview }: { overview: Overview }) {
   const { published, delivered, failed, deadLetters, lag, failing, lagging, withDeadLetters } =
     overview;
+  // While a module is away, a zero would read as good news.
+  const partial = overview.unavailable.some((part) => part !== 'kafka');
+  const unknownIfZero = (count: number) =>
+    partial && count === 0 && { value: '–', hint: 'not known now' };
   return (
     <>
       <Stats>
@@ -36,18 +40,21 @@ export function OverviewFigures({ overview }: { overview: Overview }) {
           value={figure(failing.total, 'failing', 'failing')}
           hint={plural(failed, 'failed attempt')}
           tone={failing.total > 0 ? 'bad' : 'neutral'}
+          {...unknownIfZero(failing.total)}
         />
         <Stat
           label="Dead letters"
           value={figure(deadLetters, 'dead', 'dead-letters')}
           hint={`in ${plural(withDeadLetters.total, 'subscription')}`}
           tone={deadLetters > 0 ? 'bad' : 'neutral'}
+          {...unknownIfZero(deadLetters)}
         />
         <Stat
           label="Lag"
           value={figure(lag, 'behind', 'lagging')}
           hint={`${plural(lagging.total, 'subscription')} behind`}
           tone={lagging.total > 0 ? 'warn' : 'neutral'}
+          {...unknownIfZero(lag)}
         />
       </Stats>
       {overview.unavailable.map((part) => (

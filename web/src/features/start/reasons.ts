@@ -6,7 +6,7 @@ export const lagTexts: Record<NonNullable<Concern['lagReason']>, string> = {
   disabled: 'It is disabled.',
   failing: 'Its deliveries fail.',
   'no-reader': 'No reader is connected.',
-  'awaiting-workers': 'Workers have not finished its messages.',
+  'awaiting-workers': 'Workers have not taken or finished its messages.',
   collecting: 'It collects events for its next files.',
   'catching-up': 'It is catching up with earlier events.',
   retrying: 'Events wait for their retry.',
