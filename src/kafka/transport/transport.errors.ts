@@ -9,7 +9,7 @@ import {
 export class RequestTimedOut extends errorClass('TRANSPORT.REQUEST_TIMED_OUT', 'unavailable') {
   constructor(contract: string, timeoutMs: number) {
     super(
-      `No reply to ${contract} came within ${timeoutMs} ms. If this continues, check that a running process has its module in MILLRACE_MODULES.`,
+      `No reply to ${contract} came within ${timeoutMs} ms. If this continues, check that Kafka works, and that a running process has its module in MILLRACE_MODULES.`,
       { contract, timeoutMs },
     );
   }

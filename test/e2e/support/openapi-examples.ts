@@ -38,7 +38,8 @@ export function explanationFaults(served: object): readonly string[] {
   const contract = new OpenApiContract(document);
   const faultsOf = (operation: Operation): readonly string[] => [
     ...(operation.summary && operation.description ? [] : ['no text']),
-    ...(partsOf(operation).length > 0 ? [] : ['no example']),
+    // Only an operation that returns no content may have nothing to show.
+    ...(partsOf(operation).length > 0 || '204' in operation.responses ? [] : ['no example']),
     ...partsOf(operation).flatMap(({ schema, example }) =>
       example === undefined ? 'no example' : (contract.violation(schema, example) ?? []),
     ),

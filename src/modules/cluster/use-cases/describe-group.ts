@@ -29,7 +29,7 @@ export class DescribeGroup {
     const group = groups.find(({ facts }) => facts.id === id);
     if (group !== undefined) return { ...group, observed };
     const doubt = observed.omissions.find(
-      ({ part, reason }) => part === 'groups' && reason === 'unavailable',
+      ({ part, reason }) => part === 'groups' && reason !== 'forbidden',
     );
     throw doubt === undefined ? new GroupNotFound(id) : new LogUnavailable(doubt.detail);
   }

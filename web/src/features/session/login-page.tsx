@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { api, hasStatus } from '../../api/client';
 import { explain } from '../../api/explain';
 import logo from '../../app/logo.svg';
-import { Button, PageHeader, TextField } from '../../components';
+import { Button, Notice, PageHeader, TextField } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { returnUrl } from './return-url';
 import { sessionChanged } from './session-changed';
@@ -24,6 +24,7 @@ const reasonOf = (error: Error): string =>
 /** Exchanges an API key for a session. */
 export function LoginPage() {
   const [next] = useParam('next');
+  const [reason] = useParam('reason');
   const [key, setKey] = useState('');
   const login = useMutation({
     mutationFn: () => signIn(key.trim()),
@@ -43,6 +44,7 @@ export function LoginPage() {
         }}
       >
         <PageHeader title="Sign in" description="The console shows what your key may see." />
+        {reason === 'ended' && <Notice>Your session has expired, or its key was revoked.</Notice>}
         <TextField
           label="API key"
           type="password"

@@ -8,7 +8,7 @@ import type { StateTable } from '../../../../kafka/transport/state/state-table.j
 import { TransportUnavailable } from '../../../../kafka/transport/transport.errors.js';
 import { Increments } from '../domain/counts.js';
 import { spread } from '../domain/minutes.js';
-import { SharedReading } from '../domain/shared-reading.js';
+import { PacedReading } from '../domain/paced-reading.js';
 import { growthOf } from '../domain/topic-growth.js';
 import { SampleStore } from '../persistence/sample.store.js';
 
@@ -16,7 +16,7 @@ import { SampleStore } from '../persistence/sample.store.js';
 @Injectable()
 export class SampleTopics {
   /** Takes a sample. Its value is the sample's time in Unix milliseconds. */
-  readonly reading: SharedReading<number>;
+  readonly reading: PacedReading<number>;
   private readonly logger = new Logger('Counters');
 
   constructor(
@@ -25,7 +25,7 @@ export class SampleTopics {
     @InjectStateTable(topicsState) private readonly table: StateTable<TopicState>,
     private readonly samples: SampleStore,
   ) {
-    this.reading = new SharedReading(
+    this.reading = new PacedReading(
       clock,
       () => this.execute(),
       (error) => this.logger.warn(`Published events cannot be counted now: ${String(error)}`),

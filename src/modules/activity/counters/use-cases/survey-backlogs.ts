@@ -16,7 +16,7 @@ import {
 } from '../../../../kafka/contracts/subscriptions.contracts.js';
 import { InjectRequestClient } from '../../../../kafka/transport/client/inject-request-client.decorator.js';
 import type { RequestClient } from '../../../../kafka/transport/client/request-client.js';
-import { SharedReading } from '../domain/shared-reading.js';
+import { PacedReading } from '../domain/paced-reading.js';
 
 const requests = {
   stream: listStreamBacklogs,
@@ -37,7 +37,7 @@ export class SurveyBacklogs {
   private readonly logger = new Logger('Counters');
   private readonly readings: readonly (readonly [
     SubscriptionKind,
-    SharedReading<readonly Backlog[]>,
+    PacedReading<readonly Backlog[]>,
   ])[];
 
   constructor(
@@ -46,7 +46,7 @@ export class SurveyBacklogs {
   ) {
     this.readings = subscriptionKinds.map((kind) => [
       kind,
-      new SharedReading(
+      new PacedReading(
         clock,
         () => this.ask(kind),
         (error) =>
@@ -55,7 +55,7 @@ export class SurveyBacklogs {
     ]);
   }
 
-  /** Asks only the kinds of these subscriptions. Never rejects. @param age see SharedReading */
+  /** Asks only the kinds of these subscriptions. Never rejects. @param age see PacedReading */
   async execute(
     subscriptions: readonly SubscriptionState[],
     age: 'fresh' | 'recent',

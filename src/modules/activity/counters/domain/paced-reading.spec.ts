@@ -1,4 +1,4 @@
-import { SharedReading } from './shared-reading.js';
+import { PacedReading } from './paced-reading.js';
 
 function world() {
   const state = {
@@ -7,7 +7,7 @@ function world() {
     errors: 0,
     answer: (): Promise<number> => Promise.resolve((state.reads += 1)),
   };
-  const reading = new SharedReading(
+  const reading = new PacedReading(
     { monotonicMs: () => state.now },
     () => state.answer(),
     () => (state.errors += 1),

@@ -9,7 +9,7 @@ const PATIENCE_MS = 300;
 const USABLE_MS = 90_000;
 
 /** A costly reading that all callers share. A failed reading has the value undefined. */
-export class SharedReading<Value> {
+export class PacedReading<Value> {
   private last: { value: Value | undefined; at: number; restMs: number } | undefined;
   private running: Promise<Value | undefined> | undefined;
 
