@@ -30,7 +30,8 @@ async function store(name, content) {
 
 /** Keeps the drafts of other builds, whose names end with a process id. */
 async function removeOld(files) {
-  const isOld = (path) => !files.has(path.replace(/\.(?:br|gz)$/, '')) && !/\.(?:\d+|built)$/.test(path);
+  const isOld = (path) =>
+    !files.has(path.replace(/\.(?:br|gz)$/, '')) && !/\.(?:\d+|built)$/.test(path);
   for (const path of await filesIn(output, isOld)) await rm(join(output, path), { force: true });
 }
 
@@ -47,7 +48,8 @@ async function publish(files, hash) {
 async function bringUpToDate() {
   const hash = await hashOfSources();
   if (await isBuilt(hash)) return;
-  if (!canBuild()) throw new Error('The development dependencies are missing. Run: npm ci --include=dev');
+  if (!canBuild())
+    throw new Error('The development dependencies are missing. Run: npm ci --include=dev');
   const files = await bundle();
   // Meanwhile the sources may have changed, or another build may be done.
   if (hash !== (await hashOfSources())) return bringUpToDate();

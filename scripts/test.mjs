@@ -87,7 +87,9 @@ count({ name: 'bundle', ...(await run(bundle)) });
 count({ name: 'packages', ...(await run(packages)) });
 count({ name: 'console', ...(await run(webConsole)) });
 const checking = runChecks();
-const tests = await runJest(given.length > 0 ? given : ['--ignoreProjects', 'long', 'clients', 'brokers']);
+const tests = await runJest(
+  given.length > 0 ? given : ['--ignoreProjects', 'long', 'clients', 'brokers'],
+);
 // Printed at the end, so that a failure does not get lost among the tests' output.
 for (const result of await checking) count(result);
 const passed = total.passed + tests.passed;

@@ -11,14 +11,21 @@ import { runProgram } from './platform/run-program.js';
  * them one address.
  */
 
-const running: { readonly modules: ModuleProcess[]; platform?: Promise<Platform>; gateway?: Gateway } = {
+const running: {
+  readonly modules: ModuleProcess[];
+  platform?: Promise<Platform>;
+  gateway?: Gateway;
+} = {
   modules: [],
 };
 
 /** Ports go up by module. The gateway has the first port, so the first module gets the last. */
 function settingsOf(settings: Settings, index: number): Settings {
   const { host, port } = settings.http;
-  return { ...settings, http: { host, port: port === 0 ? 0 : port + (index || settings.modules.length) } };
+  return {
+    ...settings,
+    http: { host, port: port === 0 ? 0 : port + (index || settings.modules.length) },
+  };
 }
 
 async function startModules(settings: Settings, logger: Logger): Promise<void> {
@@ -40,13 +47,17 @@ async function start(requested: RequestedSettings, logger: Logger): Promise<void
   running.gateway = await startGateway(modules, settings.http);
   const gateway = running.gateway.url;
   const lines = modules.map(({ module, url }) => `  ${module.padEnd(14)} ${url}\n`);
-  if (settings.modules.includes('activity')) lines.push(`\n  The console is at ${gateway}/console\n`);
+  if (settings.modules.includes('activity'))
+    lines.push(`\n  The console is at ${gateway}/console\n`);
   const key =
     requested.adminKey === undefined ? `${requested.dataDir}/admin.key` : 'MILLRACE_ADMIN_KEY';
   process.stdout.write(
     `\nMillrace listens on ${gateway} and runs a process per module:\n\n${lines.join('')}\n  The admin key is in ${key}\n\n`,
   );
-  process.send?.({ url: gateway, urls: Object.fromEntries(modules.map(({ module, url }) => [module, url])) });
+  process.send?.({
+    url: gateway,
+    urls: Object.fromEntries(modules.map(({ module, url }) => [module, url])),
+  });
 }
 
 await runProgram({

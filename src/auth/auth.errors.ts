@@ -29,7 +29,10 @@ export class SessionInvalid extends errorClass('AUTH.SESSION_INVALID', 'unauthen
 }
 
 /** A request has a session's cookie, but does not come from a page of Millrace's own origin. */
-export class SessionOriginForbidden extends errorClass('AUTH.SESSION_ORIGIN_FORBIDDEN', 'forbidden') {
+export class SessionOriginForbidden extends errorClass(
+  'AUTH.SESSION_ORIGIN_FORBIDDEN',
+  'forbidden',
+) {
   constructor() {
     super(
       "Only pages of Millrace's own origin may use a session. Send an API key instead. If this is the console behind a proxy, let the proxy keep the Host header.",

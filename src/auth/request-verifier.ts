@@ -20,7 +20,8 @@ export class RequestVerifier {
    */
   async verify(request: BrowserRequest): Promise<Principal> {
     const { authorization } = request.headers;
-    const usesSession = this.sessions.hasCookie(request) && bearerToken(authorization) === undefined;
+    const usesSession =
+      this.sessions.hasCookie(request) && bearerToken(authorization) === undefined;
     if (!usesSession) return this.keys.verify(authorization);
     const session = await this.sessions.find(request);
     if (session === undefined) throw new SessionInvalid();

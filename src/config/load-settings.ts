@@ -2,7 +2,12 @@ import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import { apiKeyPattern, parseEncryptionKey } from './key-format.js';
 import { loadKafkaSettings } from './load-kafka-settings.js';
-import { attemptSettingsOf, logLevels, type AttemptSettings, type RequestedSettings } from './settings.js';
+import {
+  attemptSettingsOf,
+  logLevels,
+  type AttemptSettings,
+  type RequestedSettings,
+} from './settings.js';
 import { SettingInvalid } from './start-refused.js';
 import { warnOfUnknownVariables } from './unknown-variables.js';
 import { Variables, type Environment } from './variables.js';
@@ -85,7 +90,10 @@ function loadNotificationsTopic(variables: Variables): string {
   const name = 'MILLRACE_NOTIFICATIONS_TOPIC';
   const topic = variables.text(name, 'millrace-notifications');
   if (/^(?!millrace\.|__|\.{1,2}$)[\w.-]{1,249}$/.test(topic)) return topic;
-  throw new SettingInvalid(name, `must be a topic name that starts with neither "millrace." nor "__", not "${topic}"`);
+  throw new SettingInvalid(
+    name,
+    `must be a topic name that starts with neither "millrace." nor "__", not "${topic}"`,
+  );
 }
 
 function isCidr(block: string): boolean {

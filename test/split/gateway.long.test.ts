@@ -34,8 +34,15 @@ describe('A process per module', () => {
     const routes = (await Promise.all(installation.upstreams.map(routesOfProcess))).flat();
     expect(routes).toContainEqual({ method: 'POST', path: '/v1/topics/:topic/events' });
     const misrouted = ['a.b', 'events', 'attempts', 'fate', 'console', 'a%2Fevents']
-      .flatMap((name) => routes.map(({ method, path }) => [method, `${path.replaceAll(/:\w+|\*/g, name)}?q=/events`] as const))
-      .filter(([method, url]) => !route(method, url).some(({ module }) => module === moduleInConfig(`${method} ${url}`)));
+      .flatMap((name) =>
+        routes.map(
+          ({ method, path }) => [method, `${path.replaceAll(/:\w+|\*/g, name)}?q=/events`] as const,
+        ),
+      )
+      .filter(
+        ([method, url]) =>
+          !route(method, url).some(({ module }) => module === moduleInConfig(`${method} ${url}`)),
+      );
     expect(misrouted).toEqual([]);
   });
 
@@ -62,7 +69,9 @@ describe('A process per module', () => {
       ['DELETE', '/v1/topics', 405],
     ])('responds to %s %s with %i', async (method, path, status) => {
       const headers = { authorization: `Bearer ${installation.adminKey}` };
-      expect((await fetch(gateways.get(name)!.url + path, { method, headers })).status).toBe(status);
+      expect((await fetch(gateways.get(name)!.url + path, { method, headers })).status).toBe(
+        status,
+      );
     });
   });
 
@@ -71,11 +80,18 @@ describe('A process per module', () => {
 
     it.each(kinds)('$name names the module, and serves the others', async ({ name }) => {
       const millrace = behind(name);
-      const { status, headers, body } = await millrace.call('POST', '/v1/keys', { json: { scopes: ['admin'] } });
-      expect({ status, body, headers: Object.fromEntries(headers) }).toMatchObject({ ...problemOf(new ModuleAway('access')) });
+      const { status, headers, body } = await millrace.call('POST', '/v1/keys', {
+        json: { scopes: ['admin'] },
+      });
+      expect({ status, body, headers: Object.fromEntries(headers) }).toMatchObject({
+        ...problemOf(new ModuleAway('access')),
+      });
       await millrace.must('GET', '/v1/topics');
       // A gateway may not have noticed yet that an idle connection is closed.
-      await eventually(() => millrace.call('POST', '/v1/session', { json: {} }), (answer) => answer.status === 201);
+      await eventually(
+        () => millrace.call('POST', '/v1/session', { json: {} }),
+        (answer) => answer.status === 201,
+      );
     });
   });
 });

@@ -2,10 +2,20 @@ import { Kafka, logLevel, type Consumer } from 'kafkajs';
 
 /** A client of another program that is patient with leaders and coordinators that move. */
 export const foreignKafka = (brokers: readonly string[], clientId = 'billing'): Kafka =>
-  new Kafka({ brokers: [...brokers], clientId, logLevel: logLevel.NOTHING, retry: { retries: 30, maxRetryTime: 1_000 } });
+  new Kafka({
+    brokers: [...brokers],
+    clientId,
+    logLevel: logLevel.NOTHING,
+    retry: { retries: 30, maxRetryTime: 1_000 },
+  });
 
 /** Joins a group, commits an offset for each partition, and stays there. Disconnect it. */
-export async function stuckConsumer(kafka: Kafka, groupId: string, topic: string, offsets: readonly number[]): Promise<Consumer> {
+export async function stuckConsumer(
+  kafka: Kafka,
+  groupId: string,
+  topic: string,
+  offsets: readonly number[],
+): Promise<Consumer> {
   const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 200, allowAutoTopicCreation: false });
   const joined = new Promise((resolve) => {
     consumer.on(consumer.events.GROUP_JOIN, resolve);
@@ -14,6 +24,8 @@ export async function stuckConsumer(kafka: Kafka, groupId: string, topic: string
   await consumer.subscribe({ topics: [topic] });
   await consumer.run({ autoCommit: false, eachMessage: async () => {} });
   await joined;
-  await consumer.commitOffsets(offsets.map((offset, partition) => ({ topic, partition, offset: String(offset) })));
+  await consumer.commitOffsets(
+    offsets.map((offset, partition) => ({ topic, partition, offset: String(offset) })),
+  );
   return consumer;
 }

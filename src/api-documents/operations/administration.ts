@@ -74,7 +74,8 @@ export const administration: Explanations = {
   },
   'DELETE /v1/keys/{id}': {
     summary: 'Revoke a key',
-    description: 'The key, its read tokens and its sessions stop working in all processes within a second.',
+    description:
+      'The key, its read tokens and its sessions stop working in all processes within a second.',
   },
   'POST /v1/session': {
     summary: 'Start a session',

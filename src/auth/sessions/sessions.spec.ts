@@ -40,7 +40,11 @@ describe('sessions', () => {
 
   it('cannot be exchanged with read tokens', async () => {
     const tokens = new ReadTokens(settings, at(0), keys);
-    const read = tokens.issue({ keyUid: 'admin', subscriptionUid: newUid(), expiresAt: at(60).now() });
+    const read = tokens.issue({
+      keyUid: 'admin',
+      subscriptionUid: newUid(),
+      expiresAt: at(60).now(),
+    });
     for (const each of [read, read.replace('mrt_', 'mrs_')])
       expect(await sessions.find(request('GET', { origin: own }, each))).toBeUndefined();
     await expect(tokens.verify(token)).rejects.toThrow(TokenInvalid);

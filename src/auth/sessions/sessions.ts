@@ -44,7 +44,10 @@ export class Sessions {
     if (caller.sessionExpiresAt !== undefined) throw new KeyMissing();
     const sessionExpiresAt = new Date(this.clock.now().getTime() + seconds * 1_000);
     const token = this.tokens.issue(caller.keyUid, newUid(), sessionExpiresAt);
-    return { session: { ...caller, sessionExpiresAt }, cookie: this.cookie(request, token, seconds) };
+    return {
+      session: { ...caller, sessionExpiresAt },
+      cookie: this.cookie(request, token, seconds),
+    };
   }
 
   /** Whether a request has this installation's cookie, valid or not. */

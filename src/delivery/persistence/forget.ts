@@ -3,7 +3,16 @@ import type { EntityManager } from 'typeorm';
 import { rememberDeleted } from './deleted-subscriptions.js';
 
 const REMOVED_AT_ONCE = 1_000;
-const SMALL_TABLES = ['lanes', 'gaps', 'operations', 'asked_retries', 'endpoints', 'seeks', 'dead_letter_announcements', 'new_dead_letters'];
+const SMALL_TABLES = [
+  'lanes',
+  'gaps',
+  'operations',
+  'asked_retries',
+  'endpoints',
+  'seeks',
+  'dead_letter_announcements',
+  'new_dead_letters',
+];
 
 /**
  * Deletes everything stored about a deleted subscription; repeating this is safe. Owners that do

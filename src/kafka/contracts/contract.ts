@@ -79,7 +79,10 @@ export interface ReportContract<Payload> extends ContractBase {
 
 /** Any message between modules. */
 export type Contract =
-  StateContract<unknown> | EventContract<unknown> | RequestContract<unknown, unknown> | ReportContract<unknown>;
+  | StateContract<unknown>
+  | EventContract<unknown>
+  | RequestContract<unknown, unknown>
+  | ReportContract<unknown>;
 
 const isContract = (value: unknown): value is Contract =>
   typeof value === 'object' && value !== null && 'kind' in value && 'owner' in value;

@@ -189,7 +189,11 @@ export interface LogAdmin {
    * @param needed the partitions that must have a leader; default: all. The result lacks other
    *   partitions that have none.
    */
-  offsets(topic: string, at: OffsetAt, needed?: readonly number[]): Promise<ReadonlyMap<number, number>>;
+  offsets(
+    topic: string,
+    at: OffsetAt,
+    needed?: readonly number[],
+  ): Promise<ReadonlyMap<number, number>>;
   /**
    * Like `offsets`, for some partitions and without retries. The result lacks partitions whose
    * offset is unavailable, for example because they have no leader.
@@ -203,7 +207,10 @@ export interface LogAdmin {
    * Like `knownOffsets`, for all partitions of many topics, with one request per broker. The result
    * lacks topics that do not exist or that Kafka refuses to describe.
    */
-  offsetsOfTopics(topics: readonly string[], at: 'earliest' | 'latest'): Promise<ReadonlyMap<string, TopicOffsets>>;
+  offsetsOfTopics(
+    topics: readonly string[],
+    at: 'earliest' | 'latest',
+  ): Promise<ReadonlyMap<string, TopicOffsets>>;
   /**
    * Finds the highest epoch in the partition's log that is not above `leaderEpoch`, and its end
    * (OffsetForLeaderEpoch). Returns undefined if there is none, or if `leaderEpoch` is newer than

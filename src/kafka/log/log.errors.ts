@@ -15,7 +15,9 @@ export class LogUnavailable extends logErrorClass('LOG.UNAVAILABLE', 'unavailabl
 /** A partition has no leader. That lasts until a broker with an in-sync replica returns. */
 export class LogPartitionOffline extends LogUnavailable {
   constructor(topic: string, partition: number) {
-    super(`Partition ${partition} of ${topic} has no leader. It is offline until its broker is back.`);
+    super(
+      `Partition ${partition} of ${topic} has no leader. It is offline until its broker is back.`,
+    );
   }
 }
 

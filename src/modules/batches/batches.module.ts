@@ -49,7 +49,9 @@ import { WritingProcess } from './writing/writing-process.js';
   providers: [
     ...jobProviders,
     ...destinationProviders,
-    ...[BatchStandingStore, FileStore, GapList, OperationStore, RequestStore].map((each) => storeOf(each, 'batches')),
+    ...[BatchStandingStore, FileStore, GapList, OperationStore, RequestStore].map((each) =>
+      storeOf(each, 'batches'),
+    ),
     ...backlogProviders('batches', 'batch', batchBacklogs),
     BatchDirectory,
     FileMetrics,

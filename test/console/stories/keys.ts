@@ -1,6 +1,12 @@
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
-import { expectGoodLooks, expectHostileAsText, expectText, HOSTILE, type ConsoleStory } from '../support/index.js';
+import {
+  expectGoodLooks,
+  expectHostileAsText,
+  expectText,
+  HOSTILE,
+  type ConsoleStory,
+} from '../support/index.js';
 
 /** The page Keys. */
 export const keysStory: ConsoleStory = (world) => {
@@ -11,7 +17,8 @@ export const keysStory: ConsoleStory = (world) => {
       const page = await world.open('/keys', { allowErrors: /status of 400.*keys$/ });
       const dialog = page.getByRole('dialog');
       const press = (name: string) => page.getByRole('button', { name }).click();
-      const fill = (label: string, text: string) => dialog.getByLabel(label, { exact: true }).fill(text);
+      const fill = (label: string, text: string) =>
+        dialog.getByLabel(label, { exact: true }).fill(text);
       await press('New key');
       await fill('Id', 'The Shop');
       await expectText(dialog, 'Begin with a letter or digit.');
@@ -27,7 +34,13 @@ export const keysStory: ConsoleStory = (world) => {
       const key = await dialog.getByText(/^mr_/).innerText();
       await expectGoodLooks(page, 'keys-created');
       const use = () => world.millrace.call('POST', '/v1/session', { key });
-      expect((await use()).body).toMatchObject({ keyId: id, scopes: ['consume'], tenant: HOSTILE, topics: ['orders', 'shop.refunds'], subscriptions: null });
+      expect((await use()).body).toMatchObject({
+        keyId: id,
+        scopes: ['consume'],
+        tenant: HOSTILE,
+        topics: ['orders', 'shop.refunds'],
+        subscriptions: null,
+      });
 
       await press('Done');
       const row = page.getByRole('row', { name: id });

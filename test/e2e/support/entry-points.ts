@@ -21,7 +21,14 @@ const BUSY = /\.(?:UNAVAILABLE|REQUEST_TIMED_OUT|DEADLINE_PASSED)$/;
 const untilJudged = (ask: () => Promise<string | undefined>): Promise<string | undefined> =>
   eventually(ask, (code) => !BUSY.test(code ?? ''));
 
-const EXAMPLES = { type: 'asked', version: '1', partition: '0', offset: '0', deadLetterId: '1', messageId: `msg_${'a'.repeat(26)}` };
+const EXAMPLES = {
+  type: 'asked',
+  version: '1',
+  partition: '0',
+  offset: '0',
+  deadLetterId: '1',
+  messageId: `msg_${'a'.repeat(26)}`,
+};
 
 function pathOf(method: string, template: string, target: Target): string {
   const { topic, webhook, stream, queue, operation, job, spareJob } = target;
@@ -32,7 +39,13 @@ function pathOf(method: string, template: string, target: Target): string {
     'batch-jobs': method === 'DELETE' ? spareJob : job,
   };
   const id = ids[template.split('/')[2]!] ?? webhook;
-  const parts: Readonly<Record<string, string>> = { ...EXAMPLES, topic, id, group: id, module: 'access' };
+  const parts: Readonly<Record<string, string>> = {
+    ...EXAMPLES,
+    topic,
+    id,
+    group: id,
+    module: 'access',
+  };
   return template.replaceAll(/\{(\w+)\}/g, (_, part: string) => parts[part]!);
 }
 

@@ -18,7 +18,8 @@ function serve(folder: string) {
   const server = fastify();
   const host = { httpAdapter: { getInstance: () => server } } as unknown as HttpAdapterHost;
   new ConsoleRoutes(host, new ConsoleFiles(folder)).onModuleInit();
-  return (url: string, encodings = '') => server.inject({ url, headers: { 'accept-encoding': encodings } });
+  return (url: string, encodings = '') =>
+    server.inject({ url, headers: { 'accept-encoding': encodings } });
 }
 
 const scriptOf = (page: string): string => /src="([^"]+\.js)"/.exec(page)![1]!;
@@ -39,18 +40,29 @@ describe('the built console', () => {
   });
 
   it('loads nothing from other hosts, and forbids it', async () => {
-    const loadsUrl = /(?:\b(?:src|href)=|\burl\(|\bimport ?\(?|\bfrom|\bfetch\()["'`]?(?:https?:)?\/\//;
+    const loadsUrl =
+      /(?:\b(?:src|href)=|\burl\(|\bimport ?\(?|\bfrom|\bfetch\()["'`]?(?:https?:)?\/\//;
     expect('@import "https://fonts.example"').toMatch(loadsUrl);
-    expect(filesLike(/\.(?:html|css|js)$/).filter((path) => loadsUrl.test(readFileSync(path, 'utf8')))).toEqual([]);
+    expect(
+      filesLike(/\.(?:html|css|js)$/).filter((path) => loadsUrl.test(readFileSync(path, 'utf8'))),
+    ).toEqual([]);
     const { headers } = await get('/console');
-    expect(headers['content-security-policy']).toMatch(/^default-src 'none'(?:; [a-z-]+ '(?:self|none)')+$/);
+    expect(headers['content-security-policy']).toMatch(
+      /^default-src 'none'(?:; [a-z-]+ '(?:self|none)')+$/,
+    );
   });
 
-  it.each(['/console', '/console/', '/console/topics/node.js?q=a'])('returns its page for %s', async (path) => {
-    const { body, headers } = await get(path);
-    expect(body).toContain('<div id="root">');
-    expect(headers).toMatchObject({ 'cache-control': 'no-cache', 'content-type': 'text/html; charset=utf-8' });
-  });
+  it.each(['/console', '/console/', '/console/topics/node.js?q=a'])(
+    'returns its page for %s',
+    async (path) => {
+      const { body, headers } = await get(path);
+      expect(body).toContain('<div id="root">');
+      expect(headers).toMatchObject({
+        'cache-control': 'no-cache',
+        'content-type': 'text/html; charset=utf-8',
+      });
+    },
+  );
 
   it('returns immutable assets in the best encoding that the browser accepts', async () => {
     const script = scriptOf((await get('/console')).body);
@@ -98,11 +110,17 @@ describe("the console's build", () => {
 
   it('follows a start, and ends with the process that started it', async () => {
     // This start exits as soon as its build runs, and the build would never finish.
-    await project.write('split.ts', `import { existsSync } from 'node:fs';
-      setInterval(() => existsSync(new URL('../building', import.meta.url)) && process.exit(0), 20);`);
-    await write('web/vite.config.js', `import { writeFileSync } from 'node:fs';
+    await project.write(
+      'split.ts',
+      `import { existsSync } from 'node:fs';
+      setInterval(() => existsSync(new URL('../building', import.meta.url)) && process.exit(0), 20);`,
+    );
+    await write(
+      'web/vite.config.js',
+      `import { writeFileSync } from 'node:fs';
       writeFileSync(${JSON.stringify(join(project.directory, 'building'))}, '');
-      export default new Promise(() => setInterval(() => {}, 1000));`);
+      export default new Promise(() => setInterval(() => {}, 1000));`,
+    );
     // The build shares the start's stderr, so this waits for both.
     await expect(project.run('start-split')).resolves.toContain('Compiled');
   });

@@ -42,7 +42,14 @@ export async function startNginx(upstreams: readonly Upstream[]): Promise<Gatewa
   );
   const child = spawn('nginx', ['-p', folder, '-c', 'nginx.conf'], { stdio: 'inherit' });
   const url = `http://${address}`;
-  await eventually(() => fetch(`${url}/livez`).then(({ ok }) => ok, () => false), Boolean);
+  await eventually(
+    () =>
+      fetch(`${url}/livez`).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    Boolean,
+  );
   return {
     url,
     stop: async () => {

@@ -45,7 +45,9 @@ onUnauthorized(() => {
   const { pathname, href } = router.latestLocation;
   if (pathname.endsWith('/login')) return;
   // The next key may belong to another tenant.
-  void router.navigate({ to: '/login', search: { next: href, reason: 'ended' } }).then(() => queryClient.clear());
+  void router
+    .navigate({ to: '/login', search: { next: href, reason: 'ended' } })
+    .then(() => queryClient.clear());
 });
 
 declare module '@tanstack/react-router' {

@@ -109,7 +109,11 @@ export class KafkaAdmin implements LogAdmin {
     assertSuccess(name, answer.responses);
   }
 
-  async offsets(topic: string, at: OffsetAt, needed?: readonly number[]): Promise<ReadonlyMap<number, number>> {
+  async offsets(
+    topic: string,
+    at: OffsetAt,
+    needed?: readonly number[],
+  ): Promise<ReadonlyMap<number, number>> {
     return retrying(() => this.lookup.offsets(topic, at, needed), RETRY_WITHIN_MS);
   }
 
@@ -121,7 +125,10 @@ export class KafkaAdmin implements LogAdmin {
     return this.lookup.known(topic, at, partitions);
   }
 
-  async offsetsOfTopics(topics: readonly string[], at: 'earliest' | 'latest'): Promise<ReadonlyMap<string, TopicOffsets>> {
+  async offsetsOfTopics(
+    topics: readonly string[],
+    at: 'earliest' | 'latest',
+  ): Promise<ReadonlyMap<string, TopicOffsets>> {
     return this.lookup.ofTopics(topics, at);
   }
 

@@ -39,7 +39,9 @@ describe('the offsets of a topic with a leaderless partition', () => {
   );
 
   it.each([[undefined], [[1]]])('fail if it is needed (%j)', async (needed) => {
-    await expect(lookup.offsets('orders', 'latest', needed)).rejects.toThrow('Partition 1 of orders has no leader.');
+    await expect(lookup.offsets('orders', 'latest', needed)).rejects.toThrow(
+      'Partition 1 of orders has no leader.',
+    );
   });
 
   it('lack it otherwise', async () => {

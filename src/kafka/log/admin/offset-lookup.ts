@@ -4,7 +4,12 @@ import { groupBy } from '../../../common/group-by.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { TopicDirectory } from '../cluster/topic-directory.js';
 import { LogPartitionOffline, LogTopicGone, LogUnavailable } from '../log.errors.js';
-import type { OffsetAt, PartitionDescription, TopicDescription, TopicOffsets } from '../event-log.js';
+import type {
+  OffsetAt,
+  PartitionDescription,
+  TopicDescription,
+  TopicOffsets,
+} from '../event-log.js';
 import { errorName, ErrorCode } from '../../wire/error-codes.js';
 import { Isolation } from '../../wire/messages/constants.js';
 
@@ -31,7 +36,9 @@ const toMap = (offsets: readonly PartitionOffset[]): ReadonlyMap<number, number>
   new Map(offsets.map(({ partition, offset }) => [partition, offset]));
 
 /** The offsets that the leaders returned. A leader that is down does not hide those of others. */
-async function available(answers: readonly Promise<readonly PartitionOffset[]>[]): Promise<readonly PartitionOffset[]> {
+async function available(
+  answers: readonly Promise<readonly PartitionOffset[]>[],
+): Promise<readonly PartitionOffset[]> {
   const offsets = await Promise.all(
     answers.map((answer) =>
       answer.catch((error: unknown) => {
@@ -51,7 +58,11 @@ export class OffsetLookup {
   ) {}
 
   /** See LogAdmin.offsets. @throws LogUnavailable also if a needed partition has no leader */
-  async offsets(topic: string, at: OffsetAt, needed?: readonly number[]): Promise<ReadonlyMap<number, number>> {
+  async offsets(
+    topic: string,
+    at: OffsetAt,
+    needed?: readonly number[],
+  ): Promise<ReadonlyMap<number, number>> {
     const { partitions: all } = await this.describe(topic);
     const offline = all.find((one) => one.leader < 0 && (needed?.includes(one.partition) ?? true));
     if (offline !== undefined) throw new LogPartitionOffline(topic, offline.partition);
@@ -77,14 +88,24 @@ export class OffsetLookup {
   }
 
   /** See LogAdmin.offsetsOfTopics. */
-  async ofTopics(names: readonly string[], at: 'earliest' | 'latest'): Promise<ReadonlyMap<string, TopicOffsets>> {
+  async ofTopics(
+    names: readonly string[],
+    at: 'earliest' | 'latest',
+  ): Promise<ReadonlyMap<string, TopicOffsets>> {
     if (names.length === 0) return new Map();
     // One forbidden topic fails a request by names. The list of all topics leaves it out.
-    const described = await this.cluster.topics(names, TIMEOUT_MS).catch(() => this.cluster.topics(null, TIMEOUT_MS));
+    const described = await this.cluster
+      .topics(names, TIMEOUT_MS)
+      .catch(() => this.cluster.topics(null, TIMEOUT_MS));
     const topics = names.flatMap((name) => described.get(name) ?? []);
     const offsets = await available(this.askLeaders(topics, kafkaTime(at), this.cluster.isolation));
     const byTopic = groupBy(offsets, ({ topic }) => topic);
-    return new Map(topics.map(({ name, id }) => [name, { topicId: id, offsets: toMap(byTopic.get(name) ?? []) }]));
+    return new Map(
+      topics.map(({ name, id }) => [
+        name,
+        { topicId: id, offsets: toMap(byTopic.get(name) ?? []) },
+      ]),
+    );
   }
 
   private async describe(topic: string): Promise<TopicDescription> {
@@ -114,11 +135,17 @@ export class OffsetLookup {
     timestamp: bigint,
     isolation: Isolation,
   ): readonly Promise<readonly PartitionOffset[]>[] {
-    const all = wanted.flatMap(({ name, partitions }) => partitions.map(({ partition, leader }) => ({ name, partition, leader })));
+    const all = wanted.flatMap(({ name, partitions }) =>
+      partitions.map(({ partition, leader }) => ({ name, partition, leader })),
+    );
     return [...groupBy(all, ({ leader }) => leader)].map(async ([leader, led]) => {
       const topics = [...groupBy(led, ({ name }) => name)].map(([name, asked]) => ({
         name,
-        partitions: asked.map(({ partition }) => ({ partitionIndex: partition, currentLeaderEpoch: -1, timestamp })),
+        partitions: asked.map(({ partition }) => ({
+          partitionIndex: partition,
+          currentLeaderEpoch: -1,
+          timestamp,
+        })),
       }));
       const answer = await this.cluster
         .connection(leader, 'ask')

@@ -4,7 +4,8 @@ import { LogTopicExists } from '../../log/log.errors.js';
 import { InternalTopicMisshapen } from '../transport.errors.js';
 
 /** The purpose of a topic between modules, which decides its partitions and retention. */
-export type TopicPurpose = 'state' | 'messages' | 'broadcasts' | 'replies' | 'dead-letters' | 'reports';
+export type TopicPurpose =
+  'state' | 'messages' | 'broadcasts' | 'replies' | 'dead-letters' | 'reports';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;

@@ -54,7 +54,9 @@ export class ConsoleFiles {
     const headers = {
       'content-type': type,
       // The name of an asset contains a hash of its content.
-      'cache-control': name.startsWith('assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
+      'cache-control': name.startsWith('assets/')
+        ? 'public, max-age=31536000, immutable'
+        : 'no-cache',
       vary: 'Accept-Encoding',
       ...(encoding && { 'content-encoding': encoding.name }),
     };

@@ -50,7 +50,10 @@ export class ConsoleRoutes implements OnModuleInit, OnModuleDestroy {
   }
 
   /** Each path that is no file is a view of the one page, also with a dot, as in a topic's name. */
-  private async serve(request: FastifyRequest<ConsoleRoute>, reply: FastifyReply): Promise<FastifyReply> {
+  private async serve(
+    request: FastifyRequest<ConsoleRoute>,
+    reply: FastifyReply,
+  ): Promise<FastifyReply> {
     reply.headers(SECURITY_HEADERS);
     const name = request.params['*'] ?? '';
     const encodings = request.headers['accept-encoding'];

@@ -2,7 +2,11 @@ import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
 import { ListBacklogs } from '../../../delivery/use-cases/list-backlogs.js';
-import { listBatchBacklogs, type BacklogPage, type BacklogRequest } from '../../../kafka/contracts/backlog.contracts.js';
+import {
+  listBatchBacklogs,
+  type BacklogPage,
+  type BacklogRequest,
+} from '../../../kafka/contracts/backlog.contracts.js';
 import { GapList } from '../../../delivery/persistence/gap-list.js';
 import { OperationStore } from '../../../delivery/persistence/operation.store.js';
 import {

@@ -2,7 +2,11 @@ import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
 import { ListBacklogs } from '../../../delivery/use-cases/list-backlogs.js';
-import { listQueueBacklogs, type BacklogPage, type BacklogRequest } from '../../../kafka/contracts/backlog.contracts.js';
+import {
+  listQueueBacklogs,
+  type BacklogPage,
+  type BacklogRequest,
+} from '../../../kafka/contracts/backlog.contracts.js';
 import { CurrentPrincipal } from '../../../auth/current-principal.decorator.js';
 import type { Principal } from '../../../auth/principal.js';
 import { RequireScope } from '../../../auth/require-scope.decorator.js';

@@ -86,7 +86,11 @@ export class WaitingPageView extends pageViewOf(WaitingEventView) {
   })
   readonly partitions!: readonly DeliveryProgress[];
 
-  @ApiProperty({ type: [Number], required: false, description: 'Partitions without a leader, whose events this list lacks.' })
+  @ApiProperty({
+    type: [Number],
+    required: false,
+    description: 'Partitions without a leader, whose events this list lacks.',
+  })
   readonly offlinePartitions?: readonly number[];
 }
 

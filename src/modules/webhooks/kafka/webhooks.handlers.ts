@@ -1,7 +1,11 @@
 import { Controller } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 import { ListBacklogs } from '../../../delivery/use-cases/list-backlogs.js';
-import { listWebhookBacklogs, type BacklogPage, type BacklogRequest } from '../../../kafka/contracts/backlog.contracts.js';
+import {
+  listWebhookBacklogs,
+  type BacklogPage,
+  type BacklogRequest,
+} from '../../../kafka/contracts/backlog.contracts.js';
 import type { AboutSubscription } from '../../../kafka/contracts/delivery-requests.js';
 import type { TestDelivery } from '../../../kafka/contracts/delivery-shapes.js';
 import type { JsonCloudEvent } from '../../../kafka/contracts/ingest.contracts.js';
@@ -13,7 +17,9 @@ import { SendTest } from '../use-cases/send-test.js';
 @Controller()
 export class WebhooksHandlers {
   constructor(
-    private readonly listBacklogs: ListBacklogs,private readonly sendTest: SendTest) {}
+    private readonly listBacklogs: ListBacklogs,
+    private readonly sendTest: SendTest,
+  ) {}
 
   @HandlesRequest(listWebhookBacklogs)
   backlogs(@Payload() request: BacklogRequest): Promise<BacklogPage> {

@@ -28,7 +28,10 @@ export interface ComposeFile {
 
 /** Reads a compose file; a part that is not there is empty. */
 export function readCompose(text: string): ComposeFile {
-  const { services, volumes } = parse(text, { merge: true, maxAliasCount: -1 }) as Partial<ComposeFile>;
+  const { services, volumes } = parse(text, {
+    merge: true,
+    maxAliasCount: -1,
+  }) as Partial<ComposeFile>;
   return { services: services ?? {}, volumes: volumes ?? {} };
 }
 

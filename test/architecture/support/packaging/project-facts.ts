@@ -45,7 +45,9 @@ function buildConfigurationOf(read: (path: string) => string): readonly string[]
 
 function filesOf(root: string): readonly string[] {
   const top = readdirSync(root, { withFileTypes: true }).filter((entry) => entry.isFile());
-  const src = SOURCES.flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
+  const src = SOURCES.flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, withFileTypes: true }),
+  )
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name).slice(root.length + 1));
   return [...top.map((entry) => entry.name), ...src];

@@ -6,7 +6,10 @@ import { faultsOf, type Rule } from './rule.js';
 export const splitFaults = ({ services }: ComposeFile): readonly string[] =>
   faultsOf(
     moduleNames.flatMap((name): readonly Rule[] => [
-      [services[name]?.environment?.['MILLRACE_MODULES'] === name, `no container runs ${name} alone`],
+      [
+        services[name]?.environment?.['MILLRACE_MODULES'] === name,
+        `no container runs ${name} alone`,
+      ],
       [services[name]?.profiles?.join() === 'split', `${name} starts without its profile`],
       [name in (services['gateway']?.depends_on ?? {}), `the gateway does not start ${name}`],
     ]),

@@ -18,16 +18,27 @@ export function CreateKeyDialog({ onClose }: { onClose: () => void }) {
   if (create.data)
     return (
       <Dialog title={`The key ${create.data.id} is ready`} onClose={onClose}>
-        <Notice tone="warn">Copy it now. Millrace stores only its hash, and cannot show it again.</Notice>
+        <Notice tone="warn">
+          Copy it now. Millrace stores only its hash, and cannot show it again.
+        </Notice>
         <TextView label="The new key" text={create.data.key} />
         <div className="dialog-actions">
-          <Button variant="primary" onClick={onClose}>Done</Button>
+          <Button variant="primary" onClick={onClose}>
+            Done
+          </Button>
         </div>
       </Dialog>
     );
   return (
-    <Confirm title="New key" action="Create the key" disabled={draft.scopes.length === 0 || idFault(draft) !== undefined}
-      busy={create.isPending} error={create.error} onConfirm={() => create.mutate()} onClose={onClose}>
+    <Confirm
+      title="New key"
+      action="Create the key"
+      disabled={draft.scopes.length === 0 || idFault(draft) !== undefined}
+      busy={create.isPending}
+      error={create.error}
+      onConfirm={() => create.mutate()}
+      onClose={onClose}
+    >
       <KeyFields draft={draft} onChange={setDraft} />
     </Confirm>
   );

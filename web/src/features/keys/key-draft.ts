@@ -11,7 +11,13 @@ export interface KeyDraft {
 }
 
 /** The form at its start. */
-export const EMPTY_DRAFT: KeyDraft = { id: '', scopes: [], tenant: '', topics: '', subscriptions: '' };
+export const EMPTY_DRAFT: KeyDraft = {
+  id: '',
+  scopes: [],
+  tenant: '',
+  topics: '',
+  subscriptions: '',
+};
 
 /** The fault of the id, if it has one. */
 export const idFault = ({ id }: KeyDraft): string | undefined =>
@@ -22,7 +28,17 @@ export const idFault = ({ id }: KeyDraft): string | undefined =>
 const namesIn = (text: string): string[] | null => text.match(/[^\s,]+/g);
 
 /** The request for a draft. An admin's key has no limits. */
-export function bodyOf({ id, scopes, tenant, topics, subscriptions }: KeyDraft): Schemas['CreateKeyBody'] {
-  const limits = { tenant: tenant.trim() || null, topics: namesIn(topics), subscriptions: namesIn(subscriptions) };
+export function bodyOf({
+  id,
+  scopes,
+  tenant,
+  topics,
+  subscriptions,
+}: KeyDraft): Schemas['CreateKeyBody'] {
+  const limits = {
+    tenant: tenant.trim() || null,
+    topics: namesIn(topics),
+    subscriptions: namesIn(subscriptions),
+  };
   return { id: id || undefined, scopes, ...(scopes.includes('admin') ? {} : limits) };
 }

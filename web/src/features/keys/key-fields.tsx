@@ -10,30 +10,67 @@ const SCOPES: Record<Scope, string> = {
 };
 
 /** The id, scopes and limits of a new key. */
-export function KeyFields({ draft, onChange }: { draft: KeyDraft; onChange: (draft: KeyDraft) => void }) {
+export function KeyFields({
+  draft,
+  onChange,
+}: {
+  draft: KeyDraft;
+  onChange: (draft: KeyDraft) => void;
+}) {
   const { scopes } = draft;
   const text = (name: Exclude<keyof KeyDraft, 'scopes'>) => ({
     value: draft[name],
     onChange: (value: string) => onChange({ ...draft, [name]: value }),
   });
   const choose = (scope: Scope, chosen: boolean) =>
-    onChange({ ...draft, scopes: chosen ? [...scopes, scope] : scopes.filter((other) => other !== scope) });
+    onChange({
+      ...draft,
+      scopes: chosen ? [...scopes, scope] : scopes.filter((other) => other !== scope),
+    });
   return (
     <>
-      <TextField label="Id" hint="Name the user of the key. Without an id, Millrace generates one." error={idFault(draft)} {...text('id')} />
+      <TextField
+        label="Id"
+        hint="Name the user of the key. Without an id, Millrace generates one."
+        error={idFault(draft)}
+        {...text('id')}
+      />
       <fieldset>
         <legend>Scopes (at least one)</legend>
         {(Object.keys(SCOPES) as Scope[]).map((scope) => (
-          <Checkbox key={scope} label={scope} hint={SCOPES[scope]} checked={scopes.includes(scope)} onChange={(chosen) => choose(scope, chosen)} />
+          <Checkbox
+            key={scope}
+            label={scope}
+            hint={SCOPES[scope]}
+            checked={scopes.includes(scope)}
+            onChange={(chosen) => choose(scope, chosen)}
+          />
         ))}
       </fieldset>
       {scopes.includes('admin') ? (
-        <Notice tone="warn">A key with the scope admin has no limits: it reaches every tenant.</Notice>
+        <Notice tone="warn">
+          A key with the scope admin has no limits: it reaches every tenant.
+        </Notice>
       ) : (
         <>
-          <TextField label="Tenant" placeholder="All" hint="Limits the key to this tenant's events and subscriptions." {...text('tenant')} />
-          <TextField label="Topics" placeholder="All" hint="Separate names with commas." {...text('topics')} />
-          <TextField label="Subscriptions" placeholder="All" hint="With subscriptions, the key can read only the topics that you name above." {...text('subscriptions')} />
+          <TextField
+            label="Tenant"
+            placeholder="All"
+            hint="Limits the key to this tenant's events and subscriptions."
+            {...text('tenant')}
+          />
+          <TextField
+            label="Topics"
+            placeholder="All"
+            hint="Separate names with commas."
+            {...text('topics')}
+          />
+          <TextField
+            label="Subscriptions"
+            placeholder="All"
+            hint="With subscriptions, the key can read only the topics that you name above."
+            {...text('subscriptions')}
+          />
         </>
       )}
     </>

@@ -22,7 +22,15 @@ const columns = (revoke: (id: string) => void): Column<Key>[] => [
   { header: 'Topics', cell: (key) => <Topics {...key} /> },
   { header: 'Subscriptions', cell: ({ subscriptions }) => <Limit names={subscriptions} /> },
   { header: 'Created', cell: ({ createdAt }) => <Time value={createdAt} /> },
-  { header: 'Actions', hideHeader: true, cell: ({ id }) => <Button aria-label={`Revoke ${id}`} onClick={() => revoke(id)}>Revoke</Button> },
+  {
+    header: 'Actions',
+    hideHeader: true,
+    cell: ({ id }) => (
+      <Button aria-label={`Revoke ${id}`} onClick={() => revoke(id)}>
+        Revoke
+      </Button>
+    ),
+  },
 ];
 
 /** All stored keys. It needs the scope `admin`. */
@@ -33,15 +41,25 @@ export function KeyList() {
   const empty = cursor ? (
     <Empty title="There are no more keys." />
   ) : (
-    <Empty title="There are no keys yet.">Create one for daily work, and keep the admin key in a safe place.</Empty>
+    <Empty title="There are no keys yet.">
+      Create one for daily work, and keep the admin key in a safe place.
+    </Empty>
   );
   return (
     <Panel title="All keys" description="The installation's admin key is not in this list.">
       <Loaded query={keys} what="the keys">
-        {({ data }) => <Table label="Keys" columns={columns(setRevoking)} rows={data} rowKey={({ uid }) => uid} empty={empty} />}
+        {({ data }) => (
+          <Table
+            label="Keys"
+            columns={columns(setRevoking)}
+            rows={data}
+            rowKey={({ uid }) => uid}
+            empty={empty}
+          />
+        )}
       </Loaded>
       <Pager nextCursor={keys.data?.nextCursor} />
-{revoking && <RevokeDialog id={revoking} onClose={() => setRevoking(undefined)} />}
-</Panel>
+      {revoking && <RevokeDialog id={revoking} onClose={() => setRevoking(undefined)} />}
+    </Panel>
   );
 }

@@ -15,9 +15,19 @@ export function KeysPage() {
       <PageHeader
         title="Keys"
         description="Give each program and each person a key with only the rights that they need."
-        actions={isAdmin && <Button variant="primary" onClick={() => setCreating(true)}>New key</Button>}
+        actions={
+          isAdmin && (
+            <Button variant="primary" onClick={() => setCreating(true)}>
+              New key
+            </Button>
+          )
+        }
       />
-      {isAdmin ? <KeyList /> : <Notice>Only a key with the scope admin can list, create and revoke keys.</Notice>}
+      {isAdmin ? (
+        <KeyList />
+      ) : (
+        <Notice>Only a key with the scope admin can list, create and revoke keys.</Notice>
+      )}
       <Panel title="Your key">
         <Facts
           facts={{

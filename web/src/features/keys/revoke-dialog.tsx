@@ -12,9 +12,18 @@ export function RevokeDialog({ id, onClose }: { id: string; onClose: () => void 
     onSettled: refreshKeys,
   });
   return (
-    <Confirm title={`Revoke ${id}?`} action="Revoke the key" danger busy={revoke.isPending} error={revoke.error}
-      onConfirm={() => revoke.mutate(undefined, { onSuccess: onClose })} onClose={onClose}>
-      <p>The key stops working, and its streams, read tokens and sessions end. You cannot undo this.</p>
+    <Confirm
+      title={`Revoke ${id}?`}
+      action="Revoke the key"
+      danger
+      busy={revoke.isPending}
+      error={revoke.error}
+      onConfirm={() => revoke.mutate(undefined, { onSuccess: onClose })}
+      onClose={onClose}
+    >
+      <p>
+        The key stops working, and its streams, read tokens and sessions end. You cannot undo this.
+      </p>
       {id === keyId && <Notice tone="warn">You are signed in with this key.</Notice>}
     </Confirm>
   );

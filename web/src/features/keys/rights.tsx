@@ -9,7 +9,9 @@ export function Scopes({ scopes }: Pick<Session, 'scopes'>) {
   return (
     <span className="row">
       {scopes.map((scope) => (
-        <Badge key={scope} tone={scope === 'admin' ? 'warn' : 'neutral'}>{scope}</Badge>
+        <Badge key={scope} tone={scope === 'admin' ? 'warn' : 'neutral'}>
+          {scope}
+        </Badge>
       ))}
     </span>
   );

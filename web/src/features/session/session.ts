@@ -14,8 +14,15 @@ export const sessionQuery = queryOptions({
 });
 
 /** The session of a page below `appRoute`. `can` knows that `admin` includes all scopes. */
-export function useSession(): Session & { can: (scope: Scope) => boolean; readsTopic: (name: string) => boolean } {
+export function useSession(): Session & {
+  can: (scope: Scope) => boolean;
+  readsTopic: (name: string) => boolean;
+} {
   const { data: session } = useSuspenseQuery(sessionQuery);
   if (!session) throw new Error('The session has ended. Sign in again.');
-  return { ...session, can: (scope) => session.scopes.some((own) => own === scope || own === 'admin'), readsTopic: (name) => session.topics?.includes(name) ?? true };
+  return {
+    ...session,
+    can: (scope) => session.scopes.some((own) => own === scope || own === 'admin'),
+    readsTopic: (name) => session.topics?.includes(name) ?? true,
+  };
 }
