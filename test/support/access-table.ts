@@ -1,3 +1,4 @@
+/** Long because it has one row for each route and command. */
 import type { CallOptions } from './client.js';
 
 /** What an entry point is asked about: one subscription of each kind, and their topic. */

@@ -64,6 +64,7 @@ export const sessionStory: ConsoleStory = (world) => {
         ({ status }) => status === 401,
       );
       await page.getByRole('link', { name: 'Topics' }).click();
+      await expectText(page, 'its key was revoked');
       await signIn(page, world.millrace.installation.adminKey);
       await page.waitForURL(world.url('/topics'));
     });

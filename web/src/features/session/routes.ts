@@ -7,7 +7,7 @@ export const sessionRoutes = [
   createRoute({
     getParentRoute: () => rootRoute,
     path: '/login',
-    validateSearch: textParams('next'),
+    validateSearch: textParams('next', 'reason'),
     component: lazyRouteComponent(() => import('./login-page'), 'LoginPage'),
   }),
 ] as const;
