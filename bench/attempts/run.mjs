@@ -1,11 +1,12 @@
 /**
- * `npm run bench -- attempts [subscriptions …] [--rounds 6] [--deliveries 20000]`: what the attempt
+ * `npm run bench -- attempts [subscriptions …] [--rounds 60] [--deliveries 2000]`: what the attempt
  * log costs. Two Millraces deliver the same webhooks in turns, one with the log and one without.
+ * The turns are short, because a machine's speed drifts by more than the log costs.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
-import { median } from '../support/statistics.mjs';
+import { median, percentile } from '../support/statistics.mjs';
 import { Bench } from '../webhooks/bench.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { fill } from '../webhooks/scenarios/drain.mjs';
@@ -13,14 +14,15 @@ import { formatTable } from '../webhooks/table.mjs';
 import { cpuOfParts } from './meters.mjs';
 
 const CREATING_AT_ONCE = 16;
-const POLL_MS = 20;
+const POLL_MS = 5;
+const WARM_UP_TURNS = 8;
 const PATIENCE_MS = 120_000;
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: {
-    rounds: { type: 'string', default: '6' },
-    deliveries: { type: 'string', default: '20000' },
+    rounds: { type: 'string', default: '60' },
+    deliveries: { type: 'string', default: '2000' },
   },
 });
 const rounds = Number(values.rounds);
@@ -82,7 +84,7 @@ class Side {
 async function compare(sides) {
   const meter = () => Promise.all(sides.map(({ platform }) => cpuOfParts(platform)));
   await Promise.all(sides.map((side) => side.subscribe()));
-  for (const side of sides) await side.turn();
+  for (let turn = 0; turn < WARM_UP_TURNS; turn += 1) for (const side of sides) await side.turn();
   const before = await meter();
   for (let round = 0; round < rounds; round += 1) {
     for (const side of round % 2 ? sides.toReversed() : sides) side.rates.push(await side.turn());
@@ -103,8 +105,12 @@ async function compare(sides) {
   const used = (part) =>
     after.map((cpu, side) => ((cpu[part] - before[side][part]) * 1e6) / (rounds * deliveries));
   const rates = sides.map((side) => median(side.rates));
+  const ratios = sides[0].rates.map((rate, round) => rate / sides[1].rates[round]);
+  const [low, middle, high] = [0.25, 0.5, 0.75].map((share) =>
+    percentile(ratios, share).toFixed(3),
+  );
   return [
-    row('deliveries/s', rates),
+    { ...row('deliveries/s', rates), ratio: `${middle} (quartiles ${low} to ${high})` },
     ...Object.keys(after[0]).map((part) => row(`${part}, µs CPU a delivery`, used(part))),
   ];
 }

@@ -18,6 +18,7 @@ import { coldList, listAndSearch, startPage } from './visits.mjs';
 
 const WARM_UP_MS = 2_000;
 const PUBLISHERS = 128;
+const BATCH = 20;
 /** It is the last one by id. */
 const SOUGHT = 'wanted';
 
@@ -45,9 +46,13 @@ async function install(bench, subscriptions) {
 }
 
 /** The start page while events are published and delivered, and their rate during the visit. */
-async function underLoad(browser, installation) {
+async function underLoad(browser, installation, batch) {
   const [published, visit] = await Promise.all([
-    installation.publish({ publishers: PUBLISHERS, perSecond: Number(values.rate) }),
+    installation.publish({
+      publishers: Math.ceil(PUBLISHERS / batch),
+      perSecond: values.rate / batch,
+      batch,
+    }),
     pause(WARM_UP_MS).then(async () => {
       const from = monotonicMs();
       const start = await startPage(browser, installation.platform);
@@ -56,8 +61,8 @@ async function underLoad(browser, installation) {
       return { start, from, to };
     }),
   ]);
-  await installation.arrivals(countStored(published));
-  return { start: visit.start, rate: rateWithin(published.storedAt, visit) };
+  await installation.arrivals(countStored(published) * batch);
+  return { start: visit.start, rate: rateWithin(published.storedAt, visit) * batch };
 }
 
 const atRest = async (browser, { platform }) => ({
@@ -69,7 +74,8 @@ const atRest = async (browser, { platform }) => ({
 async function round(browser, small, large) {
   const few = await atRest(browser, small);
   const many = await atRest(browser, large);
-  const loaded = await underLoad(browser, small);
+  const loaded = await underLoad(browser, small, 1);
+  const batched = await underLoad(browser, small, BATCH);
   const time = (name, figures, field, limit) => ({
     name,
     unit: 'ms',
@@ -81,6 +87,8 @@ async function round(browser, small, large) {
   return [
     time('start page, cold cache, under load', loaded, 'start', 1_000),
     { name: 'load meanwhile', unit: 'events/s', value: loaded.rate },
+    time('start page, cold cache, under batched load', batched, 'start', 1_000),
+    { name: 'batched load meanwhile', unit: 'events/s', value: batched.rate },
     time(`start page, cold cache, ${size}`, many, 'start', 1_000),
     time(`list after a click, ${size}`, many, 'list', 300),
     time(`search, ${size}`, many, 'search', 300),

@@ -24,11 +24,34 @@ class Published {
   }
 }
 
-async function publish(pool, { topic, authorization, keys, types, run }, number) {
+/** Request `number`: that event as plain JSON, or with `batch` that many CloudEvents. */
+function requestOf({ keys, types, run, batch = 1 }, number) {
   const type = types === undefined ? eventType : typeOf(number % types);
-  const path = `/v1/topics/${topic}/events?type=${type}&key=key-${number % keys}&id=${run}-${number}`;
-  const headers = { authorization, 'content-type': 'application/json' };
-  const answer = await pool.request({ method: 'POST', path, headers, body: dataOf(number) });
+  const key = `key-${number % keys}`;
+  if (batch === 1) {
+    const query = `?type=${type}&key=${key}&id=${run}-${number}`;
+    return { query, contentType: 'application/json', body: dataOf(number) };
+  }
+  const events = Array.from({ length: batch }, (_, index) => ({
+    specversion: '1.0',
+    id: `${run}-${number}-${index}`,
+    source: '/bench',
+    type,
+    partitionkey: key,
+    data: JSON.parse(dataOf(number * batch + index)),
+  }));
+  return {
+    query: '',
+    contentType: 'application/cloudevents-batch+json',
+    body: JSON.stringify(events),
+  };
+}
+
+async function publish(pool, order, number) {
+  const { query, contentType, body } = requestOf(order, number);
+  const path = `/v1/topics/${order.topic}/events${query}`;
+  const headers = { authorization: order.authorization, 'content-type': contentType };
+  const answer = await pool.request({ method: 'POST', path, headers, body });
   const text = await answer.body.text();
   if (answer.statusCode === 202) return;
   throw new Error(`publish: ${answer.statusCode} ${text}`);

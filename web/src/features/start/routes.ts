@@ -1,13 +1,14 @@
-import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { createRoute } from '@tanstack/react-router';
 import { appRoute } from '../../app/root-route';
 import { textParams } from '../../lib/search-params';
+import { StartPage } from './start-page';
 
-/** The start page. */
+/** The start page. Most visits begin here, so its code does not wait for another round trip. */
 export const startRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
     path: '/',
     validateSearch: textParams('range', 'plots'),
-    component: lazyRouteComponent(() => import('./start-page'), 'StartPage'),
+    component: StartPage,
   }),
 ] as const;
