@@ -34,7 +34,7 @@ const UNUSUAL_DEFAULTS = [
 ];
 /** Of the stories, those that between them use every kind of topic. */
 const WITH_EVERY_TOPIC =
-  'publishing|commands over Kafka|streams|read your writes|webhook that fails|exist in Kafka';
+  'publishing|commands over Kafka|streams|read your writes|webhook that fails|exist in Kafka|the attempt log';
 
 /** What foreign clients need, and the tests that need it. */
 const NEEDS = {
