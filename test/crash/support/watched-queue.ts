@@ -101,9 +101,10 @@ export class WatchedQueue {
   async backlog({ url, adminKey }: Target): Promise<number | undefined> {
     const headers = { authorization: `Bearer ${adminKey}` };
     const response = await fetch(`${url}/v1/queues/${this.id}/stats`, { headers });
-    const stats = (await response.json()) as { backlog?: number };
+    const stats = (await response.json()) as { backlog: number; blocked: number; delayed: number };
     this.allow([200], response.status, stats);
-    return stats.backlog;
+    // `backlog` alone is 0 for a moment whenever all keys wait until their acks are saved.
+    return response.ok ? stats.backlog + stats.blocked + stats.delayed : undefined;
   }
 
   /** The faults so far. Messages that are not finished yet count as lost. */

@@ -51,10 +51,11 @@ export class Workers {
     }
     const lost = () => this.queue.faults(published).filter((fault) => fault.includes(': lost'));
     await eventually(
-      async () => ({
-        backlog: await this.queue.backlog(this.target(0)),
-        lost: lost().slice(0, 10),
-      }),
+      async () => {
+        const backlog = await this.queue.backlog(this.target(0));
+        // The checker shares its thread with the workers, so it waits until they are done.
+        return { backlog, lost: backlog === 0 ? lost().slice(0, 10) : [] };
+      },
       (left) => left.backlog === 0 && left.lost.length === 0,
     );
     await this.stop();
