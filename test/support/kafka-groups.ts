@@ -20,6 +20,8 @@ export async function stuckConsumer(
   const joined = new Promise((resolve) => {
     consumer.on(consumer.events.GROUP_JOIN, resolve);
   });
+  // kafkajs would leave the group at the first batch in a codec that it lacks, such as zstd.
+  consumer.on(consumer.events.GROUP_JOIN, () => consumer.pause([{ topic }]));
   await consumer.connect();
   await consumer.subscribe({ topics: [topic] });
   await consumer.run({ autoCommit: false, eachMessage: async () => {} });
