@@ -151,6 +151,7 @@ export class BatchingLane extends Lane {
 
   /** Takes the deliveries of the next request, by ascending offset; none: nothing is due. */
   takeBatch(rules: BatchRules, moment: BatchMoment): readonly Delivery[] {
+    this.releaseHeld();
     this.closesAt = undefined;
     let ready: readonly Delivery[] | undefined;
     const first = this.queue.takeTurn(moment.now, () => (ready = this.takeReady(rules, moment))[0]);
@@ -217,8 +218,8 @@ export class BatchingLane extends Lane {
     const { batchLimits, breakerClosed } = this.subscription;
     if (!breakerClosed) return false;
     if (batchLimits === undefined) return super.canRejoin(liveOffset, readBefore);
-    const { followsLive, nextOffset, reason } = this.position;
-    if (followsLive || this.halted || nextOffset !== liveOffset) return false;
+    if (!this.hasCaughtUp(liveOffset)) return false;
+    const { reason } = this.position;
     // With events in memory it leaves live again soon, but its former reason has ended.
     return this.withoutRow.size === 0 || (reason !== 'batch' && this.hasRoomToCatchUp);
   }

@@ -43,6 +43,6 @@ describe('a lane whose former owner had settled events beyond its position', () 
   });
 
   it('delivers again what an older filter had matched', () => {
-    expect(delivered((lane) => lane.useFilter(2, 7))).toEqual([4, 7, 8, 9, 10]);
+    expect(delivered((lane) => lane.useFilter(2, 7, 0))).toEqual([4, 7, 8, 9, 10]);
   });
 });

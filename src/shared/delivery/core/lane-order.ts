@@ -1,10 +1,15 @@
 import type { Delivery } from './delivery.js';
 import { DueHeap } from './due-heap.js';
+import { HeldKeys } from './held-keys.js';
 import { KeyTable } from './key-table.js';
 import { TenantTurns } from './tenant-turns.js';
 
 /** Unix milliseconds: earlier than every scheduled time. */
 const AT_ONCE = 0;
+
+/** Whether a delivery waits for an attempt. */
+export const isWaiting = ({ state }: Delivery): boolean =>
+  state === 'ready' || state === 'blocked' || state === 'retrying';
 
 function start(delivery: Delivery): void {
   delivery.state = 'in-flight';
@@ -16,6 +21,7 @@ function start(delivery: Delivery): void {
  * whatever its source; tenants in turns; retries when they are due. Pure.
  */
 export class LaneOrder {
+  readonly held = new HeldKeys();
   private readonly ready = new TenantTurns();
   private readonly keys = new KeyTable<Delivery>();
   private readonly dues = new DueHeap<Delivery>();
@@ -64,10 +70,26 @@ export class LaneOrder {
 
   /** Adds a delivery. It becomes ready, waits for its due time, or is `blocked` behind its key. */
   enter(delivery: Delivery): void {
-    if (this.keys.enter(delivery)) this.turnOf(delivery);
-    else {
-      delivery.state = 'blocked';
-      this.blockedBytes += delivery.bytes;
+    if (this.held.precedes(delivery)) this.held.add(delivery, delivery.rowState !== 'none');
+    else if (this.keys.enter(delivery)) return this.turnOf(delivery);
+    this.block(delivery);
+  }
+
+  /**
+   * Lets earlier events of their keys pass these deliveries, until `releaseHeld`. Each has a row. A
+   * running attempt keeps its key until it ends.
+   */
+  hold(deliveries: readonly Delivery[]): void {
+    const waiting = new Set(deliveries.filter(isWaiting));
+    this.drop(waiting);
+    for (const delivery of waiting) this.block(delivery);
+    for (const delivery of deliveries) this.held.add(delivery, true);
+  }
+
+  /** See `HeldKeys.release`. */
+  releaseHeld(knownBelow: number): void {
+    for (const delivery of this.held.release(knownBelow)) {
+      if (this.keys.enter(delivery)) this.turnOf(delivery);
     }
   }
 
@@ -102,14 +124,16 @@ export class LaneOrder {
 
   /** Puts the delivery before the other ready ones of its tenant. */
   putFirst(delivery: Delivery): void {
+    if (this.held.has(delivery)) return this.giveWay(delivery);
     delivery.state = 'ready';
     this.ready.putFirst(delivery);
   }
 
   /** Waits until `due`, unless a user requested a retry. Other deliveries of the key wait too. */
   wait(delivery: Delivery, due: number): void {
-    delivery.state = 'retrying';
     delivery.due = due;
+    if (this.held.has(delivery)) return this.giveWay(delivery);
+    delivery.state = 'retrying';
     this.dues.set(delivery, delivery.skipsSchedule ? AT_ONCE : due);
   }
 
@@ -136,7 +160,7 @@ export class LaneOrder {
 
   /** Whether an unfinished delivery has this order key. */
   hasKey(orderKey: string): boolean {
-    return this.keys.has(orderKey);
+    return this.keys.has(orderKey) || this.held.hasKey(orderKey);
   }
 
   followers(delivery: Delivery): readonly Delivery[] {
@@ -146,6 +170,7 @@ export class LaneOrder {
   /** Removes a finished delivery. @returns the next one of its key, which waits no more */
   leave(delivery: Delivery): Delivery | undefined {
     this.dues.delete(delivery);
+    this.held.delete(delivery);
     const next = this.keys.leave(delivery);
     if (next !== undefined) this.turnOf(next);
     return next;
@@ -158,6 +183,7 @@ export class LaneOrder {
     for (const delivery of dropped) {
       if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
       this.dues.delete(delivery);
+      this.held.delete(delivery);
     }
     for (const delivery of promoted) this.turnOf(delivery);
   }
@@ -179,6 +205,18 @@ export class LaneOrder {
       : (waiting() ?? this.dues.take(now));
     if (delivery !== undefined) start(delivery);
     return delivery;
+  }
+
+  private block(delivery: Delivery): void {
+    delivery.state = 'blocked';
+    this.blockedBytes += delivery.bytes;
+  }
+
+  /** The attempt of a held delivery has ended without a success, so it gives up its key. */
+  private giveWay(delivery: Delivery): void {
+    this.leave(delivery);
+    this.held.add(delivery, true);
+    this.block(delivery);
   }
 
   private turnOf(delivery: Delivery): void {

@@ -46,6 +46,9 @@ const broken = (names: readonly string[]): string | undefined => {
   return fc.defaultReportMessage(fc.check(holds, { numRuns }));
 };
 
+/** Offsets 0 and 2 are in flight. The filter has rejected 1, which has the key of 2. */
+const MISSED = 'publish:64 rematch:0 publish:555 catchUp:0 publish:744 readLive:1118 send:28';
+
 /** Scripts that once broke a promise. */
 const FOUND: readonly (readonly [string, Partial<SimulationOptions>, string])[] = [
   [
@@ -149,6 +152,26 @@ const FOUND: readonly (readonly [string, Partial<SimulationOptions>, string])[] 
     'a dead letter is not sent again if a filter changes during a checkpoint',
     { maxPending: 2 },
     'store remake:10 readLive:913 send refuse store time:990 begin rematch:1',
+  ],
+  [
+    'a retry waits for an earlier event of its key that only a newer filter matches',
+    { ordered: true, maxInFlight: 2 },
+    `${MISSED} fail:1683 rematch:26`,
+  ],
+  [
+    'that retry also waits under the next owner, whatever made the lane stay behind',
+    { ordered: true, maxInFlight: 2 },
+    `${MISSED} fail:1683 rematch:26 full store crash time:1490 time:1490 send:2`,
+  ],
+  [
+    'that retry also waits if only the next owner learns of the filter',
+    { ordered: true, maxInFlight: 2 },
+    `${MISSED} fail:1683 store rematch:26 crash time:1490 time:1490 send:2`,
+  ],
+  [
+    'an attempt that runs while a filter changes gives way to an earlier event if it fails',
+    { ordered: true, maxPending: 4, maxInFlight: 2 },
+    `${MISSED} rematch:26 catchUp:3 fail:1 time:1490 send:2`,
   ],
 ];
 

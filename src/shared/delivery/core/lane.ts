@@ -13,7 +13,7 @@ import {
   type LaneChanges,
   type Summarise,
 } from './lane-journal.js';
-import { LaneOrder } from './lane-order.js';
+import { isWaiting, LaneOrder } from './lane-order.js';
 import { LanePosition } from './lane-position.js';
 import { KeysOfUnknownTenant, tenantOf } from './order-key.js';
 import { LaneRows, type PendingShare } from './pending-budget.js';
@@ -210,7 +210,13 @@ export class Lane {
     this.enter(delivery);
     // It was delivered before a jump, and its row has not ended yet. That end would remove its new
     // row too.
-    if (this.journal.revived(delivery)) this.rows.renew(delivery);
+    if (!this.journal.revived(delivery)) return;
+    this.rows.renew(delivery);
+    // With its row, it would pass an earlier event of its key that is dropped.
+    if (!this.position.followsLive && this.keepsOrder(delivery)) {
+      this.queue.hold([delivery]);
+      this.journal.rowMoved();
+    }
   }
 
   /** Restores a row, in the order of offsets. Finished and `delayed` ones only mark offsets to skip. */
@@ -238,6 +244,7 @@ export class Lane {
    * @param probe if set, any delivery will do; this number from 0 to 1 chooses it
    */
   next(now: number, probe?: number): Delivery | undefined {
+    this.releaseHeld();
     const fits = this.rows.full
       ? ({ rowState }: Delivery): boolean => rowState !== 'none'
       : undefined;
@@ -373,8 +380,7 @@ export class Lane {
    * @param readBefore no delivery that still waits to be sent may have been read earlier
    */
   canRejoin(liveOffset: number, readBefore: number): boolean {
-    if (this.position.followsLive || this.halted || this.position.nextOffset !== liveOffset)
-      return false;
+    if (!this.hasCaughtUp(liveOffset)) return false;
     // Otherwise the next review would leave live again.
     if (this.hasTenants && this.overflows) return false;
     for (const delivery of this.withoutRow) {
@@ -385,6 +391,11 @@ export class Lane {
     }
     const oldest = this.queue.first;
     return oldest === undefined || oldest.rowState !== 'none' || oldest.readAt >= readBefore;
+  }
+
+  protected hasCaughtUp(liveOffset: number): boolean {
+    const { followsLive, nextOffset } = this.position;
+    return !followsLive && !this.halted && nextOffset === liveOffset && this.queue.held.isEmpty;
   }
 
   rejoin(liveOffset: number): void {
@@ -425,11 +436,45 @@ export class Lane {
   }
 
   /** @param from where the newer filter begins */
-  useFilter(filterRevision: number, from: number): void {
+  useFilter(filterRevision: number, from: number, liveOffset: number): void {
     if (filterRevision === this.filterRevision) return;
     this.filterRevision = filterRevision;
     this.formerlySettled = this.formerlySettled?.before(from);
     this.journal.rowMoved();
+    this.holdAfter(from, liveOffset);
+  }
+
+  /** Holds the rows that a former owner may have held. Call it once all rows are restored. */
+  restored(liveOffset: number): void {
+    const { row } = this.options;
+    if (row?.reason === 'filter' && row.fromOffset !== null) {
+      this.holdAfter(row.fromOffset, liveOffset);
+    }
+  }
+
+  /**
+   * A newer filter may match events from this offset on that the lane has not seen. Deliveries with
+   * rows are not read again, so they wait until the lane knows all events before them.
+   */
+  holdAfter(offset: number, liveOffset: number): void {
+    const held = [...this.deliveries].filter(
+      (each) =>
+        each.offset > offset &&
+        this.keepsOrder(each) &&
+        (each.state === 'in-flight' || (isWaiting(each) && this.rows.has(each))),
+    );
+    if (held.length === 0) return;
+    for (const delivery of held) if (!this.rows.has(delivery)) this.rows.keep(delivery);
+    this.queue.hold(held);
+    this.goBehind('filter', liveOffset);
+  }
+
+  protected releaseHeld(): void {
+    if (!this.queue.held.isEmpty) this.queue.releaseHeld(this.position.fromOffset ?? Infinity);
+  }
+
+  private keepsOrder({ orderKey, operationId, ofFormerTopic }: Delivery): boolean {
+    return orderKey !== null && operationId === null && !ofFormerTopic;
   }
 
   /** Stops sending and the retry clocks, because the subscription is paused or disabled. */
@@ -497,7 +542,9 @@ export class Lane {
    * @param floor the partition's floor in the same checkpoint
    */
   collect({ floor, ...moment }: CheckpointMoment): LaneChanges {
-    const { fromOffset, reason } = this.position;
+    const { fromOffset } = this.position;
+    // This reason tells the next owner to hold the rows too.
+    const reason = this.queue.held.isEmpty ? this.position.reason : 'filter';
     if (fromOffset !== this.storedFrom) this.journal.rowMoved();
     this.storedFrom = fromOffset;
     const coveredBelow = Math.min(floor, fromOffset ?? floor);
@@ -539,9 +586,10 @@ export class Lane {
   }
 
   /** A record that the row or the log has need not stay in memory until its turn. */
-  protected mayUnload({ state, rowHasRecord }: Delivery): boolean {
+  protected mayUnload({ state, due, rowHasRecord }: Delivery): boolean {
     // Parked at collection, it may have failed since. Then its record is not stored yet.
-    return state === 'blocked' || (state === 'retrying' && rowHasRecord);
+    if (state === 'blocked' && due === null) return true;
+    return (state === 'blocked' || state === 'retrying') && rowHasRecord;
   }
 
   private settledBeyond(offset: number): SettledOffsets | null {
@@ -633,6 +681,7 @@ export class Lane {
     delivery.operationId ??= operationId;
     if (delivery.rowState !== 'none') return;
     this.rows.adopt(delivery);
+    if (this.queue.held.has(delivery)) this.queue.held.add(delivery, true);
     this.withoutRow.delete(delivery);
     this.release(delivery);
   }
@@ -699,8 +748,7 @@ export class Lane {
   }
 
   private dropWaiting(): void {
-    const goes = (delivery: Delivery): boolean =>
-      ['ready', 'blocked', 'retrying'].includes(delivery.state) && !this.rows.has(delivery);
+    const goes = (delivery: Delivery): boolean => isWaiting(delivery) && !this.rows.has(delivery);
     const dropped = new Set([...this.withoutRow].filter(goes));
     this.queue.drop(dropped);
     for (const delivery of dropped) {

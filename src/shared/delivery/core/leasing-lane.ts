@@ -108,6 +108,7 @@ export class LeasingLane extends Lane {
 
   /** Takes the next delivery for a worker. @param onlyScheduled whether new events must wait */
   take(now: number, onlyScheduled: boolean): Delivery | undefined {
+    this.releaseHeld();
     // The keys of these events are unknown, so all keys wait.
     if (this.acknowledged.size > 0) return undefined;
     const delivery = onlyScheduled ? this.queue.nextScheduled(now) : this.next(now);
@@ -117,6 +118,7 @@ export class LeasingLane extends Lane {
 
   /** Whether a delivery is ready or due, whatever the limits. */
   hasReady(now: number): boolean {
+    this.releaseHeld();
     return this.queue.size > 0 || (this.nextDue ?? Infinity) <= now;
   }
 
@@ -130,6 +132,7 @@ export class LeasingLane extends Lane {
 
   /** Whether `take` would return a delivery. */
   canTake(now: number, onlyScheduled: boolean): boolean {
+    this.releaseHeld();
     if (this.acknowledged.size > 0) return false;
     if ((this.nextDue ?? Infinity) <= now) return true;
     const { first } = this.queue;
@@ -301,6 +304,11 @@ export class LeasingLane extends Lane {
       this.journal.end(delivery);
       this.skip.add(delivery.offset);
     }
+  }
+
+  /** Until `rematch`, the lane's position says nothing about the missed events. */
+  protected override releaseHeld(): void {
+    if (this.isMatching) super.releaseHeld();
   }
 
   protected override isOrdered(): boolean {

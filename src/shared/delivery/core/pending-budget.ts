@@ -17,8 +17,15 @@ export class PendingBudget {
     return held;
   }
 
+  /** Rows that may still be added. */
+  get room(): number {
+    let room = this.maximum;
+    for (const { rows, exempt } of this.shares) room -= rows - exempt.size;
+    return room;
+  }
+
   get exhausted(): boolean {
-    return this.held >= this.maximum;
+    return this.room <= 0;
   }
 
   /** Creates a lane's share, which counts until it is released. */
@@ -32,6 +39,8 @@ export class PendingBudget {
 /** One lane's share of a budget. */
 export class PendingShare {
   rows = 0;
+  /** Rows that wait for the lane's reader. If they counted, that reader could wait for them. */
+  exempt: { readonly size: number } = { size: 0 };
 
   constructor(
     private readonly budget: PendingBudget,
@@ -45,8 +54,7 @@ export class PendingShare {
 
   /** Whether there is room for an event that waits behind its key. */
   get mayPark(): boolean {
-    const { held, reserved, maximum } = this.budget;
-    return held + reserved < maximum;
+    return this.budget.room > this.budget.reserved;
   }
 
   release(): void {
@@ -63,7 +71,9 @@ export class LaneRows {
     private readonly journal: LaneJournal,
     private readonly queue: LaneOrder,
     private readonly budget: PendingShare,
-  ) {}
+  ) {
+    budget.exempt = queue.held.withRow;
+  }
 
   /** Whether the subscription has as many rows as it may have. */
   get full(): boolean {

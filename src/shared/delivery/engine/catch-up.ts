@@ -116,13 +116,15 @@ export class CatchUp implements LoopOwner {
 
   /** Records a gap for lost or unreadable events. The next claim handles a truncated log. */
   onLost(error: PositionLost): boolean {
-    const { lane, owner } = this.owned;
+    const { lane, owner, subscriber } = this.owned;
     const gap = skippedAfter(error, { topicId: owner.topicId, offset: lane.position.nextOffset });
     if (gap === undefined) return false;
     const to = Math.min(gap.to, owner.liveOffset);
     lane.recordGap({ ...gap, to });
     lane.position.passTo(to);
     owner.laneChanged(lane.subscriptionUid);
+    // Held deliveries may have waited for these offsets.
+    subscriber.pump();
     return true;
   }
 

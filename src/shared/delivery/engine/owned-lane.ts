@@ -55,6 +55,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   /** Starts catching up. Call it once all rows are restored. */
   start(): void {
+    this.lane.restored(this.owner.liveOffset);
     this.subscriptionChanged();
   }
 
@@ -199,13 +200,14 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const matched = { topicId: this.owner.topicId, offset, filterRevision };
     const from = rematchOffset(state, this.owner.name.partition, matched);
     if (this.lane instanceof LeasingLane && from < offset) return this.findMissed(this.lane, from);
-    this.lane.useFilter(newest, from);
+    this.lane.useFilter(newest, from, this.owner.liveOffset);
     if (from >= reads) return;
     this.lane.jump(Math.min(from, position.lowestUnsettled ?? from), 'filter', from);
   }
 
   private findMissed(lane: LeasingLane, from: number): void {
     lane.stopMatching(this.owner.liveOffset);
+    lane.holdAfter(from, this.owner.liveOffset);
     this.catchUp.restart();
     this.missedEvents?.close();
     this.missedEvents = new MissedEvents(this, lane, this.subscriber.state, from);

@@ -114,6 +114,20 @@ const RARE: [string, boolean, (run: QueueRun) => Promise<void>][] = [
       await run.settle(0, { verb: 'ack' });
     },
   ],
+  [
+    'lets a returned message wait for an earlier one of its key that an outdated filter passed over',
+    true,
+    async (run) => {
+      await run.changeFilter('a');
+      await run.learnFilter();
+      await run.changeFilter(null);
+      await run.publish([{ ...PLAIN, type: 'b' }, PLAIN]);
+      await run.receive(1);
+      await run.settle(0, { verb: 'nack', delayMs: 0 });
+      await run.learnFilter();
+      await run.receive(1);
+    },
+  ],
 ];
 
 describe('a queue', () => {

@@ -85,6 +85,8 @@ export class LaneSimulation {
   private retried = new Set<string>();
   /** Rows that resends created, which the lane did not count. */
   private resent = 0;
+  /** The most rows that were held at once, and so did not count. */
+  private mostHeld = 0;
 
   constructor(readonly options: SimulationOptions) {
     this.ledger = new Ledger(this.log, this.store, options.ordered, this.filters);
@@ -192,6 +194,7 @@ export class LaneSimulation {
     for (let sent = 0; sent < count; sent += 1) {
       if (this.halted || this.stopsForSeek || (this.open && probe === undefined)) return;
       if (this.ledger.underWay.length >= maxInFlight) return;
+      this.mostHeld = Math.max(this.mostHeld, this.budget.exempt.size);
       const delivery = this.lane.next(this.now, probe);
       if (delivery === undefined) return;
       delivery.startedAt = this.now;
@@ -385,6 +388,7 @@ export class LaneSimulation {
   begin(): void {
     if (this.unanswered !== undefined) return;
     const { lane, now } = this;
+    this.mostHeld = Math.max(this.mostHeld, this.budget.exempt.size);
     const readBefore = now - limits.settleWithinMs;
     lane.review(readBefore, this.reads);
     const late = this.ledger.underWay.filter(({ startedAt }) => startedAt <= readBefore);
@@ -410,7 +414,7 @@ export class LaneSimulation {
     this.store.write(unanswered.written);
     this.lastStored = unanswered.number;
     this.ledger.checkStored();
-    const most = options.maxPending + options.maxInFlight + this.resent;
+    const most = options.maxPending + options.maxInFlight + this.resent + this.mostHeld;
     promise(this.store.counted <= most, `${this.store.counted} rows`);
   }
 
@@ -496,6 +500,7 @@ export class LaneSimulation {
     });
     const inOrder = pending.toSorted((one, other) => one.offset - other.offset);
     for (const one of inOrder) this.lane.restore(one, this.now);
+    this.lane.restored(this.reads);
     if (this.halted) this.halt();
     else this.resume();
     this.learnFilters();
@@ -511,7 +516,7 @@ export class LaneSimulation {
     const from = filters.rematchFrom(log.topicId, matchedUntil, filterRevision);
     const readAgain = from < reads ? Math.min(from, position.lowestUnsettled ?? from) : undefined;
     this.ledger.rematched(readAgain ?? from);
-    lane.useFilter(filters.newest, from);
+    lane.useFilter(filters.newest, from, this.reads);
     if (readAgain !== undefined) lane.jump(readAgain, 'filter', from);
   }
 

@@ -45,7 +45,8 @@ export class QueueModel {
     this.messages.push({ ...message, fate: 'open', due: message.firstDue, count: 0, expired: 0 });
   }
 
-  received(leased: LeasedEvent, now: number): void {
+  /** @param knowsFilter whether the owner knows the newest filter */
+  received(leased: LeasedEvent, now: number, knowsFilter: boolean): void {
     const { offset } = leased.name;
     const message = this.messages[offset]!;
     const { fate, lease, due, count, key, tenant } = message;
@@ -62,7 +63,7 @@ export class QueueModel {
       if (!this.ordered || key === undefined || other.key !== key) continue;
       if (other.tenant !== tenant) continue;
       promise(other.lease === undefined, `workers have ${at} and ${offset}, of one key`);
-      const isOwed = other.fate === 'open' && other.isWanted && !other.hasStaleFilter;
+      const isOwed = other.fate === 'open' && other.isWanted && (knowsFilter || !other.hasStaleFilter);
       promise(at >= offset || !isOwed, `${offset} came before ${at}, of its key`);
     }
     message.fate = 'open';

@@ -58,7 +58,7 @@ export class QueueRun {
     const demand = { maxEvents, maxBytes: 10_000, waitMs: 0, leaseMs: null };
     const given = await subscriber.receive(demand, signal);
     promise(given.length <= 1 || !given.some(({ alone }) => alone), 'a message did not come alone');
-    for (const leased of given) this.model.received(leased, this.simulation.now);
+    for (const leased of given) this.model.received(leased, this.simulation.now, this.knowsFilter);
     const { length } = this.model.messages.filter(({ lease }) => lease !== undefined);
     promise(length <= this.options.maxOutstanding, `${length} messages are leased`);
     return given;
