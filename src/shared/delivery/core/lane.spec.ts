@@ -154,6 +154,11 @@ const FOUND: readonly (readonly [string, Partial<SimulationOptions>, string])[] 
     'store remake:10 readLive:913 send refuse store time:990 begin rematch:1',
   ],
   [
+    'a lane goes back from a seek if the log is truncated below it and grows again',
+    {},
+    'publish catchUp readLive publish store seek:2 crash takeSeek store takeSeek cut:7',
+  ],
+  [
     'a retry waits for an earlier event of its key that only a newer filter matches',
     { ordered: true, maxInFlight: 2 },
     `${MISSED} fail:1683 rematch:26`,

@@ -85,6 +85,8 @@ export class LaneSimulation {
   private retried = new Set<string>();
   /** Rows that resends created, which the lane did not count. */
   private resent = 0;
+  /** Whether a filter made the lane read a dead letter again. It counts that row twice until a recount. */
+  private rereadDead = false;
   /** The most rows that were held at once, and so did not count. */
   private mostHeld = 0;
 
@@ -310,7 +312,7 @@ export class LaneSimulation {
     if (this.ledger.underWay.length > 0 || lane.hasChanges) return;
     const { topicId, offset } = store.wanted;
     const position = { fromOffset: offset, reason: 'seek', haltedAt: null, settled: null } as const;
-    const sought = { seek: store.wanted.number, putAt: offset };
+    const sought = { seek: store.wanted.number, putAt: offset, putEpoch: this.log.epoch };
     const row = {
       subscriptionUid: UID,
       filterRevision: this.filters.newest,
@@ -504,6 +506,17 @@ export class LaneSimulation {
     if (this.halted) this.halt();
     else this.resume();
     this.learnFilters();
+    this.checkPut();
+  }
+
+  /** As CatchUp does before its first read. */
+  private checkPut(): void {
+    const { lane, log } = this;
+    const { putEpoch, nextOffset, reason } = lane.position;
+    const from = putEpoch === undefined ? undefined : log.bounds(putEpoch).epochEnd;
+    if (from === undefined || from >= lane.putAt) return;
+    lane.recordGap({ reason: 'truncated', topicId: log.topicId, from, to: lane.putAt });
+    lane.jump(Math.min(from, nextOffset), reason ?? 'start', from);
   }
 
   /** As OwnedLane does. */
@@ -517,7 +530,11 @@ export class LaneSimulation {
     const readAgain = from < reads ? Math.min(from, position.lowestUnsettled ?? from) : undefined;
     this.ledger.rematched(readAgain ?? from);
     lane.useFilter(filters.newest, from, this.reads);
-    if (readAgain !== undefined) lane.jump(readAgain, 'filter', from);
+    if (readAgain === undefined) return;
+    this.rereadDead ||= [...this.store.rows.values()].some(
+      ({ state, offset }) => offset >= from && (state === 'dead' || state === 'redrive'),
+    );
+    lane.jump(readAgain, 'filter', from);
   }
 
   private offer(event: ModelEvent): void {
@@ -639,7 +656,7 @@ export class LaneSimulation {
     promise(this.lane['skip'].size === 0, 'offsets to skip are left');
     promise(!this.lane.hasDone, 'rows must still be deleted');
     const held = this.budget.rows;
-    const isExact = held === this.store.counted || this.resent > 0;
+    const isExact = held === this.store.counted || this.resent > 0 || this.rereadDead;
     for (const [name, total] of this.operations) {
       const ended = this.store.ended.get(name) ?? 0;
       promise(ended === total, `${name}: ${ended} of ${total}`);

@@ -111,7 +111,7 @@ export class LogModel {
     return { topicId, startOffset, endOffset, epochEnd };
   }
 
-  private get epoch(): number {
+  get epoch(): number {
     return this.epochs.at(-1)?.epoch ?? 0;
   }
 

@@ -63,7 +63,8 @@ export class QueueModel {
       if (!this.ordered || key === undefined || other.key !== key) continue;
       if (other.tenant !== tenant) continue;
       promise(other.lease === undefined, `workers have ${at} and ${offset}, of one key`);
-      const isOwed = other.fate === 'open' && other.isWanted && (knowsFilter || !other.hasStaleFilter);
+      const isOwed =
+        other.fate === 'open' && other.isWanted && (knowsFilter || !other.hasStaleFilter);
       promise(at >= offset || !isOwed, `${offset} came before ${at}, of its key`);
     }
     message.fate = 'open';
