@@ -3,7 +3,7 @@ import { SetMetadata, type CustomDecorator } from '@nestjs/common';
 /** Metadata key of a handler's access rule. */
 export const ROUTE_ACCESS = 'millrace:route-access';
 
-/** Who may call a handler: everybody, or a key with `scope` (null: any valid key) or `orScope`. */
+/** The allowed callers of a handler: everybody, or a key with `scope` (null: any valid key) or `orScope`. */
 export type RouteAccess =
   | { readonly open: true }
   | { readonly open: false; readonly scope: string | null; readonly orScope?: string | undefined };

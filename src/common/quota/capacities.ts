@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 
-/** What the system gives this process. */
+/** The limits that the system sets for this process. */
 export interface ProcessLimits {
   /** Files and sockets together. */
   readonly openFiles: number;

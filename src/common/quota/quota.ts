@@ -1,6 +1,6 @@
 import { WaitQueue } from '#common/async/wait-queue.js';
 
-/** Who uses a resource, from the outside in: `['tenant acme', 'key web']`. One to three names. */
+/** The user of a resource, from the outside in: `['tenant acme', 'key web']`. One to three names. */
 export type Holder = readonly string[];
 
 /** Holders of much leave a quarter to holders of little. */

@@ -46,7 +46,7 @@ export type Health = s.Infer<typeof healthSchema>;
 const deliveryHealthSchema = s.object({ state: s.choice(deliveryStates), ...healthFields });
 export type DeliveryHealth = s.Infer<typeof deliveryHealthSchema>;
 
-/** What people should hear of a report. Each one becomes a log entry and a notification. */
+/** The news in a report. Each item becomes a log entry and a notification. */
 export const healthAlerts = ['failing', 'stalled', 'recovered', 'expiring', 'gap'] as const;
 export type HealthAlert = (typeof healthAlerts)[number];
 

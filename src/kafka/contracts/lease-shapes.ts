@@ -30,7 +30,7 @@ export interface MessageCounts {
   readonly blocked: number;
 }
 
-/** What the owner of a queue knows about it. */
+/** The state of a queue, as its owner knows it. */
 export interface QueueCounts extends MessageCounts {
   /** The first offset that the filter has not seen yet, by partition. */
   readonly unreadFrom: Readonly<Record<number, number>>;
@@ -45,7 +45,7 @@ export interface QueueCounts extends MessageCounts {
 /** Why a queue hands out nothing although messages wait. */
 export interface Hold {
   readonly reason: StallReason | 'rate-limit';
-  /** What holds the messages back, and how to end it. */
+  /** The reason why the messages wait, and its remedy. */
   readonly message: string;
   /** RFC 3339; null: it is no stall, or has not lasted long enough to count as one. */
   readonly stalledSince: string | null;
@@ -62,7 +62,7 @@ export interface Demand {
 }
 
 /**
- * What a worker says about a leased event. `ack`: it is finished. `nack`: deliver it again, after a
+ * A worker's verdict on a leased event. `ack`: it is finished. `nack`: deliver it again, after a
  * pause (null: as the subscription says). `release`: deliver it again, and do not count this
  * delivery. `extend`: the lease lasts `leaseMs` from now on (null: as the
  * subscription says). `reject`: it becomes a dead letter.

@@ -4,7 +4,7 @@ import type { LaneJournal } from './lane-journal.js';
 import type { LaneOrder } from './lane-order.js';
 import type { LaneRows } from './pending-budget.js';
 
-/** What a lane needs from its queue to handle delays. Times are Unix milliseconds. */
+/** A queue, as its lane uses it to handle delays. Times are Unix milliseconds. */
 export interface DelayKeeper {
   /** A delivery that is due after this time leaves memory. */
   readonly nearUntil: number;

@@ -1,7 +1,7 @@
 import type { MessageCounts } from '#kafka/contracts/lease-shapes.js';
 import type { Delivery } from './delivery.js';
 
-/** What a message waits for: a worker, a worker's result, a time, or an earlier one of its key. */
+/** A message waits for a worker, a worker's result, a time, or an earlier one of its key. */
 export type MessageState = 'ready' | 'leased' | 'delayed' | 'blocked';
 
 /** The unfinished messages of one lane at one moment. */

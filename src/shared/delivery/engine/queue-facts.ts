@@ -4,7 +4,7 @@ import type { LaneLeases } from './lane-leases.js';
 
 type LaneFacts = Omit<QueueFacts, 'maxOutstanding' | 'leased' | 'isRateLimited'>;
 
-/** What the lanes of a queue contribute to the reason why it hands out nothing. */
+/** Facts about a queue's lanes that help to explain why it hands out nothing. */
 export function laneFactsOf(
   lanes: readonly LaneLeases[],
   budget: PendingBudget,

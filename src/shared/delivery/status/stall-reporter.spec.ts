@@ -4,7 +4,7 @@ import { StallReporter } from './stall-reporter.js';
 const soon: Hold = { reason: 'too-many-delayed', message: 'Full.', stalledSince: null };
 const stalled: Hold = { ...soon, stalledSince: '2026-12-26T10:00:00.000Z' };
 
-/** What each report stores about one queue: a reason, null, or nothing. */
+/** The value that each report stores about one queue: a reason, null, or nothing. */
 async function stored(holds: readonly (Hold | null)[], failsAt = -1): Promise<unknown[]> {
   const writes: unknown[] = [];
   const reporter = new StallReporter(async (stalls) => {
