@@ -23,6 +23,8 @@ export interface Admission {
 export interface AcceptedEvent {
   readonly event: CloudEvent;
   readonly record: EventRecord;
+  /** The size of the record, from `eventBytes`. */
+  readonly bytes: number;
   /** Set if the topic accepts the event although its schema check failed. */
   readonly fault?: EventFault;
 }
@@ -62,7 +64,7 @@ export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEv
       { bytes, maxEventBytes },
     );
   }
-  return { event: accepted, record, fault };
+  return { event: accepted, record, bytes, fault };
 };
 
 /** Maximum number of events in a request. */

@@ -20,7 +20,7 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { acceptAll, type Admission } from '../domain/accept-event.js';
+import { acceptAll, type AcceptedEvent, type Admission } from '../domain/accept-event.js';
 import {
   isRejectedWithoutKey,
   storedEvents,
@@ -47,14 +47,8 @@ const failuresIn = (outcomes: readonly PublishOutcome[]): number => {
   return failures;
 };
 
-function bytesOf(records: readonly OutgoingRecord[]): number {
-  let bytes = 0;
-  for (const { key, value, headers } of records) {
-    bytes += (key?.length ?? 0) + (value?.length ?? 0);
-    for (const header of headers) bytes += header.name.length + header.value.length;
-  }
-  return bytes;
-}
+const bytesOf = (accepted: readonly AcceptedEvent[]): number =>
+  accepted.reduce((sum, { bytes }) => sum + bytes, 0);
 
 const typesOf = (events: readonly CloudEvent[]): readonly string[] =>
   events.map(({ type }) => type);
@@ -97,7 +91,7 @@ export class PublishEvents {
     const records = accepted.map(({ record }) => record);
     const outcomes = await (principal.tenant === null
       ? this.log.publisher.publish(name, records)
-      : this.publishInShare(principal, name, records));
+      : this.publishInShare(principal, name, records, bytesOf(accepted)));
     const failures = failuresIn(outcomes);
     this.metrics.count(outcomes.length, failures);
     this.faults.execute(topic, accepted, outcomes);
@@ -110,8 +104,8 @@ export class PublishEvents {
   }
 
   /** A partition that Kafka cannot write fills the buffer. One tenant must not fill all of it. */
-  private publishInShare(principal: Principal, topic: string, records: readonly OutgoingRecord[]) {
-    const release = this.buffer.take(holderOf(principal), bytesOf(records));
+  private publishInShare(principal: Principal, topic: string, records: readonly OutgoingRecord[], bytes: number) {
+    const release = this.buffer.take(holderOf(principal), bytes);
     if (release === undefined)
       throw new LogOverloaded('Too many of your events wait for Kafka. Try again later.');
     return this.log.publisher.publish(topic, records).finally(release);
