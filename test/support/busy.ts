@@ -1,6 +1,17 @@
 /** Errors that say only that the machine was too busy to answer in time. */
-const BUSY = /"code":"(?:DATABASE\.UNAVAILABLE|TRANSPORT\.(?:REQUEST_TIMED_OUT|UNAVAILABLE))"/;
+const BUSY = [
+  'DATABASE.UNAVAILABLE',
+  'LOG.UNAVAILABLE',
+  'TRANSPORT.DEADLINE_PASSED',
+  'TRANSPORT.REQUEST_TIMED_OUT',
+  'TRANSPORT.UNAVAILABLE',
+];
 const TRIES = 6;
+
+/** Whether an error code is about the load of the machine, not about the request. */
+export const isBusy = (code: string | undefined): boolean => BUSY.includes(code ?? '');
+
+const codeIn = (body: string): string | undefined => /"code":"([^"]+)"/.exec(body)?.[1];
 
 /**
  * Sends a request that must succeed. It follows the advice to try again if a busy machine has let
@@ -14,7 +25,7 @@ export async function despiteLoad<Answer extends { readonly status: number }>(
 ): Promise<Answer> {
   for (let tries = 1; ; tries += 1) {
     const answer = await send();
-    const isBusy = answer.status === 503 && BUSY.test(textOf(answer));
-    if (!isBusy || tries === TRIES || !['GET', 'PUT'].includes(method)) return answer;
+    const wasBusy = answer.status === 503 && isBusy(codeIn(textOf(answer)));
+    if (!wasBusy || tries === TRIES || !['GET', 'PUT'].includes(method)) return answer;
   }
 }

@@ -1,6 +1,7 @@
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import { allContracts } from '#kafka/contracts/index.js';
 import { commands, routes, type Access, type Target } from '../../support/access-table.js';
+import { isBusy } from '../../support/busy.js';
 import type { MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import type { ForeignProgram } from '../../support/foreign-program.js';
@@ -15,11 +16,8 @@ export interface EntryPoint extends Access<unknown> {
   readonly ask: (key: string | null, target: Target) => Promise<string | undefined>;
 }
 
-/** Errors about the server's load, not about the key. */
-const BUSY = /\.(?:UNAVAILABLE|REQUEST_TIMED_OUT|DEADLINE_PASSED)$/;
-
 const untilJudged = (ask: () => Promise<string | undefined>): Promise<string | undefined> =>
-  eventually(ask, (code) => !BUSY.test(code ?? ''));
+  eventually(ask, (code) => !isBusy(code));
 
 const EXAMPLES = {
   type: 'asked',
