@@ -54,6 +54,7 @@ export function capacitiesOf(limits: ProcessLimits) {
     webhook_requests: Math.min(files(limits, 1 / 5), between(1_024, mebibytes, Infinity)),
     /** Three quarters are enough for two subscriptions at the highest limit. */
     webhook_growth: 684,
+    look_ahead_bytes: between(64, mebibytes / 8, 512) * MIB,
     exports: between(16, mebibytes / 256, 32),
     /** Each has a connection and a file. */
     uploads: Math.min(files(limits, 1 / 20), 256),

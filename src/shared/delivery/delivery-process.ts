@@ -7,6 +7,7 @@ import {
 } from '@nestjs/common';
 import { SETTINGS, type Settings } from '#common/config/settings.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
+import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
@@ -41,6 +42,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     private readonly health: HealthRegistry,
     store: PostgresCheckpointStore,
     subscriptions: SubscriptionDirectory,
+    quotas: Quotas,
   ) {
     const { module } = options;
     this.logger = new Logger(`Delivery ${module}`);
@@ -54,6 +56,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
       clock,
       log: this.logger,
       limits,
+      lookAhead: quotas.of('look_ahead_bytes'),
     });
     mode.watch(this.engine);
   }

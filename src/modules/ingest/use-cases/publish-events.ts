@@ -104,7 +104,12 @@ export class PublishEvents {
   }
 
   /** A partition that Kafka cannot write fills the buffer. One tenant must not fill all of it. */
-  private publishInShare(principal: Principal, topic: string, records: readonly OutgoingRecord[], bytes: number) {
+  private publishInShare(
+    principal: Principal,
+    topic: string,
+    records: readonly OutgoingRecord[],
+    bytes: number,
+  ) {
     const release = this.buffer.take(holderOf(principal), bytes);
     if (release === undefined)
       throw new LogOverloaded('Too many of your events wait for Kafka. Try again later.');

@@ -106,6 +106,8 @@ export class Delivery implements Keyed {
   rowHasRecord = false;
   /** For its first row, if the record has left memory before that. */
   summary: EventSummary | null = null;
+  /** Size of its texts, if it entered the lane without its record. Their length has no limit. */
+  summaryBytes = 0;
 
   // Requests of users.
   /** The redrive or resend that it belongs to. */
@@ -180,4 +182,10 @@ export class Delivery implements Keyed {
   nameFor(subscriptionUid: string): PendingName {
     return { subscriptionUid, topicId: this.topicId, offset: this.offset };
   }
+}
+
+/** The size of the texts that a publisher chooses and a delivery keeps, at two bytes per character. */
+export function textBytesOf({ summary, recordKey, tenant }: Delivery): number {
+  const texts = [summary?.eventId, summary?.source, summary?.type, summary?.key, recordKey, tenant];
+  return texts.reduce((bytes, text) => bytes + 2 * (text?.length ?? 0), 0);
 }

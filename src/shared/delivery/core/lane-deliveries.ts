@@ -123,6 +123,8 @@ export class DeliveryList {
   private first: Delivery | undefined;
   private last: Delivery | undefined;
   private count = 0;
+  /** The sum of the deliveries' `summaryBytes`. */
+  summaryBytes = 0;
 
   get size(): number {
     return this.count;
@@ -141,6 +143,7 @@ export class DeliveryList {
     else this.last.nextInList = delivery;
     this.last = delivery;
     this.count += 1;
+    this.summaryBytes += delivery.summaryBytes;
   }
 
   delete(delivery: Delivery): void {
@@ -154,6 +157,7 @@ export class DeliveryList {
     delivery.previousInList = undefined;
     delivery.nextInList = undefined;
     this.count -= 1;
+    this.summaryBytes -= delivery.summaryBytes;
   }
 
   /** The caller may remove the current delivery during the iteration. */

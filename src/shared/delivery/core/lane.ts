@@ -5,7 +5,7 @@
 import type { Gap } from '#kafka/client/position.js';
 import type { AttemptFault, BehindReason, GapReason } from '#kafka/contracts/delivery-shapes.js';
 import { OF_LANE, type KeptRecord, type LaneRow, type PendingRecord } from './checkpoint.js';
-import { Delivery } from './delivery.js';
+import { Delivery, textBytesOf } from './delivery.js';
 import { DeliveryList, LaneDeliveries } from './lane-deliveries.js';
 import {
   LaneJournal,
@@ -36,6 +36,9 @@ export interface LaneLimits {
   readonly maxRepeated: number;
 }
 
+/** An estimate of the memory of a delivery, without its record and texts. */
+const DELIVERY_BYTES = 1024;
+
 export const defaultLaneLimits: LaneLimits = {
   maxWaiting: 1_000,
   maxWaitingBytes: 4 * 1024 * 1024,
@@ -54,6 +57,8 @@ export interface LaneOptions {
   readonly ordered: () => boolean;
   /** Whether the events of several tenants may come, and take turns; default: no. */
   readonly takesTurns?: () => boolean;
+  /** Whether `lookAheadBytes` may grow; default: yes. */
+  readonly mayLookAhead?: () => boolean;
   /** The current retry schedule. */
   readonly schedule: () => RetrySchedule;
   readonly budget: PendingShare;
@@ -183,8 +188,16 @@ export class Lane {
     return this.hasTenants && this.options.takesTurns?.() === true;
   }
 
+  /** The memory that looking ahead takes beyond that of `catchUpWaiting` deliveries. */
+  get lookAheadBytes(): number {
+    if (!this.looksAhead || this.position.followsLive) return 0;
+    const { size, summaryBytes } = this.withoutRow;
+    return Math.max(0, (size - this.options.limits.catchUpWaiting) * DELIVERY_BYTES + summaryBytes);
+  }
+
   protected get hasRoomToCatchUp(): boolean {
-    const { limits } = this.options;
+    const { limits, mayLookAhead } = this.options;
+    if (mayLookAhead?.() === false && this.lookAheadBytes > 0) return false;
     if (this.position.followsLive || this.rows.full) return false;
     if (this.looksAhead) return this.withoutRow.size < limits.lookAhead;
     return this.withoutRow.size < limits.catchUpWaiting && this.queue.bytes < limits.catchUpBytes;
@@ -639,6 +652,7 @@ export class Lane {
     const isFull = this.queue.bytes >= this.options.limits.catchUpBytes;
     if (!isFull || this.position.followsLive || !this.looksAhead) return;
     delivery.summary = this.options.summarise(delivery);
+    delivery.summaryBytes = textBytesOf(delivery);
     delivery.unloadedBytes = delivery.bytes;
     delivery.record = undefined;
   }

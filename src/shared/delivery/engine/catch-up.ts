@@ -35,6 +35,7 @@ export interface CatchUpLane {
     pump(): void;
   };
   offer(read: ReadEvent, readAt: number): boolean;
+  countLookAhead(): void;
 }
 
 /**
@@ -110,6 +111,7 @@ export class CatchUp implements LoopOwner {
     }
     const next = Math.min(Math.max(slice.nextOffset, at), owner.liveOffset);
     lane.position.passTo(next);
+    this.owned.countLookAhead();
     owner.laneChanged(lane.subscriptionUid);
     subscriber.pump();
   }

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { PeriodicTask } from '#common/async/periodic-task.js';
 import { groupBy } from '#common/collections/group-by.js';
+import type { Quota } from '#common/quota/quota.js';
 import type { Clock } from '#common/time/clock.js';
 import type {
   EventLog,
@@ -61,6 +62,7 @@ export interface DeliveryEngineOptions {
   readonly clock: Clock;
   readonly log: DeliveryLog;
   readonly limits?: DeliveryLimits;
+  readonly lookAhead: Quota;
 }
 
 const COMMIT_EVERY_MS = 5_000;
@@ -295,6 +297,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       clock,
       log,
       laneLimits: this.limits.lane,
+      lookAhead: this.options.lookAhead,
       windowLimits: this.limits.window,
       mayDeliver: () => this.isMember(),
       subscribers: this.topicOf(claim.name.topic),

@@ -1,3 +1,4 @@
+import type { Quota } from '#common/quota/quota.js';
 import type { Clock } from '#common/time/clock.js';
 import type { EventLog } from '#kafka/client/event-log.js';
 import type { PartitionName } from '../core/checkpoint.js';
@@ -10,6 +11,8 @@ export interface LaneServices {
   readonly clock: Clock;
   readonly log: DeliveryLog;
   readonly laneLimits: LaneLimits;
+  /** Bytes that lanes use to read ahead, so that tenants can take turns. */
+  readonly lookAhead: Quota;
 }
 
 /** The partition that a lane belongs to. */

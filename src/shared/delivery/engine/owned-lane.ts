@@ -24,6 +24,10 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   private readonly catchUp: CatchUp;
   private missedEvents: MissedEvents | undefined;
   private closed = false;
+  /** The amount that it has of the quota `look_ahead_bytes`. */
+  private lookAheadBytes = 0;
+  /** It changes only where the catch-up reader notices, because requests wait for that reader. */
+  private mayLookAhead = true;
 
   constructor(
     readonly owner: LaneOwner,
@@ -38,6 +42,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
       topicId: owner.topicId,
       ordered: () => subscriber.ordered,
       takesTurns: () => subscriber.takesTurns,
+      mayLookAhead: () => this.mayLookAhead,
       schedule: () => subscriber.schedule,
       budget: this.budget,
       limits: owner.services.laneLimits,
@@ -83,6 +88,17 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   recount(stored: number): void {
     this.budget.rows = stored + this.lane.newRows;
     this.progressed();
+  }
+
+  /** Counts the lane's look-ahead against its share, and decides whether it may grow. */
+  countLookAhead(): void {
+    const held = this.closed ? 0 : this.lane.lookAheadBytes;
+    if (held === 0 && this.lookAheadBytes === 0) return;
+    const { name, services } = this.owner;
+    const holder = [`subscription ${this.subscriber.state.id}`, `partition ${name.partition}`];
+    services.lookAhead.add(holder, held - this.lookAheadBytes);
+    this.lookAheadBytes = held;
+    this.mayLookAhead = held === 0 || services.lookAhead.allows(holder);
   }
 
   next(now: number, probe?: number): Delivery | undefined {
@@ -188,6 +204,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     this.missedEvents?.close();
     this.subscriber.detach(this);
     this.budget.release();
+    this.countLookAhead();
   }
 
   private rematch(): void {

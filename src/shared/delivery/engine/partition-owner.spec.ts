@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
+import { Quota } from '#common/quota/quota.js';
 import type { EventLog, LogRecord, LogSlice } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -74,6 +75,7 @@ describe('a partition with idle lanes', () => {
         clock,
         log: { log: ignore, warn: ignore },
         laneLimits: defaultLaneLimits,
+        lookAhead: new Quota(Infinity),
         windowLimits: { records: 100, bytes: 100 },
         mayDeliver: () => true,
         subscribers: new TopicSubscribers(),

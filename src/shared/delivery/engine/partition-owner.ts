@@ -309,6 +309,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const readBefore = clock.monotonicMs() - laneLimits.settleWithinMs;
     for (const lane of this.active) {
       lane.lane.review(readBefore, this.reads);
+      lane.countLookAhead();
       if (!lane.followsLive && lane.subscriber.readsOn) lane.progressed();
     }
     const floor = this.presentFloor();

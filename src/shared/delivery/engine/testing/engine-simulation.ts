@@ -2,6 +2,7 @@ import { EventEmitter, once } from 'node:events';
 import { setImmediate as turn } from 'node:timers/promises';
 
 import { toRecord } from '#common/events/codec/kafka-binding.js';
+import { Quota } from '#common/quota/quota.js';
 import type { EventLog, LogRecord, PartitionReader } from '#kafka/client/event-log.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -35,6 +36,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   now = 1_000_000;
   readonly store = new MemoryStore();
   readonly records: LogRecord[] = [];
+  readonly lookAhead = new Quota(Infinity);
   /** The offsets that compaction has erased. */
   readonly erased = new Set<number>();
   /** The newest process knows it at its start, and after `announce`. */
@@ -107,6 +109,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
       clock: { now: () => new Date(this.now), monotonicMs: () => this.now },
       log: { log: ignore, warn: ignore },
       limits: this.limits,
+      lookAhead: this.lookAhead,
     });
     engine.start();
     return { engine, subscriber: engine.subscriber(UID) as Kind, save: services.save };
