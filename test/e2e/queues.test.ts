@@ -207,6 +207,25 @@ describe('a delay that cannot be obeyed', () => {
       });
     await eventually(shorten, ({ body }) => body['code'] === 'CATALOG.RETENTION_BELOW_DELAY');
   });
+
+  it('is refused in a nack if the event would expire first, and the lease goes on', async () => {
+    const topic = await createTopic();
+    const id = await millrace().createQueue(topic, { queue: { leaseSeconds: 600 } });
+    await publishLabels(millrace(), topic, 'k1');
+    const [message] = await new QueueWorker(millrace(), id).lease(1);
+    const nack = (delaySeconds: number) =>
+      millrace().call('POST', `/v1/queues/${id}/nack`, {
+        json: { receipts: [message!.receipt], delaySeconds },
+      });
+    // The module may learn of the topic a moment later.
+    const tooLong = { receipts: ['r'], delaySeconds: 3_601 };
+    await eventually(
+      () => millrace().call('POST', `/v1/queues/${id}/nack`, { json: tooLong }),
+      ({ body }) => body['code'] === 'QUEUES.DELAY_INVALID',
+    );
+    expect(await nack(3_600)).toMatchObject(problem(400, 'QUEUES.DELAY_INVALID'));
+    expect((await nack(3_000)).body).toEqual({ results: [{ index: 0, ok: true }] });
+  });
 });
 
 // The field `queue` of a subscription.

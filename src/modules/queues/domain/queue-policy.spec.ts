@@ -1,6 +1,6 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
-import { queuePolicy } from './queue-policy.js';
+import { pauseProblem, queuePolicy } from './queue-policy.js';
 
 const settings = { delaySeconds: 60, backoffSeconds: [] } as unknown as QueueSettings;
 
@@ -34,5 +34,18 @@ describe("a message's delay", () => {
       code: 'QUEUES.DELAY_INVALID',
       message: expect.stringContaining(text),
     });
+  });
+});
+
+describe('the pause of a nack', () => {
+  it.each([
+    [40, 20_000, 60, undefined],
+    [41, 20_000, 60, 'only 40 s more'],
+    [1, 90_000, 60, 'only 0 s more'],
+    [0, 90_000, 60, undefined],
+    [600, 90_000, -1, undefined],
+    [600, 90_000, undefined, undefined],
+  ])('of %p s at an age of %p ms under a retention of %p: %s', (delay, ageMs, retention, why) => {
+    expect(pauseProblem(delay, ageMs, retention)).toEqual(why && expect.stringContaining(why));
   });
 });

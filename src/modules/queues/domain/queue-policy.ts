@@ -46,6 +46,22 @@ function delayMsOf(
   return { code: DELAY_INVALID, message: `The queue's \`delaySeconds\` ${problem}` };
 }
 
+/**
+ * Why a returned message cannot pause for this long: its event may expire first. Undefined: it can.
+ * @param ageMs time since the event's Kafka timestamp
+ * @param retentionSeconds of the topic; negative: for ever; undefined: unknown
+ */
+export function pauseProblem(
+  delaySeconds: number,
+  ageMs: number,
+  retentionSeconds: number | undefined,
+): string | undefined {
+  if (retentionSeconds === undefined || retentionSeconds < 0) return undefined;
+  const leftSeconds = Math.max(0, Math.floor(retentionSeconds - ageMs / 1_000));
+  if (delaySeconds <= leftSeconds) return undefined;
+  return `\`delaySeconds\` is ${delaySeconds}, but the topic keeps this event for only ${leftSeconds} s more. The lease goes on. Shorten the delay, or reject the message.`;
+}
+
 /** Converts a time that a worker may have left out. */
 export const millisecondsOf = (seconds: number | null | undefined): number | null =>
   seconds == null ? null : seconds * 1_000;

@@ -6,6 +6,13 @@ import type { LeaseName } from '#kafka/contracts/lease-shapes.js';
 const SIGNATURE_LENGTH = 22;
 const FORMAT = /^[!-~]{30,512}$/;
 
+/** The contents of a receipt. */
+export interface Receipt {
+  readonly lease: LeaseName;
+  /** Kafka timestamp of the event, Unix milliseconds; undefined: a former version wrote the receipt. */
+  readonly timestamp: number | undefined;
+}
+
 /**
  * Converts between the names of leases and receipts. A receipt is signed for its queue, so a
  * worker cannot finish an offset that it has never received.
@@ -18,22 +25,23 @@ export class Receipts {
     this.key = createHmac('sha256', installationKey).update('millrace.receipt.v1').digest('hex');
   }
 
-  write(queueUid: string, name: LeaseName): string {
+  /** @param timestamp of the event's Kafka record */
+  write(queueUid: string, name: LeaseName, timestamp: number): string {
     const { incarnation, partition, offset, seek, ownerEpoch, number, mark } = name;
     const topicId = name.topicId === incarnation ? '' : name.topicId;
-    const text = `${incarnation}~${topicId}~${mark}~${partition}~${offset}~${seek}~${ownerEpoch}~${number}~`;
+    const text = `${incarnation}~${topicId}~${mark}~${partition}~${offset}~${seek}~${ownerEpoch}~${number}~${timestamp}~`;
     return text + this.sign(queueUid, text);
   }
 
   /** @returns undefined for any text that `write` has not returned for this queue */
-  read(queueUid: string, receipt: string): LeaseName | undefined {
+  read(queueUid: string, receipt: string): Receipt | undefined {
     if (!FORMAT.test(receipt)) return undefined;
     const text = receipt.slice(0, -SIGNATURE_LENGTH);
     const signature = Buffer.from(receipt.slice(-SIGNATURE_LENGTH));
     if (!timingSafeEqual(signature, Buffer.from(this.sign(queueUid, text)))) return undefined;
-    const [incarnation = '', topicId, mark = '', ...numbers] = text.split('~');
-    const [partition = 0, offset = 0, seek = 0, ownerEpoch = 0, number = 0] = numbers.map(Number);
-    return {
+    const [incarnation = '', topicId, mark = '', ...numbers] = text.slice(0, -1).split('~');
+    const [partition = 0, offset = 0, seek = 0, ownerEpoch = 0, number = 0, timestamp] = numbers.map(Number);
+    const lease = {
       incarnation,
       topicId: topicId || incarnation,
       partition,
@@ -43,6 +51,7 @@ export class Receipts {
       number,
       mark,
     };
+    return { lease, timestamp };
   }
 
   /**

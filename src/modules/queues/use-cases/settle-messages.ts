@@ -1,15 +1,16 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
 import type { MillraceError } from '#common/errors/millrace-error.js';
 import { delayProblem } from '#common/events/delay.js';
 import { problemOf } from '#common/http/problem.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { LeaseName, Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import type { SettleReply, SettleRequest } from '#kafka/contracts/queues.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { settlementOf } from '../domain/queue-policy.js';
+import { pauseProblem, settlementOf } from '../domain/queue-policy.js';
 import {
   DelayInvalid,
   LeasedAgain,
@@ -41,6 +42,7 @@ export class SettleMessages {
     private readonly owners: QueueOwners,
     private readonly receipts: Receipts,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
+    @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
   /**
@@ -55,13 +57,21 @@ export class SettleMessages {
   ): Promise<readonly (MillraceError | undefined)[]> {
     const { uid, topicUid } = await this.access.require(principal, id);
     const retentionSeconds = this.topics.get(topicUid)?.retentionSeconds;
-    const problem = delayProblem(request.delaySeconds ?? 0, retentionSeconds);
+    const delaySeconds = request.delaySeconds ?? 0;
+    const problem = delayProblem(delaySeconds, retentionSeconds);
     if (problem !== undefined) throw new DelayInvalid(`\`delaySeconds\` ${problem}`);
-    const leases = request.receipts.map((receipt) => this.receipts.read(uid, receipt));
-    const valid = leases.filter((lease) => lease !== undefined);
+    const now = this.clock.now().getTime();
+    const leases = request.receipts.map((text): LeaseName | MillraceError => {
+      const receipt = this.receipts.read(uid, text);
+      if (receipt === undefined) return new ReceiptInvalid();
+      const ageMs = now - (receipt.timestamp ?? now);
+      const tooLong = pauseProblem(delaySeconds, ageMs, retentionSeconds);
+      return tooLong === undefined ? receipt.lease : new DelayInvalid(tooLong);
+    });
+    const valid = leases.filter((lease): lease is LeaseName => !(lease instanceof Error));
     const results = await this.settle(uid, valid, settlementOf(request));
     return leases.map((lease) => {
-      if (lease === undefined) return new ReceiptInvalid();
+      if (lease instanceof Error) return lease;
       const result = results.get(lease) ?? 'elsewhere';
       return result === 'done' ? undefined : new errorOfResult[result]();
     });
