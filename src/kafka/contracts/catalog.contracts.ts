@@ -16,6 +16,7 @@ export const topicStateSchema = s.object({
   requireSchemas: s.boolean('Includes `enforceSchemas`.'),
   maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),
   retentionSeconds: s.optional(s.integer('How long Kafka keeps events; -1: forever.')),
+  retentionBytes: s.optional(s.integer('How many bytes Kafka keeps per partition; -1: all.')),
   createdAt: s.time(),
 });
 export type TopicState = s.Infer<typeof topicStateSchema>;

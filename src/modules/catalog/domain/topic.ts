@@ -54,6 +54,7 @@ export const topicStateOf = (topic: Topic): TopicState =>
     ...topic,
     kafkaTopicId: topic.kafkaTopicId ?? '',
     retentionSeconds: topic.retentionSeconds ?? undefined,
+    retentionBytes: topic.retentionBytes ?? undefined,
     createdAt: topic.createdAt.toISOString(),
   });
 

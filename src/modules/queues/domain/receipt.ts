@@ -40,7 +40,8 @@ export class Receipts {
     const signature = Buffer.from(receipt.slice(-SIGNATURE_LENGTH));
     if (!timingSafeEqual(signature, Buffer.from(this.sign(queueUid, text)))) return undefined;
     const [incarnation = '', topicId, mark = '', ...numbers] = text.slice(0, -1).split('~');
-    const [partition = 0, offset = 0, seek = 0, ownerEpoch = 0, number = 0, timestamp] = numbers.map(Number);
+    const [partition = 0, offset = 0, seek = 0, ownerEpoch = 0, number = 0, timestamp] =
+      numbers.map(Number);
     const lease = {
       incarnation,
       topicId: topicId || incarnation,

@@ -1,13 +1,23 @@
 import type { LogRecord, LogSlice } from '#kafka/client/event-log.js';
+import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { FilePeriod } from '../../domain/file-period.js';
 import type { EpochPosition, Progress } from '../../domain/progress.js';
+import { atRiskInMs } from '../../domain/retention-risk.js';
 import { spoolHolderOf } from '../../domain/store-holder.js';
 import { FileOffsets, matchingEvents } from './file-events.js';
 import type { OwnedPartition } from './owned-partition.js';
 import { writeBatch, type Batch } from './sealed-files.js';
 
+/** A batch that the retention threatens stays open this long. So young a batch is not read again. */
+const AT_RISK_WAIT_MS = FRESH_MS - 10_000;
+/** The log needs about this much for a record that came alone, beyond its contents. */
+const RECORD_OVERHEAD_BYTES = 70;
+
 interface OpenBatch extends Batch {
+  readonly firstTimestamp: number;
+  /** Size of the records from its first event on, whether they match or not. Only with `retentionBytes`. */
+  logBytes: number;
   /** On the monotonic clock; -Infinity: it is due at once. */
   waitsSince: number;
 }
@@ -40,7 +50,14 @@ export class BatchBuilder {
   get dueInMs(): number {
     const { batch, owned } = this;
     if (batch === undefined) return Infinity;
-    return batch.waitsSince + owned.batchWaitMs - owned.services.clock.monotonicMs();
+    const { clock } = owned.services;
+    const now = clock.now().getTime();
+    // The file would lack the events that the retention removes meanwhile (ADR 137).
+    const riskInMs = atRiskInMs(owned.retention, now - batch.firstTimestamp, batch.logBytes);
+    return Math.min(
+      batch.waitsSince + owned.batchWaitMs - clock.monotonicMs(),
+      Math.max(riskInMs, batch.openedAt + AT_RISK_WAIT_MS - now),
+    );
   }
 
   /** Progress that needs no file and is not stored yet. */
@@ -73,6 +90,7 @@ export class BatchBuilder {
       left = left.slice(taken);
       if (left.length > 0 || batch.offsets.count === maxEvents) await this.close();
     }
+    this.countBytes(records);
     if (nextOffset > this.read.offset)
       this.moveTo(nextOffset, leaderEpoch < 0 ? (currentEpoch ?? -1) : leaderEpoch);
   }
@@ -88,6 +106,13 @@ export class BatchBuilder {
     const { batch } = this;
     this.batch = undefined;
     await batch?.draft.discard();
+  }
+
+  private countBytes(records: readonly LogRecord[]): void {
+    const { batch } = this;
+    if (batch === undefined || (this.owned.retention.retentionBytes ?? -1) < 0) return;
+    for (const { offset, bytes } of records)
+      if (offset >= batch.firstOffset) batch.logBytes += bytes + RECORD_OVERHEAD_BYTES;
   }
 
   private moveTo(offset: number, leaderEpoch: number): void {
@@ -116,6 +141,7 @@ export class BatchBuilder {
       }),
       firstOffset: offset,
       firstTimestamp: timestamp,
+      logBytes: 0,
       period: new FilePeriod(partitionBy, now, progress.hour),
       offsets: new FileOffsets(),
       waitsSince: clock.monotonicMs(),

@@ -2,21 +2,20 @@ import { LogError } from '#kafka/client/log.errors.js';
 import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
 import type { OwnedPartition } from './owned-partition.js';
 
-/** When a batch got its first event, and that event's position and time. Unix milliseconds. */
+/** When a batch got its first event, in Unix milliseconds, and that event's offset. */
 export interface BatchStart {
   readonly openedAt: number;
   readonly firstOffset: number;
-  readonly firstTimestamp: number;
 }
 
 /**
- * Whether compaction or DeleteRecords may have erased events since the batch collected them. Without
- * compaction, events that the retention has removed do not count: the file is meant to outlive it.
+ * Whether compaction or DeleteRecords may have erased events since the batch collected them. The
+ * retention moves the log's start just like DeleteRecords, so its events count too (ADR 137).
  * False if Kafka cannot answer, because the batch may be the only copy.
  */
 export async function mayHaveErasedEvents(
   { services, partition }: OwnedPartition,
-  { openedAt, firstOffset, firstTimestamp }: BatchStart,
+  { openedAt, firstOffset }: BatchStart,
 ): Promise<boolean> {
   const now = services.clock.now().getTime();
   if (now - openedAt <= FRESH_MS) return false;
@@ -25,9 +24,6 @@ export async function mayHaveErasedEvents(
   try {
     const configs = await admin.topicConfigs(topic);
     if (configs['cleanup.policy']?.includes('compact')) return true;
-    const retentionMs = Number(configs['retention.ms']);
-    const isOld = retentionMs >= 0 && now - firstTimestamp > retentionMs;
-    if (isOld || Number(configs['retention.bytes']) >= 0) return false;
     const starts = await admin.knownOffsets(topic, 'earliest', [partition]);
     return (starts.get(partition) ?? 0) > firstOffset;
   } catch (error) {

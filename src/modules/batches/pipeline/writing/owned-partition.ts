@@ -1,6 +1,7 @@
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
 import type { Progress } from '../../domain/progress.js';
+import type { Retention } from '../../domain/retention-risk.js';
 import type { Change, Claim, WriterServices } from './writer-ports.js';
 
 /** A later claim, a seek or a gap has moved the position. The writer must claim it again. */
@@ -35,8 +36,13 @@ export class OwnedPartition {
 
   /** How long a batch may stay open, in milliseconds. It follows the topic's retention. */
   get batchWaitMs(): number {
-    const { settings, topicUid } = this.services.subscription;
-    return batchWaitMs(settings.maxSeconds, this.services.retentionSecondsOf(topicUid));
+    const { maxSeconds } = this.services.subscription.settings;
+    return batchWaitMs(maxSeconds, this.retention.retentionSeconds);
+  }
+
+  /** The topic's present limits. */
+  get retention(): Retention {
+    return this.services.retentionOf(this.services.subscription.topicUid) ?? {};
   }
 
   /** After a failed save, only a new claim shows what is stored. */

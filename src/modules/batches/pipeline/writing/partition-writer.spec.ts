@@ -51,7 +51,13 @@ describe('a partition writer', () => {
   it.each([
     ['leaves out what compaction has erased', { 'cleanup.policy': 'compact' }, ['a1'], []],
     ['leaves out what DeleteRecords has erased', { 'retention.ms': '-1' }, ['a1'], ['expired']],
-    ['keeps what the retention has removed', { 'retention.ms': '1000' }, ['a0', 'a1'], []],
+    [
+      'leaves out what was erased under a size limit',
+      { 'retention.bytes': '9' },
+      ['a1'],
+      ['expired'],
+    ],
+    ['leaves out what was erased among old events', { 'retention.ms': '1' }, ['a1'], ['expired']],
   ])('%s while a batch was open', async (_, configs, labels, gaps) => {
     start();
     const { log } = simulation;
@@ -66,6 +72,21 @@ describe('a partition writer', () => {
       [labels],
       gaps,
     ]);
+  });
+
+  it.each([
+    ['retentionBytes', 600, '12:29'],
+    ['retentionSeconds', 3_600, '11:45'],
+  ] as const)('closes a batch before %s reaches its first event', async (limit, value, time) => {
+    start();
+    simulation[limit] = value;
+    simulation.log.append('ab', at(time));
+    await until(() => simulation.progress.openedAt !== null);
+    expect(simulation.files).toEqual([]);
+    simulation.now += 15_000;
+    simulation.log.append('b', at(time));
+    await until(() => simulation.files.length === 1);
+    expect([simulation.contents, simulation.gaps]).toEqual([[['a0']], []]);
   });
 
   it('logs a failed and a successful attempt of a file, without internal details', async () => {

@@ -9,6 +9,7 @@ import type { AttemptRecorder } from '#shared/attempt-log/ports.js';
 import type { Folder } from '../../domain/layout.js';
 import type { Destination, Spool } from '../../domain/ports.js';
 import type { Progress } from '../../domain/progress.js';
+import type { Retention } from '../../domain/retention-risk.js';
 
 export type BatchSubscription = SubscriptionOf<'batch'>;
 
@@ -68,8 +69,8 @@ export interface WriterServices {
   /** Undefined: the attempt log is switched off. */
   readonly recorder?: AttemptRecorder | undefined;
   readonly times: WriterTimes;
-  /** The topic's present retention; -1: forever; undefined: unknown. */
-  retentionSecondsOf(topicUid: string): number | undefined;
+  /** The topic's present retention; undefined: unknown. */
+  retentionOf(topicUid: string): Retention | undefined;
   /** Whether the group still counts this process as a member. */
   isMember(): boolean;
   /** Waits for changes of subscriptions that are on their way. A change stops the writer. */

@@ -74,7 +74,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
       store,
       recorder,
       times,
-      retentionSecondsOf: (topicUid) => topics.get(topicUid)?.retentionSeconds,
+      retentionOf: (topicUid) => topics.get(topicUid),
       awaitChanges: () => directory.caughtUp(),
       warn: (message) => this.logger.warn(message),
     });

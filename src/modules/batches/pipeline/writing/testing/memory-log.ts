@@ -20,7 +20,7 @@ export class MemoryLog {
   startOffset = 0;
   endOffset = 0;
   reads = 0;
-  configs: Record<string, string> = { 'retention.ms': '0' };
+  configs: Record<string, string> = {};
   /** By leader epoch. */
   private epochStarts = [0];
   private readonly readers = new WaitQueue<null, true>();

@@ -72,6 +72,7 @@ export class WriterSimulation {
   progress: Progress = movedTo({ hour: 0, seal: null }, { topicId: 'first', offset: 0 });
   health: Change['health'];
   retentionSeconds = -1;
+  retentionBytes = -1;
   now = Date.parse('2026-10-25T12:30:00Z');
   /** Runs at each step. It may throw, or freeze the writer. */
   onStep: (step: Step) => unknown = () => undefined;
@@ -101,7 +102,7 @@ export class WriterSimulation {
       recorder: this.attempts,
       clock: { now: () => new Date(this.now), monotonicMs: () => performance.now() },
       times: { lingerMs: 0, saveMs: 2, backOffMs: 0, handOverMs: 0 },
-      retentionSecondsOf: () => this.retentionSeconds,
+      retentionOf: () => this,
       isMember: (): boolean => this.writers.at(-1) === writer,
       awaitChanges: async () => undefined,
       warn: () => undefined,
