@@ -39,37 +39,24 @@ const without = (...names) => ({
 
 /** Architecture tests that pack, install or compile something. */
 const PACKAGING = ['broker-package', 'client-package', 'clients-setup', 'librdkafka-build'];
-/** Features in which modules send each other states, events or requests. */
-const BETWEEN_MODULES = [
-  'access',
-  'activity',
-  'kafka-commands',
-  'read-your-writes.long',
-  'streams',
-  'subscriptions',
-  'topics',
-  'webhooks',
-];
+/** E2e files about HTTP and clients. They ask nothing of Kafka that other files do not ask. */
+const ABOVE_KAFKA = ['access-limits', 'command-line', 'openapi', 'webhook-requests'];
+/** Together they make modules exchange states, events and requests, and wait for each other. */
+const BETWEEN_MODULES = ['kafka-commands', 'read-your-writes.long', 'subscriptions'];
 /** Files that need all routes in one process, or start their own installation. */
 const ONE_PROCESS = ['access-limits', 'openapi', '*.long'];
+/** Files about programs that call the routes which other files test in both layouts. */
+const CALLERS = ['client', 'command-line'];
 
-/** The projects of `npm test`, of `npm run test:all`, and of `npm run test:kafka` on Apache Kafka. */
+/** The projects of `npm test`, of `npm run test:all`, and of the passes of `npm run test:kafka`. */
 export const suites = {
-  quick: ['unit', 'architecture', 'e2e', 'kill'],
+  quick: ['unit', 'architecture', 'e2e', 'e2e-rest', 'kill'],
   // `unit` runs again, because only this suite tries all cases of a property.
-  all: [
-    'unit',
-    'broker',
-    'packaging',
-    'conformance',
-    'modules',
-    'split',
-    'split-rest',
-    'crash',
-    'long',
-  ],
+  all: ['unit', 'broker', 'packaging', 'split', 'split-rest', 'crash', 'long'],
+  // The second part of `npm run test:all`. A file of these keeps about a third of a core busy.
+  waiting: ['modules', 'conformance'],
   kafka: ['e2e', 'split', 'conformance', 'clients'],
-  threeNodes: ['three-nodes'],
+  ownKafka: ['clients', 'generators', 'three-nodes'],
 };
 
 export default {
@@ -85,7 +72,14 @@ export default {
       'web/src/**/*.spec.ts',
     ]),
     project('architecture', ['test/architecture/*.test.ts'], without(...PACKAGING)),
-    project('e2e', ['test/{e2e,console}/*.test.ts'], { ...withServers, ...without('*.long') }),
+    project('e2e', ['test/e2e/*.test.ts'], {
+      ...withServers,
+      ...without(...ABOVE_KAFKA, '*.long'),
+    }),
+    project('e2e-rest', [`test/e2e/{${ABOVE_KAFKA}}.test.ts`, 'test/console/*.test.ts'], {
+      ...withServers,
+      ...without('*.long'),
+    }),
     project('kill', ['test/crash/kill.test.ts']),
     project('broker', ['packages/{broker,kafka-protocol}/src/**/*.spec.ts']),
     project('packaging', [`test/architecture/{${PACKAGING}}.test.ts`]),
@@ -94,14 +88,16 @@ export default {
     project('split', [`test/e2e/{${BETWEEN_MODULES}}.test.ts`], withProcessPerModule),
     project('split-rest', ['test/e2e/*.test.ts'], {
       ...withProcessPerModule,
-      ...without(...BETWEEN_MODULES, ...ONE_PROCESS),
+      ...without(...BETWEEN_MODULES, ...ONE_PROCESS, ...CALLERS),
     }),
     project('crash', ['test/crash/**/*.test.ts'], without('kill', '*.long')),
     project('long', ['test/**/*.long.test.ts', 'packages/*/test/**/*.long.test.ts'], withServers),
     project('clients', ['test/clients/**/*.test.ts'], {
       globalSetup: '<rootDir>/test/clients/support/global-setup.mjs',
       globalTeardown: '<rootDir>/test/clients/support/global-teardown.mjs',
+      ...without('generated-clients'),
     }),
+    project('generators', ['test/clients/generated-clients.test.ts']),
     project('three-nodes', ['test/kafka/*.test.ts'], withServers),
   ],
 };

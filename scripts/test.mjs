@@ -36,13 +36,17 @@ const environment = {
   ...(isAll ? { MILLRACE_TEST_ALL_CASES: '1' } : {}),
 };
 
-/** A file that the user names runs once, with all modules in one process. */
-function jestArguments() {
+/** Jest's arguments for each of its runs. A file that the user names runs once, in one process. */
+function jestRuns() {
   // Most quick tests wait for servers and receivers, so one more worker fills the cores.
-  if (isWholeSuite && !isAll) return ['--maxWorkers=4', '--selectProjects', ...suites.quick];
-  if (isWholeSuite) return ['--selectProjects', ...suites.all];
-  if (given.includes('--selectProjects')) return given;
-  return [...given, '--ignoreProjects', 'split', 'split-rest'];
+  if (isWholeSuite && !isAll) return [['--maxWorkers=4', '--selectProjects', ...suites.quick]];
+  if (isWholeSuite)
+    return [
+      ['--selectProjects', ...suites.all],
+      ['--maxWorkers=5', '--selectProjects', ...suites.waiting],
+    ];
+  if (given.includes('--selectProjects')) return [given];
+  return [[...given, '--ignoreProjects', 'split', 'split-rest']];
 }
 
 /** Runs a Node program. @returns whether it succeeded, and its output if `stdio` is `pipe` */
@@ -118,7 +122,12 @@ if (isWholeSuite || !given.every((path) => path.endsWith('.spec.ts'))) {
   count({ name: 'packages', ...(await run(packages)) });
   count({ name: 'console', ...(await run(webConsole)) });
 }
-const tests = await runJest(jestArguments());
+const tests = { passed: 0, failed: 0 };
+for (const args of jestRuns()) {
+  const counts = await runJest(args);
+  tests.passed += counts.passed;
+  tests.failed += counts.failed;
+}
 // Printed at the end, so that a failure does not get lost among the tests' output.
 for (const result of await checking) count(result);
 const passed = total.passed + tests.passed;

@@ -35,7 +35,9 @@ class Traffic {
     const { client, target } = ground;
     const topic = await client.createTopic({ partitions: 4 });
     const [live, afterwards] = [await client.createStream(topic), await client.createStream(topic)];
-    const loads = [1, 100].map((batch) => new Load(target, { topic, keys: 4, batch }));
+    // Without a pause, batches would take both cores, and reading them again would take most of the time.
+    const plans = [{ batch: 1 }, { batch: 100, pauseMs: 200 }];
+    const loads = plans.map((plan) => new Load(target, { topic, keys: 4, ...plan }));
     const traffic = new Traffic(ground, topic, afterwards, loads, new LiveReader(target, live));
     await traffic.flows();
     return traffic;

@@ -1,8 +1,9 @@
 import { uniqueName, type MillraceClient } from '../support/client.js';
 import { cases } from '../support/property-cases.js';
-import { useMillrace } from '../support/use-millrace.js';
+import { layout, useMillrace } from '../support/use-millrace.js';
 
-const ROUNDS = cases(1000);
+/** States travel through Kafka in both layouts, but a read can overtake them best between processes. */
+const ROUNDS = cases(layout === 'split' ? 1000 : 200);
 const AT_ONCE = 8;
 const ROUNDS_PER_TOPIC = 10;
 

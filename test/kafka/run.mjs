@@ -1,12 +1,14 @@
 /**
- * `npm run test:kafka`, in four passes. Each prints what it runs on, and ends with
+ * `npm run test:kafka`, in three passes. Each prints what it runs on, and ends with
  * `N passed, N failed`:
  * 1. The e2e tests, the conformance suite and the foreign clients, on Apache Kafka and the system's
  *    Postgres.
- * 2. The foreign clients on the embedded broker, with the same expectations.
+ * 2. The foreign clients on the embedded broker, with the same expectations. Beside them: generated
+ *    clients, and three brokers of which one is stopped.
  * 3. Some e2e tests on an Apache Kafka with unusual defaults, where Millrace has only the documented
  *    permissions. `npm run test:kafka -- unusual` runs all e2e tests there, and nothing else.
- * 4. Three brokers, of which one is stopped.
+ *
+ * `npm run test:kafka -- librdkafka` only compiles librdkafka for a later run.
  */
 import { spawn } from 'node:child_process';
 import { suites } from '../../jest.config.mjs';
@@ -24,6 +26,8 @@ import { grantDocumentedPermissions } from './permissions.mjs';
 import { findSystemPostgres, startSystemPostgres } from './system-postgres.mjs';
 
 const CLIENTS = 'clients';
+/** Without the optimizing compiler, which costs more time than it saves under the tests' light load. */
+const JVM = ['-Xms512m', '-Xmx2g', '-XX:TieredStopAtLevel=1'];
 
 /** What Millrace must not depend on. */
 const UNUSUAL_DEFAULTS = [
@@ -93,7 +97,7 @@ async function runTests(projects, { binding, missing }, env, more = []) {
 
 async function runOnApacheKafka(clients) {
   // Each installation leaves its topics, and a Kafka with thousands learns of new ones slowly.
-  const kafka = await startApacheKafka(['-Xms512m', '-Xmx2g'], [], await memoryFolder());
+  const kafka = await startApacheKafka(JVM, [], await memoryFolder());
   let postgres;
   try {
     const bin = await findSystemPostgres();
@@ -116,8 +120,8 @@ async function runOnApacheKafka(clients) {
  * Millrace has a user of its own there; the tests' programs may do everything.
  * @param names the tests to run, as a pattern; all by default
  */
-async function runOnUnusualKafka(names = '') {
-  const kafka = await startApacheKafka(undefined, UNUSUAL_DEFAULTS);
+async function runOnUnusualKafka(projects, names = '') {
+  const kafka = await startApacheKafka(JVM, UNUSUAL_DEFAULTS);
   try {
     console.log(`On Apache Kafka ${kafka.version} with ${UNUSUAL_DEFAULTS.join(', ')}`);
     await grantDocumentedPermissions(kafka.address, saslUser.name);
@@ -129,7 +133,7 @@ async function runOnUnusualKafka(names = '') {
       KAFKA_SASL_PASSWORD: saslUser.password,
     };
     const nobody = { binding: '', missing: [] };
-    return await runTests(['e2e'], nobody, env, ['--testNamePattern', names]);
+    return await runTests(projects, nobody, env, ['--testNamePattern', names]);
   } finally {
     await kafka.stop();
   }
@@ -139,12 +143,16 @@ if (!(await canRunApacheKafka())) {
   console.error('Apache Kafka needs a JVM (17 or newer) and Maven on the PATH.');
   process.exit(1);
 }
-if (process.argv[2] === 'unusual') process.exit(await runOnUnusualKafka());
+if (process.argv[2] === 'librdkafka') {
+  await builtLibrdkafka();
+  process.exit(0);
+}
+if (process.argv[2] === 'unusual') process.exit(await runOnUnusualKafka(['e2e', 'e2e-rest']));
 const clients = await findClients();
 const onApacheKafka = await runOnApacheKafka(clients);
-console.log('The foreign clients on the embedded broker');
-const onEmbeddedBroker = await runTests([CLIENTS], clients, { KAFKA_CONFORMANCE_BROKERS: '' });
-const onUnusualKafka = await runOnUnusualKafka(WITH_EVERY_TOPIC);
-console.log('On three nodes of Apache Kafka');
-const onThreeNodes = await runTests(suites.threeNodes, clients, {});
-process.exitCode = onApacheKafka || onEmbeddedBroker || onUnusualKafka || onThreeNodes || 0;
+console.log('The foreign clients on the embedded broker, and three nodes of Apache Kafka');
+const onEmbeddedBroker = await runTests(suites.ownKafka, clients, {
+  KAFKA_CONFORMANCE_BROKERS: '',
+});
+const onUnusualKafka = await runOnUnusualKafka(['e2e'], WITH_EVERY_TOPIC);
+process.exitCode = onApacheKafka || onEmbeddedBroker || onUnusualKafka || 0;

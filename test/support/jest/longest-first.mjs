@@ -2,11 +2,12 @@ import Sequencer from '@jest/test-sequencer';
 
 /** Test files by how long they take, the longest first. */
 const ORDER = [
-  /\/(pages\.long\.test|planted-webhook-bugs\.long\.test|power-cut\.spec)\.ts$/,
+  /\/(pages\.long\.test|three-brokers\.test|planted-webhook-bugs\.long\.test|power-cut\.spec)\.ts$/,
   /\/test\/(docs|crash)\/.*\.long\.test\.ts$/,
   /\.long\.test\.ts$/,
   /\/test\/crash\/[^/]+$|(-package|\/boundaries|e2e\/(subscriptions|access-limits))\.test\.ts$/,
   /\/test\/e2e\//,
+  /\/(full-disk|jobs|outbox|generated-clients)\.test\.ts$|\/test\/modules\/(queues|webhooks)\//,
   /\.test\.ts$/,
   /./,
 ];

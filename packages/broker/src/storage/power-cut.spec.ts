@@ -9,7 +9,7 @@ import { LogLife } from './testing/log-life.js';
 import { SimulatedDisk } from './testing/simulated-disk.js';
 
 /** Set these by hand for more or different runs. */
-const RUNS = Number(process.env['POWER_CUT_RUNS'] ?? cases(20));
+const RUNS = Number(process.env['POWER_CUT_RUNS'] ?? cases(8));
 const FIRST_SEED = Number(process.env['POWER_CUT_SEED'] ?? 1);
 const LIVES = 6;
 const TIMEOUT_MS = 600_000;

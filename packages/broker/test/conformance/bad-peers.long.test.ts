@@ -57,8 +57,13 @@ async function sendMany(
 ): Promise<void> {
   const client = await open();
   for (let sent = 0, answered = 0; answered < count; answered++) {
-    for (; sent < count && sent - answered < WINDOW; sent++) {
-      client.socket.write(encodeRequest(key, version, sent, bodyOf(sent)));
+    // One write for many requests: a system call for each would take much of the time.
+    if (sent - answered <= WINDOW / 2) {
+      client.socket.cork();
+      for (; sent < count && sent - answered < WINDOW; sent++) {
+        client.socket.write(encodeRequest(key, version, sent, bodyOf(sent)));
+      }
+      client.socket.uncork();
     }
     await client.nextFrame();
   }
