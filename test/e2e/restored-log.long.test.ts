@@ -1,11 +1,21 @@
+import { Kafka, logLevel } from 'kafkajs';
+import { startBroker, type RunningBroker } from 'millrace-broker';
+
+import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
 import { subscriptionKinds } from '#kafka/contracts/subscriptions.contracts.js';
 import { MillraceClient, uniqueName } from '../support/client.js';
+import { createKafkaTopic } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
+import { reachesFate } from '../support/fate.js';
+import { labelsIn } from '../support/file-rows.js';
 import { startInstallation, type Installation } from '../support/installation.js';
 import { startRestorableKafka, type RestorableKafka } from '../support/restorable-kafka.js';
-import { envelopes, SseConnection } from '../support/sse.js';
+import { S3StandIn } from '../support/s3-stand-in.js';
+import { envelopes, SseConnection, type Envelope } from '../support/sse.js';
 import { untilMatches, untilPasses } from '../support/until-passes.js';
 import { consumers, type Consumer } from './support/consumers.js';
+import { finished } from './support/operations.js';
+import { publishLabels } from './support/webhooks.js';
 
 const KEPT = 4;
 const LOST = 4;
@@ -146,5 +156,67 @@ describe('a log that is restored from an older copy', () => {
       await expectGap(id);
       for (const label of labels('c', growth)) await takeAll(consumer, label);
     });
+  });
+});
+
+// Always on an embedded broker of its own, because the shared Kafka cleans too rarely.
+describe('a log that is compacted', () => {
+  let broker: RunningBroker;
+  let millrace: MillraceClient;
+  let s3: S3StandIn;
+
+  beforeAll(async () => {
+    [broker, s3] = await Promise.all([startBroker({ cleanIntervalMs: 200 }), S3StandIn.start()]);
+    const kafka = `127.0.0.1:${broker.port}`;
+    millrace = new MillraceClient(await startInstallation('together', { kafka }));
+  });
+  afterAll(async () => {
+    await millrace.installation.stop();
+    await Promise.all([broker.stop(), s3.stop()]);
+  });
+
+  async function createCompactedTopic(): Promise<string> {
+    const topic = uniqueName('compacted');
+    const brokers = [...millrace.installation.kafka.brokers];
+    const admin = new Kafka({ brokers, logLevel: logLevel.NOTHING }).admin();
+    const configEntries = [
+      { name: 'cleanup.policy', value: 'compact' },
+      { name: 'max.compaction.lag.ms', value: '1' },
+    ];
+    await admin.connect();
+    await createKafkaTopic(admin, { topic, numPartitions: 1, configEntries });
+    await admin.disconnect();
+    return millrace.createTopic({}, topic);
+  }
+
+  it('shows an erased event neither to a reader that had it nor in a new file', async () => {
+    const topic = await createCompactedTopic();
+    const id = uniqueName('lake');
+    const files = { url: 's3://lake', format: 'ndjson', partitionBy: 'none', s3: s3.settings };
+    await millrace.must('PUT', `/v1/subscriptions/${id}`, {
+      json: { topic, kind: 'batch', start: 'earliest', batch: { maxSeconds: 3_600, files } },
+    });
+    const read = async () => {
+      const { data } = await millrace.must<{ data: Envelope[] }>(
+        'GET',
+        `/v1/topics/${topic}/events?from=earliest`,
+      );
+      return data.map(({ event }) => event.id).join();
+    };
+    await publishLabels(millrace, topic, 'k1');
+    await reachesFate(millrace, { topic, partition: 0, offset: 0 }, id, {
+      next: { step: 'file', at: expect.any(String) },
+    });
+    const freshUntil = Date.now() + FRESH_MS;
+    await eventually(read, (ids) => ids === 'k1');
+
+    await publishLabels(millrace, topic, 'k2');
+    await eventually(read, (ids) => ids === 'k2' && Date.now() > freshUntil, 120);
+    await finished(millrace, await millrace.call('POST', `/v1/subscriptions/${id}/flush`));
+    const { data } = await millrace.must<{ data: { url: string }[] }>(
+      'GET',
+      `/v1/subscriptions/${id}/files`,
+    );
+    expect(data.flatMap(({ url }) => labelsIn(s3.objects.get(url)!))).toEqual(['k2']);
   });
 });
