@@ -5,7 +5,7 @@ import type { ModuleName } from './module-names.js';
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 interface ContractBase {
-  /** Dotted name that ends in a version: `catalog.topics.v1`. Kafka topic: prefix + name. */
+  /** Dotted name that ends in a version: `catalog.topics.v1`. TopicNames knows its topic. */
   readonly name: string;
   /** The module that publishes it (state, event) or handles it (request, report). */
   readonly owner: ModuleName;
@@ -45,8 +45,14 @@ export interface RequestContract<Request, Reply> extends ContractBase {
   readonly replySchema: JsonSchema;
   /** How long the reply may take, in milliseconds; default 5 s. */
   readonly timeoutMs?: number;
-  /** How many requests of a partition are handled at once; default 16. */
+  /** How many requests of this contract are handled at once in a partition; default 16. */
   readonly concurrency?: number;
+  /**
+   * For a public command that programs send all the time, so that three processes can share the
+   * work. The topic of any other command has one partition. Internal requests have no topic of
+   * their own.
+   */
+  readonly partitions?: 3;
   /**
    * Whether every process of the owner gets the request, instead of any one. Only one of them may
    * reply, and the reply may have any size.

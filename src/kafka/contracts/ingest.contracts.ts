@@ -19,6 +19,7 @@ export const publishEvents = defineRequest({
   name: 'ingest.events.publish.v1',
   owner: 'ingest',
   access: 'public',
+  partitions: 3,
   description: 'Validates events and stores them in a topic. Replies when Kafka has them.',
   schema: s.closed({ topic: s.string(), events: s.array(s.anyObject(), { minItems: 1 }) }),
   replySchema: s.object({ events: s.array(publishedEventSchema) }),

@@ -76,6 +76,7 @@ export const receiveMessages = defineRequest<ReceiveRequest & { readonly id: str
   name: 'queues.messages.receive.v1',
   owner: 'queues',
   access: 'public',
+  partitions: 3,
   description: 'Leases messages of a queue to the sender. Waits for the first one.',
   schema: s.closed({ id: s.string(), ...receiveFields }),
   replySchema: s.object({ messages: anyList }),
@@ -126,6 +127,7 @@ export const settleMessages = defineRequest<SettleRequest & { readonly id: strin
   name: 'queues.messages.settle.v1',
   owner: 'queues',
   access: 'public',
+  partitions: 3,
   description: 'Ends or extends leases. Replies when that is saved.',
   schema: s.closed({
     id: s.string(),

@@ -33,6 +33,7 @@ export const commitCursor = defineRequest({
   name: 'streams.cursor.commit.v1',
   owner: 'streams',
   access: 'public',
+  partitions: 3,
   description: 'Commits a stream cursor. Fails if another reader has taken over one of its leases.',
   schema: s.closed({ subscription: s.string(), cursor: s.string() }),
   replySchema: s.object({ committed: s.confirmed() }),
