@@ -1,4 +1,4 @@
-/** Builds the JavaScript of the client and the command line. */
+/** Builds the JavaScript of the client, the command line and the package for Nest. */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -7,8 +7,13 @@ import { replaceFile } from './compile.mjs';
 const packages = join(import.meta.dirname, '../packages');
 
 /** The entry points in each package's src/. */
-export const ENTRIES = { client: ['index', 'webhooks', 'outbox'], cli: ['main'] };
-const FORMATS = { client: { esm: 'js', cjs: 'cjs' }, cli: { esm: 'js' } };
+export const ENTRIES = {
+  client: ['index', 'webhooks', 'outbox'],
+  cli: ['main'],
+  nest: ['index', 'kafka'],
+};
+const BOTH = { esm: 'js', cjs: 'cjs' };
+const FORMATS = { client: BOTH, cli: { esm: 'js' }, nest: BOTH };
 
 /** The bundler's input for a package. Other packages stay outside. */
 export const inputOf = (name) => ({

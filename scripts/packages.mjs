@@ -1,6 +1,7 @@
 /**
- * `npm run packages [-- FOLDER]` writes the tarballs of the client, the command line and the broker
- * to FOLDER, by default tarballs/. With `--build`, it only builds the workspaces' JavaScript.
+ * `npm run packages [-- FOLDER]` writes the tarballs of the client, the command line, the package
+ * for Nest and the broker to FOLDER, by default tarballs/. With `--build`, it only builds the
+ * workspaces' JavaScript.
  */
 import { execFileSync, execSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -26,15 +27,18 @@ async function assemble(name, folder) {
 }
 
 /** The declarations exist once, as CommonJS, which both kinds of modules may import. */
-async function declareClient(folder) {
+async function declare(name, folder) {
   const { declarations } = await import('./declarations.mjs');
-  const client = join(root, 'packages/client');
-  for (const [path, text] of declarations(join(client, 'tsconfig.build.json')))
-    write(join(folder, relative(client, path)), text);
+  const source = join(root, 'packages', name);
+  for (const [path, text] of declarations(join(source, 'tsconfig.build.json')))
+    write(join(folder, relative(source, path)), text);
   write(join(folder, 'dist/types/package.json'), '{ "type": "commonjs" }\n');
-  for (const entry of ENTRIES.client)
+  for (const entry of ENTRIES[name])
     for (const extension of ['d.ts', 'd.cts'])
-      write(join(folder, `dist/${entry}.${extension}`), `export * from './types/${entry}.js';\n`);
+      write(
+        join(folder, `dist/${entry}.${extension}`),
+        `export * from './types/${name}/src/${entry}.js';\n`,
+      );
 }
 
 /** Builds in an empty folder, so that no file of an earlier build gets into a tarball. */
@@ -42,10 +46,10 @@ async function packAll(destination) {
   const stage = mkdtempSync(join(tmpdir(), 'millrace-packages-'));
   try {
     for (const name of Object.keys(ENTRIES)) await assemble(name, join(stage, name));
-    await declareClient(join(stage, 'client'));
+    for (const name of ['client', 'nest']) await declare(name, join(stage, name));
     const buildBroker = [join(root, 'packages/broker/build.mjs'), join(stage, 'broker')];
     execFileSync(process.execPath, buildBroker, { stdio: 'inherit' });
-    const pack = 'npm pack --ignore-scripts --json ./client ./cli ./broker';
+    const pack = 'npm pack --ignore-scripts --json ./client ./cli ./nest ./broker';
     for (const { filename } of Object.values(JSON.parse(execSync(pack, { cwd: stage })))) {
       cpSync(join(stage, filename), join(destination, filename));
       console.log(join(destination, filename));

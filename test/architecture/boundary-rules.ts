@@ -87,7 +87,7 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     comment: 'The broker is a package of its own, and brings only the protocol along.',
     severity: 'error',
     from: { path: '^packages/broker/src/' },
-    to: { path: ['^src/', '^packages/(client|cli)/'] },
+    to: { path: ['^src/', '^packages/(client|cli|nest)/'] },
   },
   {
     name: 'protocol-knows-nothing',
@@ -157,10 +157,17 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
   },
   {
     name: 'packages-know-no-server',
-    comment: 'The client and the command line know Millrace only by its REST interface.',
+    comment: 'The packages for users know Millrace only by its public interfaces.',
     severity: 'error',
-    from: { path: '^packages/(client|cli)/' },
+    from: { path: '^packages/(client|cli|nest)/' },
     to: { path: SERVER },
+  },
+  {
+    name: 'nest-needs-no-kafka-for-rest',
+    comment: "An application that uses only REST installs neither kafkajs nor Nest's transports.",
+    severity: 'error',
+    from: { path: '^packages/nest/src/', pathNot: '^packages/nest/src/kafka' },
+    to: { path: ['^packages/nest/src/kafka', 'node_modules/(@nestjs/microservices|kafkajs)/'] },
   },
   {
     name: 'console-knows-no-server',

@@ -5,9 +5,12 @@ import { join, relative, sep } from 'node:path';
 export const SERVER_WORKSPACES = ['packages/kafka-protocol', 'packages/broker'];
 
 /** The source folders of all workspaces. */
-export const WORKSPACE_SOURCES = [...SERVER_WORKSPACES, 'packages/client', 'packages/cli'].map(
-  (folder) => `${folder}/src`,
-);
+export const WORKSPACE_SOURCES = [
+  ...SERVER_WORKSPACES,
+  'packages/client',
+  'packages/cli',
+  'packages/nest',
+].map((folder) => `${folder}/src`);
 
 /** The source folder of the console. */
 export const CONSOLE_SOURCES = 'web/src';

@@ -13,6 +13,8 @@ export const aliases = {
   '^millrace-broker$': 'packages/broker/src/index',
   '^@millrace/client$': 'packages/client/src/index',
   '^@millrace/client/(webhooks|outbox)$': 'packages/client/src/$1',
+  '^@millrace/nest$': 'packages/nest/src/index',
+  '^@millrace/nest/kafka$': 'packages/nest/src/kafka',
 };
 
 const patterns = Object.entries(aliases).map(([pattern, path]) => [new RegExp(pattern), path]);

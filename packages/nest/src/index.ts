@@ -1,0 +1,2 @@
+/** `@millrace/nest`: Millrace over REST. Nothing here may import Kafka's libraries. */
+export { Millrace } from '@millrace/client';

@@ -1,0 +1,2 @@
+/** `@millrace/nest/kafka`: Millrace over Nest's Kafka transport. */
+export { MillraceError } from '@millrace/client';
