@@ -5,6 +5,8 @@ import { commitCursor } from '#kafka/contracts/streams.contracts.js';
 import {
   pauseSubscription,
   resumeSubscription,
+} from '#kafka/contracts/subscription-commands.contracts.js';
+import {
   subscriptionBroken,
   subscriptionCreated,
   subscriptionDeleted,

@@ -213,9 +213,27 @@ export const routes: Readonly<Record<string, Route>> = {
   'POST /v1/transport/{module}/dead-letters/redrive': { scope: admin, limit: 'none' },
 };
 
+const ofWebhook = (more: (target: Target) => object = () => ({})): Access<unknown> => ({
+  scope: manage,
+  limit: 'subscription',
+  request: (target) => ({ id: target.webhook, ...more(target) }),
+});
+
 /** Every public command over Kafka, by the name of its contract. */
 export const commands: Readonly<Record<string, Access<unknown>>> = {
   'access.key.revoke.v1': { scope: admin, limit: 'none', request: () => ({ id: 'nobody' }) },
+  'catalog.topic.delete.v1': {
+    scope: manage,
+    limit: 'catalog',
+    request: ({ topic }) => ({ name: topic, ifMatch: '"stale"' }),
+  },
+  'catalog.topic.get.v1': {
+    scope: manage,
+    limit: 'topic',
+    request: ({ topic }) => ({ name: topic }),
+  },
+  // `manage` or `consume`, like its route.
+  'catalog.topic.list.v1': { scope: 'any', limit: 'list', request: () => ({}) },
   'catalog.topic.put.v1': {
     scope: manage,
     limit: 'catalog',
@@ -228,6 +246,12 @@ export const commands: Readonly<Record<string, Access<unknown>>> = {
       topic,
       events: [{ specversion: '1.0', id: '1', source: '/access', type: 'asked' }],
     }),
+  },
+  'queues.messages.count.v1': {
+    scope: consume,
+    orRead: true,
+    limit: 'subscription',
+    request: ({ queue: id }) => ({ id }),
   },
   'queues.messages.receive.v1': {
     scope: consume,
@@ -244,14 +268,21 @@ export const commands: Readonly<Record<string, Access<unknown>>> = {
     limit: 'subscription',
     request: ({ stream }) => ({ subscription: stream, cursor: 'none' }),
   },
-  'subscriptions.subscription.pause.v1': {
+  'subscriptions.subscription.create.v1': {
     scope: manage,
-    limit: 'subscription',
-    request: ({ webhook: id }) => ({ id }),
+    limit: 'create',
+    request: ({ webhook: id, topic }) => ({
+      subscription: { id, topic, kind: 'webhook', webhook },
+    }),
   },
-  'subscriptions.subscription.resume.v1': {
-    scope: manage,
-    limit: 'subscription',
-    request: ({ webhook: id }) => ({ id }),
-  },
+  'subscriptions.subscription.delete.v1': ofWebhook(() => ({ ifMatch: '"stale"' })),
+  'subscriptions.subscription.enable.v1': ofWebhook(),
+  'subscriptions.subscription.get.v1': ofWebhook(),
+  'subscriptions.subscription.list.v1': { scope: manage, limit: 'list', request: () => ({}) },
+  'subscriptions.subscription.pause.v1': ofWebhook(),
+  'subscriptions.subscription.put.v1': ofWebhook(({ topic }) => ({
+    subscription: { topic, kind: 'webhook', webhook },
+  })),
+  'subscriptions.subscription.resume.v1': ofWebhook(),
+  'subscriptions.subscription.update.v1': ofWebhook(() => ({ patch: {} })),
 };

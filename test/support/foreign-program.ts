@@ -46,7 +46,7 @@ export class ForeignProgram {
       brokers: [...installation.kafka.brokers],
       logLevel: logLevel.NOTHING,
     });
-    const replyTopic = uniqueName('foreign-replies');
+    const replyTopic = `${installation.kafka.prefix}reply.${uniqueName('foreign')}`;
     const admin = kafka.admin();
     await admin.connect();
     // By itself kafkajs reads gzip alone, whatever the broker likes to pack with.

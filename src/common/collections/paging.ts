@@ -67,3 +67,20 @@ export function pageOf<T>(
 export function mapPage<T, U>(page: Page<T>, show: (item: T) => U): Page<U> {
   return { data: page.data.map(show), nextCursor: page.nextCursor };
 }
+
+/**
+ * Ends a page early if its items exceed `maxBytes` as JSON. The first item always stays.
+ * @param positionOf returns an item's sort key, as for `pageOf`
+ */
+export function fitPage<T>(
+  page: Page<T>,
+  maxBytes: number,
+  positionOf: (item: T) => SortKey,
+): Page<T> {
+  let bytes = 0;
+  const excess = page.data.findIndex((item, index) => {
+    bytes += Buffer.byteLength(JSON.stringify(item)) + 1;
+    return index > 0 && bytes > maxBytes;
+  });
+  return excess === -1 ? page : pageOf(page.data, excess, positionOf);
+}

@@ -139,16 +139,5 @@ export function settingsBodyOf<Of extends s.Fields>(
   defaults: Partial<Record<keyof Of, unknown>>,
   checked: Partial<Record<keyof Of, s.Schema>> = {},
 ): new () => { readonly [Name in keyof Of]?: s.Infer<Of[Name]> | null } {
-  const settings = Object.entries(fields).map(
-    ([name, schema]) =>
-      [name, s.optional(s.nullable(schema, { default: defaults[name] }))] as const,
-  );
-  return bodyOf<s.Fields>(Object.fromEntries(settings), checked) as new () => object;
+  return bodyOf<s.Fields>(s.settings(fields, defaults), checked) as new () => object;
 }
-
-/** The schema of a page of a list. If the item has a name, the page gets one too. */
-export const pageSchema = (item: s.Schema, more: s.Fields = {}): s.Schema =>
-  s.object(
-    { data: s.array(item), nextCursor: s.nullable(s.string()), ...more },
-    { title: item.title?.replace(/View$/, 'PageView') },
-  );

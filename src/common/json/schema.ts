@@ -106,6 +106,25 @@ export const closed = <Of extends Fields>(properties: Of) =>
 export const named = <Of extends Fields>(title: string, properties: Of) =>
   object(properties, { title });
 
+/** A page of a list. If the item has a name, the page gets one too. */
+export const page = <Item>(item: Schema<Item>, more: Fields = {}) =>
+  object(
+    { data: array(item), nextCursor: nullable(string()), ...more },
+    { title: item.title?.replace(/View$/, 'PageView') },
+  );
+
+/** Settings in a request: each may be missing or null, which selects its default. */
+export const settings = <Of extends Fields>(
+  fields: Of,
+  defaults: Partial<Record<keyof Of, unknown>> = {},
+) =>
+  Object.fromEntries(
+    Object.entries(fields).map(([name, schema]) => [
+      name,
+      optional(nullable(schema, { default: defaults[name] })),
+    ]),
+  ) as { readonly [Name in keyof Of]: Schema<Infer<Of[Name]> | null> & Optional };
+
 /** Copies only the declared fields, so a response cannot show others. Nested values stay whole. */
 export function pick<Of extends Fields>(
   { properties }: { readonly properties: Of },

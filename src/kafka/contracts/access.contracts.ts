@@ -1,5 +1,6 @@
 import * as s from '#common/json/schema.js';
-import { defineRequest, defineState } from './contract.js';
+import { defineChange, defineState } from './contract.js';
+import { urlText } from './request-schemas.js';
 
 /** The scopes of an API key. `admin` includes all others, `manage` includes reading definitions. */
 export const scopes = ['publish', 'read', 'consume', 'manage', 'admin'] as const;
@@ -30,11 +31,14 @@ export const keysState = defineState({
 });
 
 /** Revokes a key. There is no command to create one: its secret would travel through Kafka. */
-export const revokeKey = defineRequest({
+export const revokeKey = defineChange({
   name: 'access.key.revoke.v1',
   owner: 'access',
-  access: 'public',
   description: 'Revokes an API key.',
-  schema: s.closed({ id: s.string() }),
+  schema: s.closed({ id: urlText("The key's id.") }),
   replySchema: s.object({ revoked: s.boolean() }),
+  twin: ['DELETE /v1/keys/{id}'],
+  scopes: ['admin'],
+  errors: ['ACCESS.KEY_NOT_FOUND'],
+  example: { request: { id: 'checkout' }, reply: { revoked: true } },
 });

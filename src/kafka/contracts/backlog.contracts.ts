@@ -3,6 +3,7 @@ import { defineEvent, defineRequest } from './contract.js';
 import type { DeliveryHealth } from './health.contracts.js';
 import type { ModuleName } from './module-names.js';
 import { anyList } from './request-schemas.js';
+import * as sample from './samples.js';
 
 /** The events that a subscription has not finished. */
 export interface Backlog {
@@ -52,6 +53,7 @@ const deadLettersAdded = (owner: ModuleName) =>
     owner,
     description: 'A subscription has new dead letters. At most one event a minute for each.',
     schema: deadLettersAddedSchema,
+    example: { subscriptionUid: sample.uid, count: 3, at: sample.at },
   });
 
 export const queueDeadLettersAdded = deadLettersAdded('queues');

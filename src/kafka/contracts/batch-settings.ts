@@ -69,3 +69,40 @@ export const batchFields = {
 /** The settings of a batch subscription. */
 export const batchSettingsSchema = s.object({ ...batchFields, files: filesSchema });
 export type BatchSettings = s.Infer<typeof batchSettingsSchema>;
+
+/** An S3 key has at most 1024 bytes. The rest is for the names that Millrace adds. */
+export const MAX_URL_BYTES = 512;
+/** The maximum length of the texts in `files.s3`. */
+export const MAX_S3_TEXT = 256;
+const MAX_TOKEN = 8_192;
+const secret = (description: string, maxLength = MAX_S3_TEXT) =>
+  s.string({ writeOnly: true, maxLength, description });
+
+/** The fields of `files.s3` in a request. */
+export const s3InputFields = {
+  ...s3Fields,
+  pathStyle: s.boolean(
+    'Whether the bucket is part of the path instead of the host name. Default: true with an `endpoint`, or if the bucket has `.` or `_` in its name.',
+  ),
+  accessKeyId: secret('Required, except in an update that keeps the URL and the endpoint.'),
+  secretAccessKey: secret('Required with `accessKeyId`.'),
+  sessionToken: secret('For temporary credentials.', MAX_TOKEN),
+};
+
+const url = s.string({
+  description: `${filesFields.url.description} Required, except in a patch.`,
+  example: 's3://lake/events',
+  maxLength: MAX_URL_BYTES,
+});
+
+/** The plain fields of `files` in a request. */
+export const filesInputFields = { ...filesFields, url };
+
+/** The field `files` in a response, as `showFiles` returns it. It never has credentials. */
+export const filesViewSchema = s.named('FilesView', {
+  ...filesFields,
+  s3: s.nullable(s.named('S3View', s3Fields), 'Null for a directory.'),
+});
+
+/** The settings of a batch subscription in a response. */
+export const batchViewSchema = s.named('BatchView', { ...batchFields, files: filesViewSchema });

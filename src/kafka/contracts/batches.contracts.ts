@@ -14,6 +14,7 @@ import {
   type OperationState,
 } from './delivery-shapes.js';
 import { anyList } from './request-schemas.js';
+import * as sample from './samples.js';
 
 /** A file that is complete and will never change. */
 export const writtenFileFields = {
@@ -94,4 +95,5 @@ export const fileWritten = defineEvent({
     tenant: s.nullable(s.string()),
     ...writtenFileFields,
   }),
+  example: { subscriptionUid: sample.uid, subscriptionId: 'lake', tenant: null, ...sample.file },
 });

@@ -1,5 +1,7 @@
 import * as s from '#common/json/schema.js';
-import { defineEvent, defineRequest, defineState } from './contract.js';
+import { defineChange, defineEvent, defineQuery, defineState } from './contract.js';
+import { emptyReply, ifMatch, pageFields, urlText } from './request-schemas.js';
+import * as sample from './samples.js';
 
 /** Kafka's rule for topic names: the catalog can adopt any topic. */
 export const TOPIC_NAME = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/;
@@ -82,6 +84,7 @@ export const topicDeleted = defineEvent({
   owner: 'catalog',
   description: 'A topic was removed from the catalog.',
   schema: s.object({ uid: s.string(), name: s.string(), dataDeleted: s.boolean() }),
+  example: { uid: sample.uid, name: 'orders', dataDeleted: true },
 });
 
 const range = (minimum: number, maximum: number, description: string, usual?: number) =>
@@ -121,12 +124,128 @@ export const topicInputSchema = s.closed({
 });
 export type TopicInput = s.Infer<typeof topicInputSchema>;
 
-/** Creates, adopts or changes a topic: PUT /v1/topics/{topic} as a command. */
-export const putTopic = defineRequest({
+/** A topic in a response. */
+export const topicSchema = s.named('TopicView', {
+  uid: s.string({ format: 'uuid' }),
+  name: s.string({ example: 'orders', description: 'The same name in Kafka.' }),
+  status: s.choice(['active', 'missing'], '`missing`: deleted in Kafka.'),
+  managed: s.boolean('False if it was adopted: Millrace does not change it in Kafka.'),
+  kafkaTopicId: s.string("Kafka's id, which changes if the topic is created again."),
+  partitions: s.integer(),
+  replicationFactor: s.integer(),
+  retentionSeconds: s.integer('-1: forever.'),
+  retentionBytes: s.integer('Per partition; -1: unlimited.'),
+  checkSchemas: s.boolean(),
+  enforceSchemas: s.boolean(),
+  requireSchemas: s.boolean(),
+  maxEventBytes: s.integer(),
+  createdAt: s.time(),
+});
+export type TopicView = s.Infer<typeof topicSchema>;
+
+/** For the examples of routes and commands. */
+export const topicInputExample = { partitions: 4, retentionSeconds: 604_800, checkSchemas: true };
+
+/** For the examples of routes and commands. */
+export const topicExample: TopicView = {
+  uid: sample.uid,
+  name: 'orders',
+  status: 'active',
+  managed: true,
+  kafkaTopicId: '5b0e7c1a-92d4-4f63-8a17-c3e94d20b6f8',
+  ...topicInputExample,
+  enforceSchemas: false,
+  requireSchemas: false,
+  replicationFactor: 1,
+  retentionBytes: -1,
+  maxEventBytes: 1_000_000,
+  createdAt: sample.at,
+};
+
+/** The parameter `data` of a deletion. */
+export const deleteData = s.choice(
+  ['delete'],
+  "Confirms that a managed topic's events are deleted.",
+);
+
+/** The parameter `q` of the list. */
+export const topicSearch = {
+  maxLength: 255,
+  description: 'Only topics with this text in their name, in any case.',
+};
+
+const name = urlText("The topic's name.");
+const changeErrors = [
+  'AUTH.TOPIC_FORBIDDEN',
+  'CATALOG.READ_ONLY_FOR_TENANTS',
+  'CATALOG.TOPIC_NOT_MANAGED',
+  'REQUEST.PRECONDITION_FAILED',
+];
+
+export const putTopic = defineChange({
   name: 'catalog.topic.put.v1',
   owner: 'catalog',
-  access: 'public',
-  description: 'Creates, adopts or changes a topic.',
-  schema: s.closed({ name: s.string(), topic: topicInputSchema }),
-  replySchema: topicStateSchema,
+  description: 'Creates, adopts or changes a topic. Omitted fields keep their values.',
+  schema: s.closed({ name, topic: topicInputSchema, ifMatch }),
+  replySchema: topicSchema,
+  twin: ['PUT /v1/topics/{topic}'],
+  scopes: ['manage'],
+  errors: [
+    ...changeErrors,
+    'CATALOG.PARTITIONS_CANNOT_SHRINK',
+    'CATALOG.REORDER_NOT_ALLOWED',
+    'CATALOG.REPLICATION_FIXED',
+    'CATALOG.RETENTION_BELOW_DELAY',
+    'CATALOG.SCHEMA_SETTINGS_CONFLICT',
+    'CATALOG.TOPIC_BUSY',
+    'CATALOG.TOPIC_MISSING_IN_KAFKA',
+    'CATALOG.TOPIC_NAME_INVALID',
+    'LOG.REQUEST_INVALID',
+  ],
+  example: { request: { name: 'orders', topic: topicInputExample }, reply: topicExample },
+});
+
+export const getTopic = defineQuery({
+  name: 'catalog.topic.get.v1',
+  owner: 'catalog',
+  description: "Returns a topic's settings, with partitions and retention as Kafka has them now.",
+  schema: s.closed({ name }),
+  replySchema: topicSchema,
+  twin: ['GET /v1/topics/{topic}'],
+  scopes: ['manage'],
+  errors: ['AUTH.TOPIC_FORBIDDEN', 'CATALOG.TOPIC_NOT_FOUND'],
+  example: { request: { name: 'orders' }, reply: topicExample },
+});
+
+export const listTopics = defineQuery({
+  name: 'catalog.topic.list.v1',
+  owner: 'catalog',
+  description: "Returns a page of the topics within the key's limits, sorted by name.",
+  schema: s.closed({
+    ...pageFields,
+    q: s.optional(urlText(topicSearch.description, topicSearch.maxLength)),
+  }),
+  replySchema: s.page(topicSchema),
+  twin: ['GET /v1/topics'],
+  scopes: ['consume', 'manage'],
+  errors: ['REQUEST.CURSOR_INVALID'],
+  example: { request: { q: 'order' }, reply: sample.page(topicExample) },
+});
+
+export const deleteTopic = defineChange({
+  name: 'catalog.topic.delete.v1',
+  owner: 'catalog',
+  description: 'Deletes a managed topic with its events. An adopted topic stays in Kafka.',
+  schema: s.closed({ name, data: s.optional(deleteData), ifMatch }),
+  replySchema: emptyReply,
+  twin: ['DELETE /v1/topics/{topic}'],
+  scopes: ['manage'],
+  errors: [
+    ...changeErrors,
+    'CATALOG.DATA_DELETE_REQUIRED',
+    'CATALOG.TOPIC_HAS_SUBSCRIPTIONS',
+    'CATALOG.TOPIC_NOT_FOUND',
+    'TRANSPORT.REQUEST_TIMED_OUT',
+  ],
+  example: { request: { name: 'orders', data: 'delete' }, reply: {} },
 });

@@ -30,6 +30,8 @@ export interface StateContract<State> extends ContractBase {
 export interface EventContract<Payload> extends ContractBase {
   readonly kind: 'event';
   readonly schema: JsonSchema;
+  /** For /asyncapi.json. */
+  readonly example?: Payload;
   /** Type carrier only; never set. */
   readonly payload?: Payload;
 }
@@ -58,10 +60,61 @@ export interface RequestContract<Request, Reply> extends ContractBase {
    * reply, and the reply may have any size.
    */
   readonly broadcast?: true;
+  /**
+   * A wider schema to check instead of `schema`. The handler checks the rest with the code of the
+   * REST route, so both give the same errors.
+   */
+  readonly checkedSchema?: JsonSchema;
+  /** Whether numbers keep all their digits: see `parseExactly`. */
+  readonly exactNumbers?: true;
+  /**
+   * Whether a record is executed at most once. Kafka returns records again after a crash, and a
+   * change that is repeated then could undo a later one.
+   */
+  readonly once?: true;
+  /** Whether it is refused without a reply address, because its effect would be lost. */
+  readonly needsReply?: true;
   /** Type carriers only; never set. */
   readonly request?: Request;
   readonly reply?: Reply;
 }
+
+/** A public request, with all that its senders must know. docs/commands.md has the rules. */
+export interface CommandContract<Request, Reply> extends RequestContract<Request, Reply> {
+  readonly access: 'public';
+  /** The REST routes that run the same use case. */
+  readonly twin: readonly string[];
+  /** The key needs one of these scopes, or `admin`. */
+  readonly scopes: readonly string[];
+  /** The codes of its errors, beside `commandErrors`. */
+  readonly errors: readonly string[];
+  /** What happens if Kafka hands the same record to Millrace again. */
+  readonly repeat: string;
+  readonly example: { readonly request: Request; readonly reply: Reply };
+}
+
+/** The codes of errors that any command can have. */
+export const commandErrors: readonly string[] = [
+  'AUTH.KEY_MISSING',
+  'AUTH.KEY_INVALID',
+  'AUTH.SCOPE_MISSING',
+  'AUTH.TOO_MANY_UNKNOWN_KEYS',
+  'REQUEST.MALFORMED_JSON',
+  'REQUEST.INVALID_UTF8',
+  'REQUEST.INVALID',
+  'REQUEST.UNKNOWN_FIELD',
+  'TRANSPORT.CONTRACT_VIOLATED',
+  'TRANSPORT.DEADLINE_PASSED',
+  'TRANSPORT.REPLY_ADDRESS_INVALID',
+  'TRANSPORT.REPLY_TOO_LARGE',
+  'TRANSPORT.UNAVAILABLE',
+  'DATABASE.UNAVAILABLE',
+  'LOG.UNAVAILABLE',
+  'INTERNAL.UNEXPECTED',
+];
+
+/** Bytes of the items in a reply. A reply is one record, and Kafka's default limit is 1 MiB. */
+export const MAX_REPLY_BYTES = 1_000_000;
 
 /**
  * Many small facts in one signed record, which any process sends to the owner. A report passes no
@@ -111,8 +164,9 @@ export const defineState = <State>(
 
 /** Defines a domain event. */
 export const defineEvent = <Payload>(
-  contract: Omit<EventContract<Payload>, 'kind' | 'payload' | 'schema'> & {
+  contract: Omit<EventContract<Payload>, 'kind' | 'payload' | 'schema' | 'example'> & {
     readonly schema: Typed<Payload>;
+    readonly example?: NoInfer<Payload>;
   },
 ): EventContract<Payload> => ({ ...contract, kind: 'event' });
 
@@ -123,6 +177,40 @@ export const defineRequest = <Request, Reply>(
     'kind' | 'request' | 'reply' | 'schema' | 'replySchema'
   > & { readonly schema: Typed<Request>; readonly replySchema: Typed<Reply> },
 ): RequestContract<Request, Reply> => ({ ...contract, kind: 'request' });
+
+type CommandFields<Request, Reply> = Omit<
+  CommandContract<NoInfer<Request>, NoInfer<Reply>>,
+  'kind' | 'access' | 'request' | 'reply' | 'schema' | 'replySchema' | 'once' | 'repeat'
+> & { readonly schema: Typed<Request>; readonly replySchema: Typed<Reply> };
+
+/** Defines a public command that may be executed twice. */
+export const defineCommand = <Request, Reply>(
+  contract: CommandFields<Request, Reply> & { readonly repeat: string },
+): CommandContract<Request, Reply> => ({ ...contract, kind: 'request', access: 'public' });
+
+/** Defines a public command that only reads. */
+export const defineQuery = <Request, Reply>(
+  contract: CommandFields<Request, Reply>,
+): CommandContract<Request, Reply> =>
+  defineCommand<Request, Reply>({ ...contract, repeat: 'It changes nothing.' });
+
+/** Defines a public command that changes a definition, and so is executed at most once. */
+export const defineChange = <Request, Reply>(
+  contract: CommandFields<Request, Reply>,
+): CommandContract<Request, Reply> => ({
+  ...defineCommand<Request, Reply>({
+    ...contract,
+    errors: [...contract.errors, 'TRANSPORT.COMMAND_REPEATED'],
+    repeat: 'It is not executed again. The second reply is TRANSPORT.COMMAND_REPEATED.',
+  }),
+  once: true,
+});
+
+/** The payload of a request, for its handler. */
+export type RequestOf<Of extends RequestContract<unknown, unknown>> = Required<Of>['request'];
+
+/** The reply to a request, for its handler. */
+export type ReplyOf<Of extends RequestContract<unknown, unknown>> = Required<Of>['reply'];
 
 /** Defines a report. */
 export const defineReport = <Payload>(

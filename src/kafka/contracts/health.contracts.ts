@@ -2,6 +2,7 @@ import * as s from '#common/json/schema.js';
 import { defineEvent } from './contract.js';
 import { gapReasons } from './delivery-shapes.js';
 import type { ModuleName } from './module-names.js';
+import * as sample from './samples.js';
 import { stallReasons } from './stall.js';
 
 /** The states that follow from deliveries. The other two follow from a subscription's status. */
@@ -67,6 +68,12 @@ const healthReported = (owner: ModuleName) =>
     owner,
     description: 'The health of a subscription has changed, or it has new gaps.',
     schema: reportSchema,
+    example: {
+      subscriptionUid: sample.uid,
+      at: sample.at,
+      health: sample.healthy,
+      alerts: ['recovered'],
+    },
   });
 
 export const streamHealthReported = healthReported('streams');

@@ -3,11 +3,17 @@ import * as activity from './activity.contracts.js';
 import * as backlog from './backlog.contracts.js';
 import * as batches from './batches.contracts.js';
 import * as catalog from './catalog.contracts.js';
-import { contractsIn, type Contract } from './contract.js';
+import {
+  contractsIn,
+  type CommandContract,
+  type Contract,
+  type EventContract,
+} from './contract.js';
 import * as health from './health.contracts.js';
 import * as ingest from './ingest.contracts.js';
 import * as queues from './queues.contracts.js';
 import * as streams from './streams.contracts.js';
+import * as subscriptionCommands from './subscription-commands.contracts.js';
 import * as subscriptions from './subscriptions.contracts.js';
 import * as webhookEndpoints from './webhook-endpoints.contracts.js';
 import * as webhooks from './webhooks.contracts.js';
@@ -23,9 +29,21 @@ export const allContracts: readonly Contract[] = [
   ingest,
   queues,
   streams,
+  subscriptionCommands,
   subscriptions,
   webhookEndpoints,
   webhooks,
 ]
   .flatMap((file) => contractsIn(file).map(([, contract]) => contract))
   .sort((a, b) => (a.name < b.name ? -1 : 1));
+
+/** The requests that other programs can send with an API key. */
+export const publicCommands = allContracts.filter(
+  (contract): contract is CommandContract<unknown, unknown> =>
+    contract.kind === 'request' && contract.access === 'public',
+);
+
+/** The events that modules announce, and that other programs can read. */
+export const domainEvents = allContracts.filter(
+  (contract): contract is EventContract<unknown> => contract.kind === 'event',
+);

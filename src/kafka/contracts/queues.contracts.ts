@@ -1,10 +1,12 @@
 import * as s from '#common/json/schema.js';
-import { defineRequest } from './contract.js';
+import { defineCommand, defineQuery, defineRequest } from './contract.js';
 import { deliveryRequests, kindRequests, type AboutSubscription } from './delivery-requests.js';
-import type { JsonCloudEvent } from './ingest.contracts.js';
-import type { Demand, Hold, LeaseName, Settlement } from './lease-shapes.js';
+import { envelopeFields } from './event-shapes.js';
+import type { Demand, LeaseName, Settlement } from './lease-shapes.js';
 import { queueLimits, receiveDefaults } from './queue-settings.js';
-import { aboutSubscription, anyList } from './request-schemas.js';
+import { aboutSubscription, subscriptionErrors, urlText } from './request-schemas.js';
+import * as sample from './samples.js';
+import { stallReasons } from './stall.js';
 
 const optionalInteger = (range: object, description: string, usual?: number) =>
   s.optional(s.integer({ ...range, description, default: usual }));
@@ -34,6 +36,34 @@ export const queueRequests = {
   ...deliveryRequests('queues', 'queue'),
 };
 
+const id = urlText("The queue's id.");
+const queueErrors = [...subscriptionErrors, 'SUBSCRIPTIONS.BROKEN', 'QUEUES.OWNER_UNAVAILABLE'];
+
+/** For the examples of the route and the command. */
+export const queueStatsExample: QueueStats = {
+  ready: 9,
+  unread: 0,
+  leased: 3,
+  delayed: 0,
+  blocked: 0,
+  backlog: 12,
+  deadLetters: 0,
+  oldestAgeSeconds: 4,
+};
+
+export const countMessages = defineQuery({
+  name: 'queues.messages.count.v1',
+  owner: 'queues',
+  description: "Returns the number of a queue's messages in each state.",
+  schema: s.closed({ id }),
+  replySchema: s.object(queueStatsFields),
+  twin: ['GET /v1/queues/{id}/stats'],
+  scopes: ['consume', 'read'],
+  errors: queueErrors,
+  example: { request: { id: 'payments' }, reply: queueStatsExample },
+  partitions: 3,
+});
+
 /** What a worker asks for. Over REST, null also selects the default. */
 export const receiveFields = {
   max: optionalInteger(queueLimits.messages, 'The most messages to lease.', receiveDefaults.max),
@@ -49,37 +79,62 @@ export const receiveFields = {
 };
 export type ReceiveRequest = { readonly [Name in keyof typeof receiveFields]?: number | null };
 
-/** A leased message. */
-export interface QueueMessage {
-  readonly receipt: string;
-  readonly deliveryCount: number;
-  readonly leaseExpiresAt: string;
-  readonly leaseSeconds: number;
-  readonly alone?: true;
-  readonly messageId: string;
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
-  readonly event: JsonCloudEvent;
-}
+const messageSchema = s.object({
+  receipt: s.string('Names this delivery in `ack`, `nack` and the others.'),
+  deliveryCount: s.integer('With this one. After a crash, it may be lower.'),
+  leaseExpiresAt: s.time(),
+  leaseSeconds: s.integer('The length of the lease, for a worker whose clock may differ.'),
+  alone: s.optional(
+    s.confirmed(
+      'Its lease has expired twice, so it may crash workers. The response has no other message. Run nothing beside it.',
+    ),
+  ),
+  ...envelopeFields,
+});
 
 /** The leased messages. If there are none although some wait, the other fields say why. */
-export interface Received {
-  readonly messages: readonly QueueMessage[];
-  readonly status?: string;
-  readonly reason?: Hold['reason'];
-  readonly message?: string;
-}
+export const receivedSchema = s.object({
+  messages: s.array(messageSchema),
+  status: s.optional(s.choice(['paused', 'disabled', 'stalled'], 'Why there are none.')),
+  reason: s.optional(
+    s.choice([...stallReasons, 'rate-limit'], 'Why there are none although messages wait.'),
+  ),
+  message: s.optional(s.string('The reason in words, and how to end it.')),
+});
+export type Received = s.Infer<typeof receivedSchema>;
+export type QueueMessage = s.Infer<typeof messageSchema>;
+
+/** For the examples of the route and the command. */
+export const receiveExample = {
+  request: { max: 10, waitSeconds: 20, leaseSeconds: 30 },
+  reply: {
+    messages: [
+      {
+        receipt: sample.receipt,
+        deliveryCount: 1,
+        leaseExpiresAt: sample.later,
+        leaseSeconds: 30,
+        ...sample.envelope,
+      },
+    ],
+  },
+};
 
 /** Leases messages: POST /v1/queues/{id}/receive as a command. */
-export const receiveMessages = defineRequest<ReceiveRequest & { readonly id: string }, Received>({
+export const receiveMessages = defineCommand<ReceiveRequest & { readonly id: string }, Received>({
   name: 'queues.messages.receive.v1',
   owner: 'queues',
-  access: 'public',
   partitions: 3,
   description: 'Leases messages of a queue to the sender. Waits for the first one.',
-  schema: s.closed({ id: s.string(), ...receiveFields }),
-  replySchema: s.object({ messages: anyList }),
+  schema: s.closed({ id, ...receiveFields }),
+  replySchema: receivedSchema,
+  twin: ['POST /v1/queues/{id}/receive'],
+  scopes: ['consume'],
+  errors: [...queueErrors, 'QUEUES.RESULTS_NOT_SAVED', 'REQUEST.SHARE_USED_UP'],
+  repeat:
+    'It leases further messages. If nobody reads that reply, they return when their leases end.',
+  example: { ...receiveExample, request: { id: 'payments', ...receiveExample.request } },
+  needsReply: true,
   // Waiting polls must not keep others from being read.
   concurrency: 1_000,
 });
@@ -122,19 +177,39 @@ export interface SettleReply {
   }[];
 }
 
+/** The schema of `SettleReply`. */
+export const settleReplySchema = s.object({
+  results: s.array(
+    s.object({
+      index: s.integer(),
+      ok: s.optional(s.confirmed()),
+      problem: s.optional(s.anyObject()),
+    }),
+  ),
+});
+
+const verbs = ['ack', 'nack', 'release', 'extend', 'reject'] as const;
+
 /** POST /v1/queues/{id}/ack, nack, release, extend and reject as one command. */
-export const settleMessages = defineRequest<SettleRequest & { readonly id: string }, SettleReply>({
+export const settleMessages = defineCommand<SettleRequest & { readonly id: string }, SettleReply>({
   name: 'queues.messages.settle.v1',
   owner: 'queues',
-  access: 'public',
   partitions: 3,
   description: 'Ends or extends leases. Replies when that is saved.',
   schema: s.closed({
-    id: s.string(),
-    verb: s.choice(['ack', 'nack', 'release', 'extend', 'reject']),
+    id,
+    verb: s.choice(verbs),
     ...settleFields,
   }),
-  replySchema: s.object({ results: anyList }),
+  replySchema: settleReplySchema,
+  twin: verbs.map((verb) => `POST /v1/queues/{id}/${verb}`),
+  scopes: ['consume'],
+  errors: [...queueErrors, 'QUEUES.DELAY_INVALID'],
+  repeat: 'A receipt names one delivery, so it cannot end a later one. `extend` extends again.',
+  example: {
+    request: { id: 'payments', verb: 'ack', receipts: [sample.receipt] },
+    reply: { results: [{ index: 0, ok: true }] },
+  },
   concurrency: 256,
 });
 

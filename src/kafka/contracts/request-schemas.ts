@@ -1,4 +1,4 @@
-/** Schemas that the requests about subscriptions share. These are no contracts. */
+/** Schemas that requests and commands share. These are no contracts. */
 import * as s from '#common/json/schema.js';
 
 /** The schema of a request about one subscription, with further fields. */
@@ -10,3 +10,29 @@ export const anyList: s.Schema = s.array({});
 
 /** A partition, an offset or a revision. */
 export const naturalNumber = s.integer({ minimum: 0 });
+
+/** A text that REST takes from the URL. It has no NUL, which Postgres would refuse. */
+export const urlText = (description: string, maxLength?: number) =>
+  s.string({ description, maxLength, pattern: '^[^\\u0000]*$' });
+
+/** The paging of a command that lists. */
+export const pageFields = {
+  limit: s.optional(
+    s.integer({
+      minimum: 1,
+      maximum: 500,
+      default: 50,
+      description: 'A page has fewer items if they do not fit a record. Follow `nextCursor`.',
+    }),
+  ),
+  cursor: s.optional(urlText('`nextCursor` of the previous page.', 2_048)),
+};
+
+/** REST's header `If-Match` as a field. */
+export const ifMatch = s.optional(s.string('An ETag from REST. It must be the current one.'));
+
+/** The reply where REST has no body. Nest's client would read `null` as a text. */
+export const emptyReply = s.object({});
+
+/** The errors of a command that names a subscription. */
+export const subscriptionErrors = ['AUTH.SUBSCRIPTION_FORBIDDEN', 'SUBSCRIPTIONS.NOT_FOUND'];

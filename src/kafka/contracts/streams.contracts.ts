@@ -1,7 +1,9 @@
 import * as s from '#common/json/schema.js';
-import { defineRequest } from './contract.js';
+import { defineCommand } from './contract.js';
 import { kindRequests } from './delivery-requests.js';
 import { offlineFields, progressSchema } from './delivery-shapes.js';
+import { subscriptionErrors, urlText } from './request-schemas.js';
+import * as sample from './samples.js';
 
 /** A stream subscription's progress in one partition. */
 const streamPartition = s.object({
@@ -29,12 +31,24 @@ export const streamRequests = kindRequests<StreamStats>('streams', 'stream', {
 });
 
 /** Commits a cursor: POST /v1/streams/{id}/commit as a command. */
-export const commitCursor = defineRequest({
+export const commitCursor = defineCommand({
   name: 'streams.cursor.commit.v1',
   owner: 'streams',
-  access: 'public',
   partitions: 3,
   description: 'Commits a stream cursor. Fails if another reader has taken over one of its leases.',
-  schema: s.closed({ subscription: s.string(), cursor: s.string() }),
+  schema: s.closed({ subscription: urlText("The stream's id."), cursor: s.string() }),
   replySchema: s.object({ committed: s.confirmed() }),
+  twin: ['POST /v1/streams/{id}/commit'],
+  scopes: ['consume'],
+  errors: [
+    ...subscriptionErrors,
+    'SUBSCRIPTIONS.BROKEN',
+    'REQUEST.CURSOR_INVALID',
+    'STREAMS.LEASE_LOST',
+  ],
+  repeat: 'It commits the same cursor again, which skips no event.',
+  example: {
+    request: { subscription: 'audit', cursor: sample.cursor },
+    reply: { committed: true },
+  },
 });

@@ -2,6 +2,7 @@ import * as s from '#common/json/schema.js';
 import { batchSettingsSchema, type BatchSettings } from './batch-settings.js';
 import { defineEvent, defineRequest, defineState, type JsonSchema } from './contract.js';
 import { queueSettingsSchema, type QueueSettings } from './queue-settings.js';
+import * as sample from './samples.js';
 import { webhookSettingsSchema, type WebhookSettings } from './webhook-settings.js';
 
 /** How Millrace delivers a subscription's events. */
@@ -114,20 +115,33 @@ export const lifecycleSchema = s.object({
 });
 export type SubscriptionLifecycle = s.Infer<typeof lifecycleSchema>;
 
-const lifecycle = (change: string, description: string) =>
+const lifecycle = (change: string, description: string, status: SubscriptionStatus = 'active') =>
   defineEvent({
     name: `subscriptions.subscription.${change}.v1`,
     owner: 'subscriptions',
     description,
     schema: lifecycleSchema,
+    example: {
+      uid: sample.uid,
+      id: 'mail',
+      topic: 'orders',
+      kind: 'webhook',
+      tenant: null,
+      status,
+      at: sample.at,
+    },
   });
 
 export const subscriptionCreated = lifecycle('created', 'A subscription was created.');
 export const subscriptionUpdated = lifecycle('updated', 'A subscription was changed.');
-export const subscriptionPaused = lifecycle('paused', 'A subscription was paused.');
+export const subscriptionPaused = lifecycle('paused', 'A subscription was paused.', 'paused');
 export const subscriptionResumed = lifecycle('resumed', 'A subscription was resumed.');
-export const subscriptionDisabled = lifecycle('disabled', 'A subscription was disabled.');
-export const subscriptionBroken = lifecycle('broken', 'A subscription lost its topic.');
+export const subscriptionDisabled = lifecycle(
+  'disabled',
+  'A subscription was disabled.',
+  'disabled',
+);
+export const subscriptionBroken = lifecycle('broken', 'A subscription lost its topic.', 'broken');
 export const subscriptionDeleted = lifecycle('deleted', 'A subscription was deleted.');
 
 /** Returns the number of a topic's subscriptions from the owner's database. */
@@ -139,17 +153,3 @@ export const countSubscriptions = defineRequest({
   schema: s.closed({ topicUid: s.string() }),
   replySchema: s.object({ count: s.integer({ minimum: 0 }) }),
 });
-
-/** Pauses or resumes a subscription, like the REST routes with these names. */
-const transition = (verb: 'pause' | 'resume') =>
-  defineRequest({
-    name: `subscriptions.subscription.${verb}.v1`,
-    owner: 'subscriptions',
-    access: 'public',
-    description: `${verb === 'pause' ? 'Pauses' : 'Resumes'} a subscription.`,
-    schema: s.closed({ id: s.string() }),
-    replySchema: s.object({ id: s.string(), status: s.choice(subscriptionStatuses) }),
-  });
-
-export const pauseSubscription = transition('pause');
-export const resumeSubscription = transition('resume');

@@ -100,3 +100,25 @@ export const webhookSettingsSchema = s.object({
   secrets: s.array(secretSchema, { minItems: 1, description: 'Newest first.' }),
 });
 export type WebhookSettings = s.Infer<typeof webhookSettingsSchema>;
+
+/** The complete delivery settings of a webhook, without its secret. */
+export const webhookDefinitionSchema = s.named('WebhookView', {
+  ...openWebhookFields,
+  headers: s.record(
+    s.string(),
+    'Extra request headers by lower-case name. Each value is `[hidden]`.',
+  ),
+});
+
+/** The fields of a webhook that only requests have. */
+export const webhookInputFields = {
+  headers: s.nullable(s.record(s.string()), {
+    description:
+      'Extra request headers, stored encrypted and never shown again. The value `[hidden]` keeps the stored one.',
+  }),
+  secret: s.string({
+    example: 'whsec_…',
+    description:
+      'Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.',
+  }),
+};

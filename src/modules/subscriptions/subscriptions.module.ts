@@ -19,6 +19,7 @@ import { SecretsController } from './http/secrets.controller.js';
 import { SubscriptionActionsController } from './http/subscription-actions.controller.js';
 import { SubscriptionViews } from './http/subscription-views.js';
 import { SubscriptionsController } from './http/subscriptions.controller.js';
+import { SubscriptionCommandsHandlers } from './kafka/subscription-commands.handlers.js';
 import { SubscriptionsHandlers } from './kafka/subscriptions.handlers.js';
 import { BatchDefinitions } from './kinds/batch-definitions.js';
 import { Confirmations } from './kinds/confirmations.js';
@@ -112,6 +113,7 @@ const fromSettings: Provider[] = [
     SubscriptionDeadLettersController,
     DeliveriesController,
     OperationsController,
+    SubscriptionCommandsHandlers,
     SubscriptionsHandlers,
   ],
   providers: [

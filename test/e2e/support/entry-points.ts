@@ -67,12 +67,11 @@ export function entryPoints(
       },
     };
   });
-  const ofKafka = Object.entries(commands).map(([name, { scope, limit, request }]): EntryPoint => {
+  const ofKafka = Object.entries(commands).map(([name, { request, ...access }]): EntryPoint => {
     const contract = allContracts.find((each) => each.name === name);
     return {
       name,
-      scope,
-      limit,
+      ...access,
       ask: (key, target) => {
         const command = contract as RequestContract<unknown, unknown>;
         return untilJudged(

@@ -205,7 +205,8 @@ describe('topics', () => {
     const made = await program.command(putTopic, { name, topic: { partitions: 2 } });
     expect(made.value).toMatchObject({ name, partitions: 2, managed: true });
     const known = await catalog.topicKnown(made.value!.uid, (state) => state !== undefined);
-    expect(known).toEqual(made.value);
+    expect(known).toMatchObject({ name, kafkaTopicId: made.value!.kafkaTopicId });
+    expect(made.value).toEqual((await call('GET', name)).body);
     const rejected = await program.command(putTopic, { name: 'NO', topic: {} });
     expect(rejected.error?.code).toBe('CATALOG.TOPIC_NAME_INVALID');
     await call('DELETE', `${name}?data=delete`);

@@ -2,9 +2,9 @@ import { Body, Controller, Get, HttpCode, Param, Post, Query } from '@nestjs/com
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
-import { pageSchema } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import { DeclareScope } from '#common/http/route-access.js';
+import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import {
   moduleDeadLetterSchema,
@@ -50,7 +50,7 @@ export class DeadLettersController {
       'Returns the messages between modules that this module could not handle, oldest first. Ask a process that runs the module.',
     response: { data: [letter], nextCursor: null },
   })
-  @ApiOkResponse({ schema: pageSchema(moduleDeadLetterSchema) })
+  @ApiOkResponse({ schema: s.page(moduleDeadLetterSchema) })
   async list(
     @Param('module') module: string,
     @Query() query: PageQuery,

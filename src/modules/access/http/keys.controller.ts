@@ -12,10 +12,10 @@ import {
 import { ApiCreatedResponse, ApiNoContentResponse, ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
-import { pageSchema } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
+import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { KeyStore } from '../persistence/key.store.js';
 import { CreateKey } from '../use-cases/create-key.js';
@@ -79,7 +79,7 @@ export class KeysController {
     description: 'Returns the rights of each key, sorted by id, but not the keys themselves.',
     response: sample.page(keyExample),
   })
-  @ApiOkResponse({ schema: pageSchema(keySchema) })
+  @ApiOkResponse({ schema: s.page(keySchema) })
   async list(@Query() { limit, cursor }: PageQuery): Promise<Page<KeyView>> {
     return mapPage(await this.listKeys.execute(limit, cursor), keyView);
   }

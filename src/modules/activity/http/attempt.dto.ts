@@ -1,4 +1,4 @@
-import { OptionalField, OptionalText, pageSchema, QueryInteger } from '#common/http/fields.js';
+import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { attemptStatuses, type AttemptStatus } from '#kafka/contracts/activity.contracts.js';
@@ -27,7 +27,7 @@ export class AttemptsQuery extends PageQuery {
 }
 
 /** A page of attempts, newest first. */
-export const attemptPageSchema = pageSchema(attemptSchema, {
+export const attemptPageSchema = s.page(attemptSchema, {
   completeSince: s.nullable(
     s.time(),
     'Attempts before this time may be missing. Null: the attempt log is switched off.',

@@ -4,10 +4,10 @@ import { EntityName, IsEntityId } from '#common/http/entity-id.js';
 import { bodyOf, OptionalField, OptionalObject, OptionalText } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
-import { filterSchema } from '#shared/api-docs/event.dto.js';
+import { filesViewSchema } from '#kafka/contracts/batch-settings.js';
+import { filterSchema, startSchema } from '#kafka/contracts/event-shapes.js';
 import { showFiles } from '#shared/file-settings/domain/files-definition.js';
-import { FilesBody, filesViewSchema } from '#shared/file-settings/http/files.dto.js';
-import { startSchema } from '#shared/subscriptions/http/start.dto.js';
+import { FilesBody } from '#shared/file-settings/http/files.dto.js';
 import {
   jobLimits,
   jobStatuses,

@@ -4,11 +4,11 @@ import type { FastifyReply } from 'fastify';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
 import { ExactNumbers } from '#common/http/body-parsers.js';
-import { pageSchema } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import { setLocation } from '#common/http/set-location.js';
+import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -87,7 +87,7 @@ export class JobsController {
     response: sample.page(jobExample),
   })
   @ApiOkResponse({
-    schema: pageSchema(jobSchema),
+    schema: s.page(jobSchema),
     description: 'The jobs that the key may see, by id.',
   })
   async list(
@@ -117,7 +117,7 @@ export class JobsController {
     response: sample.page(sliceExample),
   })
   @ApiOkResponse({
-    schema: pageSchema(sliceSchema),
+    schema: s.page(sliceSchema),
     description: 'Slices with results, errors and gaps.',
   })
   async slices(
@@ -142,7 +142,7 @@ export class JobsController {
     }),
   })
   @ApiOkResponse({
-    schema: pageSchema(exportFileSchema),
+    schema: s.page(exportFileSchema),
     description: 'The files of an export, oldest first.',
   })
   async files(

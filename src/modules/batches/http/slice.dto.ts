@@ -4,8 +4,8 @@ import { Field, OptionalField, OptionalText, QueryInteger } from '#common/http/f
 import * as s from '#common/json/schema.js';
 import type { Gap } from '#kafka/client/position.js';
 import { gapReasons } from '#kafka/contracts/delivery-shapes.js';
-import { envelopeFields } from '#shared/api-docs/event.dto.js';
-import * as sample from '#shared/api-docs/samples.js';
+import { envelopeFields } from '#kafka/contracts/event-shapes.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { jobStatuses } from '../domain/jobs/job.js';
 import { MAX_RESULT_BYTES, sliceStatuses, type Slice } from '../domain/jobs/slice.js';
 

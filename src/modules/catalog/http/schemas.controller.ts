@@ -4,10 +4,10 @@ import type { FastifyReply } from 'fastify';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
-import { pageSchema } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
+import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -61,7 +61,7 @@ export class SchemasController {
     description: 'Returns the newest version number and the compatibility mode of each event type.',
     response: sample.page(subject),
   })
-  @ApiResponse({ status: 200, schema: pageSchema(subjectSchema) })
+  @ApiResponse({ status: 200, schema: s.page(subjectSchema) })
   async list(
     @CurrentPrincipal() principal: Principal,
     @Param('topic') topic: string,

@@ -15,10 +15,16 @@ import type { FastifyReply } from 'fastify';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
-import { pageSchema } from '#common/http/fields.js';
 import { DeclareScope } from '#common/http/route-access.js';
+import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#shared/api-docs/samples.js';
+import {
+  topicExample,
+  topicInputExample,
+  topicSchema,
+  type TopicView,
+} from '#kafka/contracts/catalog.contracts.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -27,34 +33,11 @@ import { DeleteTopic } from '../use-cases/delete-topic.js';
 import { GetTopic } from '../use-cases/get-topic.js';
 import { ListTopics } from '../use-cases/list-topics.js';
 import { PutTopic } from '../use-cases/put-topic.js';
-import {
-  DeleteTopicQuery,
-  TopicBody,
-  TopicListQuery,
-  topicSchema,
-  topicView,
-  type TopicView,
-} from './topic.dto.js';
+import { DeleteTopicQuery, TopicBody, TopicListQuery, topicView } from './topic.dto.js';
 
 const show = (reply: FastifyReply, topic: Topic): TopicView => {
   reply.header('etag', etagOf(topic));
   return topicView(topic);
-};
-
-const settings = { partitions: 4, retentionSeconds: 604_800, checkSchemas: true };
-const topicExample = {
-  uid: sample.uid,
-  name: 'orders',
-  status: 'active',
-  managed: true,
-  kafkaTopicId: '5b0e7c1a-92d4-4f63-8a17-c3e94d20b6f8',
-  ...settings,
-  enforceSchemas: false,
-  requireSchemas: false,
-  replicationFactor: 1,
-  retentionBytes: -1,
-  maxEventBytes: 1_000_000,
-  createdAt: sample.at,
 };
 
 @ApiTags('catalog')
@@ -77,7 +60,7 @@ export class TopicsController {
       "Returns the topics within the key's limits, sorted by name. The scope `consume` is enough.",
     response: sample.page(topicExample),
   })
-  @ApiResponse({ status: 200, schema: pageSchema(topicSchema) })
+  @ApiResponse({ status: 200, schema: s.page(topicSchema) })
   async list(
     @CurrentPrincipal() principal: Principal,
     @Query() { limit, cursor, q }: TopicListQuery,
@@ -107,7 +90,7 @@ export class TopicsController {
     summary: 'Create, adopt or change a topic',
     description:
       'Omitted fields keep their values. Millrace adopts a topic that already exists in Kafka, and does not change it there.',
-    request: settings,
+    request: topicInputExample,
     response: topicExample,
   })
   @ApiResponse({

@@ -1,26 +1,71 @@
 import { Controller } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 
-import { putTopic, type TopicInput, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { DEFAULT_PAGE_LIMIT, fitPage, mapPage, type Page } from '#common/collections/paging.js';
+import {
+  deleteTopic,
+  getTopic,
+  listTopics,
+  putTopic,
+  type TopicView,
+} from '#kafka/contracts/catalog.contracts.js';
+import { MAX_REPLY_BYTES, type RequestOf } from '#kafka/contracts/contract.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { topicStateOf } from '../domain/topic.js';
+import { topicView } from '../http/topic.dto.js';
+import { DeleteTopic } from '../use-cases/delete-topic.js';
+import { GetTopic } from '../use-cases/get-topic.js';
+import { ListTopics } from '../use-cases/list-topics.js';
 import { PutTopic } from '../use-cases/put-topic.js';
 
 /** Commands about topics over Kafka. */
 @Controller()
 export class TopicsHandlers {
-  constructor(private readonly useCase: PutTopic) {}
+  constructor(
+    private readonly putting: PutTopic,
+    private readonly getting: GetTopic,
+    private readonly listing: ListTopics,
+    private readonly deleting: DeleteTopic,
+  ) {}
 
   @HandlesRequest(putTopic)
   @RequireScope('manage')
   async put(
     @CurrentPrincipal() principal: Principal,
-    @Payload() command: { readonly name: string; readonly topic: TopicInput },
-  ): Promise<TopicState> {
-    const { topic } = await this.useCase.execute(principal, command.name, command.topic);
-    return topicStateOf(topic);
+    @Payload() { name, topic, ifMatch }: RequestOf<typeof putTopic>,
+  ): Promise<TopicView> {
+    const result = await this.putting.execute(principal, name, topic, ifMatch);
+    return topicView(result.topic);
+  }
+
+  @HandlesRequest(getTopic)
+  @RequireScope('manage')
+  async get(
+    @CurrentPrincipal() principal: Principal,
+    @Payload() { name }: RequestOf<typeof getTopic>,
+  ): Promise<TopicView> {
+    return topicView(await this.getting.execute(principal, name));
+  }
+
+  @HandlesRequest(listTopics)
+  @RequireScope('consume', 'manage')
+  async list(
+    @CurrentPrincipal() principal: Principal,
+    @Payload() { limit = DEFAULT_PAGE_LIMIT, cursor, q }: RequestOf<typeof listTopics>,
+  ): Promise<Page<TopicView>> {
+    const page = await this.listing.execute(principal, limit, cursor, q);
+    return fitPage(mapPage(page, topicView), MAX_REPLY_BYTES, ({ name }) => [name]);
+  }
+
+  @HandlesRequest(deleteTopic)
+  @RequireScope('manage')
+  async delete(
+    @CurrentPrincipal() principal: Principal,
+    @Payload() { name, data, ifMatch }: RequestOf<typeof deleteTopic>,
+  ): Promise<object> {
+    await this.deleting.execute(principal, name, { deleteData: data === 'delete', ifMatch });
+    return {};
   }
 }

@@ -2,7 +2,7 @@ import { Controller, Get, Param, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { DescribeCluster } from '../use-cases/describe-cluster.js';
 import { DescribeGroup } from '../use-cases/describe-group.js';

@@ -1,4 +1,4 @@
-import { OptionalField, OptionalText, pageSchema, QueryInteger } from '#common/http/fields.js';
+import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { brokerStates, clusterParts, omissionReasons } from '#kafka/client/inspect/cluster-info.js';
@@ -21,7 +21,7 @@ const observed = {
 };
 
 const pageOf = (fields: s.Fields) =>
-  pageSchema(s.object(fields), {
+  s.page(s.object(fields), {
     total: s.integer('The number of rows on all pages.'),
     ...observed,
   });

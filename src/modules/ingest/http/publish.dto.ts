@@ -3,7 +3,7 @@ import { explanation } from '#common/openapi/explain.decorator.js';
 import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
 import { problemSchema } from '#common/openapi/problem-schema.js';
 import { publishedEventSchema } from '#kafka/contracts/ingest.contracts.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
 
 const query = (name: string, description: string) => ({
   name,

@@ -4,7 +4,7 @@ import type { FastifyReply } from 'fastify';
 
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import type { StartedSeek } from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';

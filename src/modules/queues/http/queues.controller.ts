@@ -7,8 +7,13 @@ import type { MillraceError } from '#common/errors/millrace-error.js';
 import { PROBLEM_JSON, problemOf } from '#common/http/problem.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { queueStatsFields, type SettleRequest } from '#kafka/contracts/queues.contracts.js';
-import * as sample from '#shared/api-docs/samples.js';
+import {
+  queueStatsExample,
+  queueStatsFields,
+  receiveExample,
+  type SettleRequest,
+} from '#kafka/contracts/queues.contracts.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -31,8 +36,7 @@ import {
 
 const JSON_TYPE = 'application/json; charset=utf-8';
 
-const receipt = 'AZyt…';
-const receipts = [receipt];
+const receipts = [sample.receipt];
 const response = { results: [{ index: 0, ok: true }] };
 
 /** The REST routes for workers. */
@@ -55,18 +59,8 @@ export class QueuesController {
     summary: 'Receive messages',
     description:
       'Leases up to `max` messages, and waits up to `waitSeconds` for the first. A message returns to the queue if its lease ends without a result.',
-    request: { max: 10, waitSeconds: 20, leaseSeconds: 30 },
-    response: {
-      messages: [
-        {
-          receipt,
-          deliveryCount: 1,
-          leaseExpiresAt: sample.later,
-          leaseSeconds: 30,
-          ...sample.envelope,
-        },
-      ],
-    },
+    request: receiveExample.request,
+    response: receiveExample.reply,
   })
   @ApiResponse(receivedMessages)
   async receive(
@@ -207,16 +201,7 @@ export class QueuesController {
   @Explain({
     summary: "Count a queue's messages",
     description: 'Returns the number of messages in each state. Scale workers by `backlog`.',
-    response: {
-      ready: 9,
-      unread: 0,
-      leased: 3,
-      delayed: 0,
-      blocked: 0,
-      backlog: 12,
-      deadLetters: 0,
-      oldestAgeSeconds: 4,
-    },
+    response: queueStatsExample,
   })
   @ApiResponse({ status: 200, schema: s.object(queueStatsFields) })
   async stats(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<object> {

@@ -1,7 +1,9 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
+import { MAX_REPLY_BYTES } from '#kafka/contracts/contract.js';
 import {
+  countMessages,
   receiveMessages,
   settleMessages,
   type ReceiveRequest,
@@ -14,11 +16,11 @@ import { JsonReply } from '#kafka/transport/server/special-replies.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { GetStats } from '#shared/subscriptions/use-cases/get-stats.js';
+import { QueueAccess } from '../owners/queue-access.js';
 import { ReceiveMessages } from '../use-cases/receive-messages.js';
 import { SettleMessages, settleReply } from '../use-cases/settle-messages.js';
 
-/** A reply is one record, and Kafka's default limit is 1 MiB. */
-const MAX_REPLY_BYTES = 1_000_000;
 /** A poll ends this long before the command's deadline, so that its reply arrives in time. */
 const TIME_TO_REPLY_MS = 250;
 const LONGEST_POLL_MS = 30_000;
@@ -29,7 +31,19 @@ export class QueuesHandlers {
   constructor(
     private readonly receiving: ReceiveMessages,
     private readonly settling: SettleMessages,
+    private readonly access: QueueAccess,
+    private readonly getStats: GetStats,
   ) {}
+
+  @HandlesRequest(countMessages)
+  @RequireScope('consume', 'read')
+  async count(
+    @CurrentPrincipal() principal: Principal,
+    @Payload('id') id: string,
+  ): Promise<object> {
+    const { uid } = await this.access.require(principal, id);
+    return this.getStats.execute({ subscriptionUid: uid });
+  }
 
   @HandlesRequest(receiveMessages)
   @RequireScope('consume')

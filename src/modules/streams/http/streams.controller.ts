@@ -15,7 +15,7 @@ import type { FastifyReply } from 'fastify';
 
 import { envelopeOf } from '#common/events/event-envelope.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope, TakesReadToken } from '#shared/auth/require-scope.decorator.js';

@@ -2,17 +2,11 @@ import { ApiHideProperty, type ApiResponseOptions } from '@nestjs/swagger';
 import { Allow } from 'class-validator';
 
 import { DEFAULT_PAGE_LIMIT, MAX_PAGE_LIMIT } from '#common/collections/paging.js';
-import {
-  Field,
-  OptionalField,
-  OptionalText,
-  pageSchema,
-  QueryInteger,
-} from '#common/http/fields.js';
+import { Field, OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { gapSchema, positionFields, recordHeaderSchema } from '#kafka/contracts/delivery-shapes.js';
-import { envelopeFields, filterSchema } from '#shared/api-docs/event.dto.js';
+import { envelopeFields, filterSchema } from '#kafka/contracts/event-shapes.js';
 
 const MAX_CURSOR = 64 * 1024;
 
@@ -170,7 +164,7 @@ const streamFormats = {
   'application/x-ndjson': { schema: s.string('A line per event, and lines with `control`.') },
 };
 
-const page = pageSchema(storedEvent, {
+const page = s.page(storedEvent, {
   scanned: s.array(scanned),
   offlinePartitions: s.optional(
     s.array(s.integer(), 'Partitions without a leader, which the order `newest` leaves out.'),

@@ -2,9 +2,6 @@ import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.
 import { RecordHeadersForbidden } from './subscription.errors.js';
 import { requireHeaderName } from './webhook/webhook-headers.js';
 
-/** Limits on the number of headers and the length of their names. */
-export const recordHeaderLimits = { names: 32, nameLength: 128 } as const;
-
 /**
  * The names of the record headers that a subscription delivers, in lower case, without duplicates.
  * @throws WebhookHeadersInvalid for names that a webhook's request cannot have, or already has

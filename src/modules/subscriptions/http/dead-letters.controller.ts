@@ -4,8 +4,8 @@ import type { FastifyReply } from 'fastify';
 
 import type { Page } from '#common/collections/paging.js';
 import { ExactNumbers } from '#common/http/body-parsers.js';
-import { pageSchema } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
+import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import {
   deadLetterSchema,
@@ -13,7 +13,7 @@ import {
   type DeadLetterSummary,
   type OperationState,
 } from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -50,7 +50,7 @@ export class SubscriptionDeadLettersController {
     description: 'Returns the events that Millrace gave up, oldest first, without payloads.',
     response: sample.page(letter),
   })
-  @ApiResponse({ status: 200, schema: pageSchema(deadLetterSchema) })
+  @ApiResponse({ status: 200, schema: s.page(deadLetterSchema) })
   async list(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,

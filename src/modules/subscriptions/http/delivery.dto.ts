@@ -9,7 +9,7 @@ import {
   ValidateNested,
 } from 'class-validator';
 
-import { bodyOf, OptionalField, pageSchema } from '#common/http/fields.js';
+import { bodyOf, OptionalField } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import {
   deadLetterSchema,
@@ -19,10 +19,10 @@ import {
   soughtPartitionSchema,
   waitingEventSchema,
 } from '#kafka/contracts/delivery-shapes.js';
+import { startSchema } from '#kafka/contracts/event-shapes.js';
 import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
+import * as sample from '#kafka/contracts/samples.js';
 import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
-import * as sample from '#shared/api-docs/samples.js';
-import { startSchema } from '#shared/subscriptions/http/start.dto.js';
 
 /** The maximum number of dead letters or events in one request. */
 const MAX_NAMED = 1_000;
@@ -105,7 +105,7 @@ export class TestBody {
 }
 
 /** A page of waiting events. */
-export const waitingPageSchema = pageSchema(waitingEventSchema, {
+export const waitingPageSchema = s.page(waitingEventSchema, {
   partitions: s.array(
     progressSchema,
     'Partitions in which more events wait in the topic, as in `stats`.',

@@ -3,13 +3,12 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import type { Page } from '#common/collections/paging.js';
-import { pageSchema } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { writtenFileFields, type WrittenFile } from '#kafka/contracts/batches.contracts.js';
 import { operationSchema, type OperationState } from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
@@ -28,17 +27,9 @@ export class FilesController {
   @Explain({
     summary: 'List written files',
     description: 'Returns the files of a batch subscription, each with its range of offsets.',
-    response: sample.page({
-      url: 's3://lake/orders/….parquet',
-      partition: 0,
-      fromOffset: 0,
-      toOffset: 42,
-      events: 42,
-      sizeBytes: 1830,
-      writtenAt: sample.at,
-    }),
+    response: sample.page(sample.file),
   })
-  @ApiResponse({ status: 200, schema: pageSchema(s.object(writtenFileFields)) })
+  @ApiResponse({ status: 200, schema: s.page(s.object(writtenFileFields)) })
   async files(
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,

@@ -4,7 +4,7 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import { DeclareScope } from '#common/http/route-access.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { operationSchema, type OperationState } from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { GetOperation } from '../use-cases/get-operation.js';

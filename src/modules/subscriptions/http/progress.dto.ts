@@ -1,4 +1,3 @@
-import { pageSchema } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import { batchStatsFields } from '#kafka/contracts/batches.contracts.js';
 import { deliveryStatsFields } from '#kafka/contracts/delivery-requests.js';
@@ -15,4 +14,4 @@ export const statsSchema = s.oneOf([
 ]);
 
 /** Events that the subscription did not get, because they were gone or unreadable. */
-export const gapsSchema = pageSchema(gapSchema);
+export const gapsSchema = s.page(gapSchema);

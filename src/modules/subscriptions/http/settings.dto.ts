@@ -7,9 +7,10 @@ import { queueSettingsSchema } from '#kafka/contracts/queue-settings.js';
 import {
   webhookBatchSchema,
   webhookFields,
+  webhookInputFields,
   webhookRetrySchema,
 } from '#kafka/contracts/webhook-settings.js';
-import { FilesBody, filesViewSchema } from '#shared/file-settings/http/files.dto.js';
+import { FilesBody } from '#shared/file-settings/http/files.dto.js';
 import { batchDefaults } from '../domain/batch-definition.js';
 import { queueDefaults } from '../domain/queue-definition.js';
 import { webhookBatchDefaults } from '../domain/webhook/webhook-batch.js';
@@ -38,21 +39,10 @@ class WebhookOptions extends settingsBodyOf(webhookFields, webhookDefaults) {
   )
   readonly batch?: WebhookBatchBody | null;
 
-  @OptionalField(
-    s.nullable(s.record(s.string()), {
-      description:
-        'Extra request headers, stored encrypted and never shown again. The value `[hidden]` keeps the stored one.',
-    }),
-  )
+  @OptionalField(webhookInputFields.headers)
   readonly headers?: Record<string, unknown> | null;
 
-  @OptionalField(
-    s.string({
-      example: 'whsec_…',
-      description:
-        'Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.',
-    }),
-  )
+  @OptionalField(webhookInputFields.secret)
   readonly secret?: string;
 }
 
@@ -82,6 +72,3 @@ export class BatchBody extends settingsBodyOf(batchFields, batchDefaults, checke
   @OptionalObject(FilesBody, 'Where files go, and in which form. Required, except in a patch.')
   readonly files?: FilesBody | null;
 }
-
-/** The settings of a batch subscription in a response. */
-export const batchViewSchema = s.named('BatchView', { ...batchFields, files: filesViewSchema });

@@ -6,7 +6,12 @@ import type { Page } from '#common/collections/paging.js';
 import { PageQuery } from '#common/http/page-query.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import type { DeliveryGap, SeekReply } from '#kafka/contracts/delivery-shapes.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
+import {
+  subscriptionExample,
+  subscriptionSchema,
+  type SubscriptionView,
+} from '#kafka/contracts/subscription-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { hasScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -23,11 +28,6 @@ import { SeekSubscription } from '../use-cases/seek-subscription.js';
 import { SeekBody, seekPreviewSchema } from './delivery.dto.js';
 import { gapsSchema, statsSchema } from './progress.dto.js';
 import { SubscriptionViews } from './subscription-views.js';
-import {
-  subscriptionExample,
-  subscriptionSchema,
-  type SubscriptionView,
-} from './subscription.dto.js';
 
 const moves = { partitions: [{ partition: 0, from: 42, to: 0 }] };
 

@@ -1,8 +1,9 @@
 import { Injectable } from '@nestjs/common';
 
+import type { SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
 import type { Subscription } from '../domain/subscription.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
-import { subscriptionView, type SubscriptionView } from './subscription.dto.js';
+import { subscriptionView } from './subscription.dto.js';
 
 /** Converts subscriptions for responses, without their secrets. */
 @Injectable()

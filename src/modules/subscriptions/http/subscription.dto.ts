@@ -10,63 +10,47 @@ import {
 } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
-import { healthSchema, healthStates, type HealthState } from '#kafka/contracts/health.contracts.js';
-import { queueSettingsSchema } from '#kafka/contracts/queue-settings.js';
+import type { HealthState } from '#kafka/contracts/health.contracts.js';
+import {
+  MAX_NAME,
+  optionFields,
+  recordHeaderLimits,
+  searchChoices,
+  searchTexts,
+  subscriptionSchema,
+  type SubscriptionView,
+} from '#kafka/contracts/subscription-shapes.js';
 import {
   subscriptionKinds,
-  subscriptionStatuses,
   type FilterExpression,
   type SubscriptionKind,
   type SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import { filterSchema } from '#shared/api-docs/event.dto.js';
-import * as sample from '#shared/api-docs/samples.js';
-import { healthOf, healthySince } from '#shared/subscriptions/domain/health.js';
-import { startSchema } from '#shared/subscriptions/http/start.dto.js';
-import { recordHeaderLimits } from '../domain/record-headers.js';
-import type { SettingsView } from '../domain/subscription-input.js';
+import { healthOf } from '#shared/subscriptions/domain/health.js';
+import type { SettingsView, SubscriptionInput } from '../domain/subscription-input.js';
+import { FieldImmutable } from '../domain/subscription.errors.js';
 import { currentFilter, type Subscription } from '../domain/subscription.js';
-import { webhookDefinitionSchema } from '../domain/webhook/webhook-definition.js';
-import {
-  BatchBody,
-  batchViewSchema,
-  QueueBody,
-  WebhookBody,
-  WebhookPatchBody,
-} from './settings.dto.js';
+import { BatchBody, QueueBody, WebhookBody, WebhookPatchBody } from './settings.dto.js';
 
-const MAX_NAME = 249;
 const name = s.string({ maxLength: MAX_NAME });
 
 /** The optional fields of a subscription. */
 class SubscriptionOptions {
-  @EntityName('For people. Several subscriptions can have the same name.')
+  @EntityName(optionFields.name.description!)
   readonly name?: string | null;
 
-  @OptionalField(s.nullable(filterSchema, { example: { prefix: { type: 'order.' } } }))
+  @OptionalField(optionFields.filter)
   readonly filter?: FilterExpression | null;
 
-  @OptionalField(
-    s.nullable(s.array(s.string()), {
-      maxItems: recordHeaderLimits.names,
-      description:
-        'Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream, a queue or a file.',
-      example: ['x-request-id'],
-    }),
-  )
+  @OptionalField(optionFields.recordHeaders)
   @Length(1, recordHeaderLimits.nameLength, { each: true })
   readonly recordHeaders?: string[] | null;
 
-  @OptionalText(MAX_NAME, { nullable: true, description: 'Immutable.' })
+  @OptionalField(optionFields.tenant, s.string({ maxLength: MAX_NAME }))
   @NotContains('\0', { message: 'tenant must not contain a NUL character' })
   readonly tenant?: string | null;
 
-  @OptionalField(
-    s.annotated(startSchema, {
-      default: 'latest',
-      description: 'Where the subscription starts. Converted to offsets at creation. Immutable.',
-    }),
-  )
+  @OptionalField(optionFields.start)
   readonly start?: unknown;
 }
 
@@ -126,28 +110,25 @@ export class PatchSubscriptionBody extends SubscriptionOptions {
 
 /** Query of GET /v1/subscriptions. */
 export class SubscriptionListQuery extends PageQuery {
-  @OptionalText(MAX_NAME, 'Only subscriptions of this topic.')
+  @OptionalText(MAX_NAME, searchTexts.topic)
   readonly topic?: string;
 
-  @OptionalText(
-    MAX_NAME,
-    'Only those whose id, name, topic, tenant or URL contains this text, in any case.',
-  )
+  @OptionalText(MAX_NAME, searchTexts.q)
   readonly q?: string;
 
-  @OptionalText(MAX_NAME, 'Only those with this name.')
+  @OptionalText(MAX_NAME, searchTexts.name)
   readonly name?: string;
 
-  @OptionalField(s.choice(subscriptionKinds, 'Only those of this kind.'))
+  @OptionalField(searchChoices.kind)
   readonly kind?: SubscriptionKind;
 
-  @OptionalField(s.choice(subscriptionStatuses, 'Only those with this status.'))
+  @OptionalField(searchChoices.status)
   readonly status?: SubscriptionStatus;
 
-  @OptionalField(s.choice(healthStates, 'Only those whose health has this state.'))
+  @OptionalField(searchChoices.health)
   readonly health?: HealthState;
 
-  @OptionalText(MAX_NAME, 'Only those of this tenant.')
+  @OptionalText(MAX_NAME, searchTexts.tenant)
   readonly tenant?: string;
 }
 
@@ -157,28 +138,21 @@ export class DryRunQuery {
   readonly dryRun?: boolean;
 }
 
-/** A subscription in a response. */
-export const subscriptionSchema = s.named('SubscriptionView', {
-  uid: s.string(),
-  id: s.string(),
-  name: s.nullable(s.string()),
-  topic: s.string(),
-  kind: s.choice(subscriptionKinds),
-  filter: s.nullable(s.anyObject()),
-  tenant: s.nullable(s.string()),
-  start: s.annotated(startSchema, 'As requested.'),
-  startOffsets: s.record(s.integer(), 'The start as offsets by partition.'),
-  recordHeaders: s.array(s.string(), 'Kafka headers that events are delivered with.'),
-  queue: s.nullable(queueSettingsSchema, 'Only for kind `queue`.'),
-  webhook: s.nullable(webhookDefinitionSchema, 'Only for kind `webhook`.'),
-  batch: s.nullable(batchViewSchema, 'Only for kind `batch`.'),
-  status: s.choice(subscriptionStatuses),
-  reason: s.nullable(s.string()),
-  since: s.time(),
-  createdAt: s.time(),
-  health: healthSchema,
+/** @throws FieldImmutable if a body names another id than its request */
+export function requireSameId(named: string | undefined, id: string): void {
+  if (named !== undefined && named !== id) throw new FieldImmutable('id');
+}
+
+/** Replaces missing fields by empty ones. */
+export const inputOf = (body: PutSubscriptionBody): SubscriptionInput => ({
+  ...body,
+  name: body.name ?? null,
+  filter: body.filter ?? null,
+  recordHeaders: body.recordHeaders ?? [],
+  queue: body.queue ?? null,
+  webhook: body.webhook ?? null,
+  batch: body.batch ?? null,
 });
-export type SubscriptionView = s.Infer<typeof subscriptionSchema>;
 
 /** Shows a subscription with its readable settings. The stored ones, with their secrets, stay out. */
 export const subscriptionView = (
@@ -198,47 +172,3 @@ export const subscriptionView = (
       subscription.health,
     ),
   });
-
-const filter = { exact: { type: 'order.created' } };
-
-const webhook = {
-  url: 'https://mail.example/hooks/orders',
-  ordering: 'key',
-  timeoutSeconds: 10,
-  retry: { scheduleSeconds: [5, 60, 3600], jitter: 0.1 },
-};
-
-/** For the examples of routes. */
-export const definitionExample = {
-  topic: 'orders',
-  kind: 'webhook',
-  filter,
-  start: 'earliest',
-  webhook,
-};
-
-/** For the examples of routes. */
-export const subscriptionExample = {
-  uid: sample.uid,
-  id: 'mail',
-  name: null,
-  ...definitionExample,
-  tenant: null,
-  startOffsets: { 0: 0 },
-  recordHeaders: [],
-  queue: null,
-  webhook: {
-    ...webhook,
-    maxInFlight: null,
-    maxPerSecond: null,
-    payload: 'standard',
-    batch: null,
-    headers: {},
-  },
-  batch: null,
-  status: 'active',
-  reason: null,
-  since: sample.at,
-  createdAt: sample.at,
-  health: healthySince(sample.at),
-};

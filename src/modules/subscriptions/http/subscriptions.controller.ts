@@ -19,14 +19,18 @@ import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
 import { ExactNumbers } from '#common/http/body-parsers.js';
 import { EntityIdPipe } from '#common/http/entity-id.js';
-import { pageSchema } from '#common/http/fields.js';
+import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#shared/api-docs/samples.js';
+import * as sample from '#kafka/contracts/samples.js';
+import {
+  definitionExample,
+  subscriptionExample,
+  subscriptionSchema,
+  type SubscriptionView,
+} from '#kafka/contracts/subscription-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import type { SubscriptionInput } from '../domain/subscription-input.js';
-import { FieldImmutable } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import { CreateSubscription } from '../use-cases/create-subscription.js';
 import { DeleteSubscription } from '../use-cases/delete-subscription.js';
@@ -37,30 +41,13 @@ import { PutSubscription } from '../use-cases/put-subscription.js';
 import { SubscriptionViews } from './subscription-views.js';
 import {
   CreateSubscriptionBody,
-  definitionExample,
   DryRunQuery,
+  inputOf,
   PatchSubscriptionBody,
   PutSubscriptionBody,
-  subscriptionExample,
+  requireSameId,
   SubscriptionListQuery,
-  subscriptionSchema,
-  type SubscriptionView,
 } from './subscription.dto.js';
-
-function requireSameId(named: string | undefined, id: string): void {
-  if (named !== undefined && named !== id) throw new FieldImmutable('id');
-}
-
-/** Replaces missing fields by empty ones. */
-const inputOf = (body: PutSubscriptionBody): SubscriptionInput => ({
-  ...body,
-  name: body.name ?? null,
-  filter: body.filter ?? null,
-  recordHeaders: body.recordHeaders ?? [],
-  queue: body.queue ?? null,
-  webhook: body.webhook ?? null,
-  batch: body.batch ?? null,
-});
 
 /** The REST routes for subscription definitions. */
 @ApiTags('subscriptions')
@@ -108,7 +95,7 @@ export class SubscriptionsController {
       'Returns the subscriptions that the key may see, sorted by id. All conditions of the query must hold.',
     response: sample.page(subscriptionExample),
   })
-  @ApiResponse({ status: 200, schema: pageSchema(subscriptionSchema) })
+  @ApiResponse({ status: 200, schema: s.page(subscriptionSchema) })
   async list(
     @CurrentPrincipal() principal: Principal,
     @Query() query: SubscriptionListQuery,

@@ -9,35 +9,19 @@ import {
   webhookHealthReported,
   type HealthReport,
 } from '#kafka/contracts/health.contracts.js';
-import {
-  countSubscriptions,
-  pauseSubscription,
-  resumeSubscription,
-  type SubscriptionStatus,
-} from '#kafka/contracts/subscriptions.contracts.js';
+import { countSubscriptions } from '#kafka/contracts/subscriptions.contracts.js';
 import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import { HandlesEvent, HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
-import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 import { BreakSubscriptions } from '../use-cases/break-subscriptions.js';
-import { ChangeStatus } from '../use-cases/change-status.js';
 import { DisableSubscription } from '../use-cases/disable-subscription.js';
 
-/** The reply to commands. */
-interface SubscriptionReply {
-  readonly id: string;
-  readonly status: SubscriptionStatus;
-}
-
-/** Kafka messages that the module handles. */
+/** The events and requests that other modules send to this one. */
 @Controller()
 export class SubscriptionsHandlers {
   constructor(
     private readonly breakSubscriptions: BreakSubscriptions,
-    private readonly changeStatus: ChangeStatus,
     private readonly disableSubscription: DisableSubscription,
     private readonly store: SubscriptionStore,
   ) {}
@@ -84,25 +68,5 @@ export class SubscriptionsHandlers {
     @Payload() request: { readonly topicUid: string },
   ): Promise<{ readonly count: number }> {
     return { count: await this.store.countByTopic(request.topicUid) };
-  }
-
-  @HandlesRequest(pauseSubscription)
-  @RequireScope('manage')
-  async pause(
-    @CurrentPrincipal() principal: Principal,
-    @Payload() command: { readonly id: string },
-  ): Promise<SubscriptionReply> {
-    const { id, status } = await this.changeStatus.pause(principal, command.id);
-    return { id, status };
-  }
-
-  @HandlesRequest(resumeSubscription)
-  @RequireScope('manage')
-  async resume(
-    @CurrentPrincipal() principal: Principal,
-    @Payload() command: { readonly id: string },
-  ): Promise<SubscriptionReply> {
-    const { id, status } = await this.changeStatus.resume(principal, command.id);
-    return { id, status };
   }
 }

@@ -1,6 +1,7 @@
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+import { MAX_URL_BYTES } from '#kafka/contracts/batch-settings.js';
 import {
   DirectoriesDisabled,
   FilesSchemeUnsupported,
@@ -8,8 +9,6 @@ import {
   PathOutsideRoot,
 } from './files.errors.js';
 
-/** An S3 key has at most 1024 bytes. The rest is for the names that Millrace adds. */
-export const MAX_URL_BYTES = 512;
 const MAX_FOLDER_BYTES = 255;
 const BUCKET = /^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$/;
 /** Control characters, and halves of characters, which UTF-8 cannot encode. */

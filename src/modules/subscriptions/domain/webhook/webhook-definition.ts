@@ -1,5 +1,5 @@
-import * as s from '#common/json/schema.js';
-import { openWebhookFields, webhookLimits } from '#kafka/contracts/webhook-settings.js';
+import type * as s from '#common/json/schema.js';
+import { webhookLimits, type webhookDefinitionSchema } from '#kafka/contracts/webhook-settings.js';
 import type { InputOf } from '#shared/file-settings/domain/s3-definition.js';
 import { mergePatch } from '../merge-patch.js';
 import { SettingsMissing } from '../subscription.errors.js';
@@ -9,13 +9,6 @@ import { requireWebhookUrl } from './webhook-url.js';
 import { WebhookScheduleInvalid } from './webhook.errors.js';
 
 /** The complete delivery settings of a webhook, without its secret. */
-export const webhookDefinitionSchema = s.named('WebhookView', {
-  ...openWebhookFields,
-  headers: s.record(
-    s.string(),
-    'Extra request headers by lower-case name. Each value is `[hidden]`.',
-  ),
-});
 export type WebhookDefinition = s.Infer<typeof webhookDefinitionSchema>;
 
 /** A webhook in a request, of which only the format is checked; null and undefined: the default. */

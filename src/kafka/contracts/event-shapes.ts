@@ -1,5 +1,6 @@
+/** Schemas that routes and commands about events share. These are no contracts. */
 import * as s from '#common/json/schema.js';
-import { positionFields } from '#kafka/contracts/delivery-shapes.js';
+import { positionFields } from './delivery-shapes.js';
 
 /** An event with its position, as streams, queues and jobs return it. */
 export const envelopeFields = {
@@ -13,3 +14,10 @@ export const envelopeFields = {
 export const filterSchema = s.nullable(
   s.anyObject('A CloudEvents filter expression. Default: all events.'),
 );
+
+/** The start of a subscription. No form allows other fields, so only one matches. */
+export const startSchema = s.oneOf([
+  s.choice(['earliest', 'latest']),
+  s.closed({ time: s.time() }),
+  s.closed({ offsets: s.record(s.integer()) }),
+]);

@@ -1,4 +1,4 @@
-/** Values that the examples of several routes share. Import them as `* as sample`. */
+/** Values that the examples of routes, commands and domain events share. Import them as `* as sample`. */
 export const at = '2026-03-02T09:30:00.000Z';
 export const later = '2026-03-02T09:30:30.000Z';
 export const uid = '019cade1-6a40-7c3e-9d52-6f1b0a8e4c77';
@@ -15,6 +15,7 @@ export const event = {
 };
 export const position = { messageId, topic: 'orders', partition: 0, offset: 41 };
 export const envelope = { ...position, event };
+export const receipt = 'AZyt…';
 export const cursor = 'AQGc…';
 
 /** An event in both formats of a stream. */
@@ -24,7 +25,7 @@ export const streamed = (item: object) => ({
 });
 
 /** The last page of a list. */
-export const page = (item: object) => ({ data: [item], nextCursor: null });
+export const page = <Item>(item: Item) => ({ data: [item], nextCursor: null });
 
 /** An operation that has started. */
 export const operation = (type: string, kind = 'webhook') => ({
@@ -41,3 +42,24 @@ export const operation = (type: string, kind = 'webhook') => ({
 
 /** The part of a dry run's response that carries it out. */
 export const confirmable = { confirmation: 'v1.…', expiresAt: later };
+
+/** A file that a batch subscription has written. */
+export const file = {
+  url: 's3://lake/orders/….parquet',
+  partition: 0,
+  fromOffset: 0,
+  toOffset: 42,
+  events: 42,
+  sizeBytes: 1830,
+  writtenAt: at,
+};
+
+/** The health of a subscription about which there is nothing to report. */
+export const healthy = {
+  state: 'healthy',
+  reason: null,
+  message: null,
+  since: at,
+  losesAt: null,
+  lastGap: null,
+} as const;

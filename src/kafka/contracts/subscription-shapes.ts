@@ -1,0 +1,172 @@
+/** Subscriptions as REST and commands take and show them. These are no contracts. */
+import * as s from '#common/json/schema.js';
+import { batchFields, batchViewSchema, filesInputFields, s3InputFields } from './batch-settings.js';
+import { filterSchema, startSchema } from './event-shapes.js';
+import { healthSchema, healthStates } from './health.contracts.js';
+import { queueSettingsSchema } from './queue-settings.js';
+import * as sample from './samples.js';
+import { subscriptionKinds, subscriptionStatuses } from './subscriptions.contracts.js';
+import {
+  webhookBatchSchema,
+  webhookDefinitionSchema,
+  webhookFields,
+  webhookInputFields,
+  webhookRetrySchema,
+} from './webhook-settings.js';
+
+/** The maximum length of the name of a topic or a tenant. */
+export const MAX_NAME = 249;
+
+/** Limits on the number of headers and the length of their names. */
+export const recordHeaderLimits = { names: 32, nameLength: 128 } as const;
+
+/** The optional fields of a subscription that do not depend on its kind. */
+export const optionFields = {
+  name: s.optional(
+    s.nullable(s.string('For people. Several subscriptions can have the same name.')),
+  ),
+  filter: s.optional(s.nullable(filterSchema, { example: { prefix: { type: 'order.' } } })),
+  recordHeaders: s.optional(
+    s.nullable(s.array(s.string()), {
+      maxItems: recordHeaderLimits.names,
+      description:
+        'Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream, a queue or a file.',
+      example: ['x-request-id'],
+    }),
+  ),
+  tenant: s.optional(s.nullable(s.string('Immutable.'))),
+  start: s.optional(
+    s.annotated(startSchema, {
+      default: 'latest',
+      description: 'Where the subscription starts. Converted to offsets at creation. Immutable.',
+    }),
+  ),
+};
+
+const group = <Of extends s.Fields>(fields: Of, description?: string) =>
+  s.optional(s.nullable(s.closed(fields), description));
+
+const kindFields = {
+  queue: group(s.settings(queueSettingsSchema.properties), 'For kind `queue`.'),
+  webhook: group(
+    {
+      url: s.optional(s.string({ format: 'uri', description: 'Required, except in a patch.' })),
+      ...s.settings(webhookFields),
+      retry: group(s.settings(webhookRetrySchema.properties)),
+      batch: group(s.settings(webhookBatchSchema.properties), 'Null: one by one.'),
+      headers: s.optional(webhookInputFields.headers),
+      secret: s.optional(webhookInputFields.secret),
+    },
+    'For kind `webhook`.',
+  ),
+  batch: group(
+    {
+      ...s.settings(batchFields),
+      files: group(
+        { ...s.settings(filesInputFields), s3: group(s.settings(s3InputFields)) },
+        'Required, except in a patch.',
+      ),
+    },
+    'For kind `batch`.',
+  ),
+};
+
+/** The complete definition of a subscription. */
+export const definitionSchema = s.closed({
+  id: s.optional(s.string("Default at creation: generated. A tenant's key cannot choose it.")),
+  topic: s.string({ maxLength: MAX_NAME }),
+  kind: s.choice(subscriptionKinds),
+  ...optionFields,
+  ...kindFields,
+});
+
+/** A JSON Merge Patch of a subscription. */
+export const patchSchema = s.closed({
+  id: s.optional(s.string('Immutable.')),
+  topic: s.optional(s.string('Immutable.')),
+  kind: s.optional(s.choice(subscriptionKinds, 'Immutable.')),
+  ...optionFields,
+  ...kindFields,
+});
+
+/** The descriptions of the texts that a list can be limited to. */
+export const searchTexts = {
+  topic: 'Only subscriptions of this topic.',
+  q: 'Only those whose id, name, topic, tenant or URL contains this text, in any case.',
+  name: 'Only those with this name.',
+  tenant: 'Only those of this tenant.',
+};
+
+/** The other conditions of a list. */
+export const searchChoices = {
+  kind: s.optional(s.choice(subscriptionKinds, 'Only those of this kind.')),
+  status: s.optional(s.choice(subscriptionStatuses, 'Only those with this status.')),
+  health: s.optional(s.choice(healthStates, 'Only those whose health has this state.')),
+};
+
+/** A subscription in a response. */
+export const subscriptionSchema = s.named('SubscriptionView', {
+  uid: s.string(),
+  id: s.string(),
+  name: s.nullable(s.string()),
+  topic: s.string(),
+  kind: s.choice(subscriptionKinds),
+  filter: s.nullable(s.anyObject()),
+  tenant: s.nullable(s.string()),
+  start: s.annotated<unknown>(startSchema, 'As requested.'),
+  startOffsets: s.record(s.integer(), 'The start as offsets by partition.'),
+  recordHeaders: s.array(s.string(), 'Kafka headers that events are delivered with.'),
+  queue: s.nullable(queueSettingsSchema, 'Only for kind `queue`.'),
+  webhook: s.nullable(webhookDefinitionSchema, 'Only for kind `webhook`.'),
+  batch: s.nullable(batchViewSchema, 'Only for kind `batch`.'),
+  status: s.choice(subscriptionStatuses),
+  reason: s.nullable(s.string()),
+  since: s.time(),
+  createdAt: s.time(),
+  health: healthSchema,
+});
+export type SubscriptionView = s.Infer<typeof subscriptionSchema>;
+
+const filter = { exact: { type: 'order.created' } };
+
+const webhook = {
+  url: 'https://mail.example/hooks/orders',
+  ordering: 'key',
+  timeoutSeconds: 10,
+  retry: { scheduleSeconds: [5, 60, 3600], jitter: 0.1 },
+} as const;
+
+/** For the examples of routes and commands. */
+export const definitionExample = {
+  topic: 'orders',
+  kind: 'webhook',
+  filter,
+  start: 'earliest',
+  webhook,
+} as const;
+
+/** For the examples of routes and commands. */
+export const subscriptionExample: SubscriptionView = {
+  uid: sample.uid,
+  id: 'mail',
+  name: null,
+  ...definitionExample,
+  tenant: null,
+  startOffsets: { 0: 0 },
+  recordHeaders: [],
+  queue: null,
+  webhook: {
+    ...webhook,
+    maxInFlight: null,
+    maxPerSecond: null,
+    payload: 'standard',
+    batch: null,
+    headers: {},
+  },
+  batch: null,
+  status: 'active',
+  reason: null,
+  since: sample.at,
+  createdAt: sample.at,
+  health: sample.healthy,
+};

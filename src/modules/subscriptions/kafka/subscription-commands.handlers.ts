@@ -1,0 +1,144 @@
+import { Controller } from '@nestjs/common';
+import { Payload } from '@nestjs/microservices';
+
+import { DEFAULT_PAGE_LIMIT, fitPage, mapPage, type Page } from '#common/collections/paging.js';
+import { EntityIdPipe } from '#common/http/entity-id.js';
+import { validationPipe } from '#common/http/validation-pipe.js';
+import { MAX_REPLY_BYTES, type RequestOf } from '#kafka/contracts/contract.js';
+import {
+  createSubscription,
+  deleteSubscription,
+  enableSubscription,
+  getSubscription,
+  listSubscriptions,
+  pauseSubscription,
+  putSubscription,
+  resumeSubscription,
+  updateSubscription,
+} from '#kafka/contracts/subscription-commands.contracts.js';
+import type { SubscriptionView } from '#kafka/contracts/subscription-shapes.js';
+import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { SubscriptionViews } from '../http/subscription-views.js';
+import {
+  CreateSubscriptionBody,
+  inputOf,
+  PatchSubscriptionBody,
+  PutSubscriptionBody,
+  requireSameId,
+} from '../http/subscription.dto.js';
+import { ChangeStatus } from '../use-cases/change-status.js';
+import { CreateSubscription } from '../use-cases/create-subscription.js';
+import { DeleteSubscription } from '../use-cases/delete-subscription.js';
+import { GetSubscription } from '../use-cases/get-subscription.js';
+import { ListSubscriptions } from '../use-cases/list-subscriptions.js';
+import { PatchSubscription } from '../use-cases/patch-subscription.js';
+import { PutSubscription } from '../use-cases/put-subscription.js';
+
+/** Commands about subscriptions over Kafka. REST's bodies check them, and its views answer. */
+@Controller()
+export class SubscriptionCommandsHandlers {
+  constructor(
+    private readonly creating: CreateSubscription,
+    private readonly putting: PutSubscription,
+    private readonly patching: PatchSubscription,
+    private readonly getting: GetSubscription,
+    private readonly listing: ListSubscriptions,
+    private readonly deleting: DeleteSubscription,
+    private readonly changeStatus: ChangeStatus,
+    private readonly views: SubscriptionViews,
+  ) {}
+
+  @HandlesRequest(createSubscription)
+  @RequireScope('manage')
+  async create(
+    @CurrentPrincipal() principal: Principal,
+    @Payload('subscription', validationPipe()) body: CreateSubscriptionBody,
+    @Payload() { dryRun = false }: RequestOf<typeof createSubscription>,
+  ): Promise<SubscriptionView> {
+    return this.views.show(await this.creating.execute(principal, body.id, inputOf(body), dryRun));
+  }
+
+  @HandlesRequest(putSubscription)
+  @RequireScope('manage')
+  async put(
+    @CurrentPrincipal() principal: Principal,
+    @Payload('id', new EntityIdPipe()) id: string,
+    @Payload('subscription', validationPipe()) body: PutSubscriptionBody,
+    @Payload() { dryRun = false, ifMatch }: RequestOf<typeof putSubscription>,
+  ): Promise<SubscriptionView> {
+    requireSameId(body.id, id);
+    const result = await this.putting.execute(principal, id, inputOf(body), { ifMatch, dryRun });
+    return this.views.show(result.subscription);
+  }
+
+  @HandlesRequest(updateSubscription)
+  @RequireScope('manage')
+  async update(
+    @CurrentPrincipal() principal: Principal,
+    @Payload('patch', validationPipe()) body: PatchSubscriptionBody,
+    @Payload() { id, dryRun = false, ifMatch }: RequestOf<typeof updateSubscription>,
+  ): Promise<SubscriptionView> {
+    requireSameId(body.id, id);
+    return this.views.show(await this.patching.execute(principal, id, body, { ifMatch, dryRun }));
+  }
+
+  @HandlesRequest(getSubscription)
+  @RequireScope('manage')
+  async get(
+    @CurrentPrincipal() principal: Principal,
+    @Payload('id') id: string,
+  ): Promise<SubscriptionView> {
+    return this.views.show(await this.getting.execute(principal, id));
+  }
+
+  @HandlesRequest(listSubscriptions)
+  @RequireScope('manage')
+  async list(
+    @CurrentPrincipal() principal: Principal,
+    @Payload() query: RequestOf<typeof listSubscriptions>,
+  ): Promise<Page<SubscriptionView>> {
+    const page = await this.listing.execute(principal, { limit: DEFAULT_PAGE_LIMIT, ...query });
+    const shown = mapPage(page, (subscription) => this.views.show(subscription));
+    return fitPage(shown, MAX_REPLY_BYTES, ({ id }) => [id]);
+  }
+
+  @HandlesRequest(pauseSubscription)
+  @RequireScope('manage')
+  async pause(
+    @CurrentPrincipal() principal: Principal,
+    @Payload('id') id: string,
+  ): Promise<SubscriptionView> {
+    return this.views.show(await this.changeStatus.pause(principal, id));
+  }
+
+  @HandlesRequest(resumeSubscription)
+  @RequireScope('manage')
+  async resume(
+    @CurrentPrincipal() principal: Principal,
+    @Payload('id') id: string,
+  ): Promise<SubscriptionView> {
+    return this.views.show(await this.changeStatus.resume(principal, id));
+  }
+
+  @HandlesRequest(enableSubscription)
+  @RequireScope('manage')
+  async enable(
+    @CurrentPrincipal() principal: Principal,
+    @Payload('id') id: string,
+  ): Promise<SubscriptionView> {
+    return this.views.show(await this.changeStatus.enable(principal, id));
+  }
+
+  @HandlesRequest(deleteSubscription)
+  @RequireScope('manage')
+  async delete(
+    @CurrentPrincipal() principal: Principal,
+    @Payload() { id, ifMatch }: RequestOf<typeof deleteSubscription>,
+  ): Promise<object> {
+    await this.deleting.execute(principal, id, ifMatch);
+    return {};
+  }
+}
