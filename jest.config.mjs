@@ -1,6 +1,9 @@
 /** Jest projects, one per kind of test, and the commands that run them. See CONTRIBUTING.md. */
 import { aliases, swcOptions } from './test/support/jest/sources.mjs';
 
+// Every Millrace that a test starts inherits this, and so ignores a developer's `.env`.
+process.env.MILLRACE_IGNORE_ENV_FILE = 'true';
+
 const shared = {
   testEnvironment: '<rootDir>/test/support/jest/environment.mjs',
   runtime: '<rootDir>/test/support/jest/runtime.cjs',

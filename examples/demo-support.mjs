@@ -1,10 +1,13 @@
 /** The environment, the progress and the failures of both demos. */
 const PROGRESS_EVERY_MS = 5_000;
 
-/** A demo must not touch an installation that the user's variables name. */
-export const inherited = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => !/^(MILLRACE_|KAFKA_|DATABASE_URL$)/.test(name)),
-);
+/** A demo must not touch an installation that the user's variables or `.env` name. */
+export const inherited = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^(MILLRACE_|KAFKA_|DATABASE_URL$)/.test(name)),
+  ),
+  MILLRACE_IGNORE_ENV_FILE: 'true',
+};
 
 /** Awaits `work`, and meanwhile prints the line that `describe` returns every 5 s. */
 export async function withProgress(describe, work) {

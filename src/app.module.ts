@@ -1,7 +1,7 @@
 import { Module, type DynamicModule, type Type } from '@nestjs/common';
 import { CommonModule } from '#common/common.module.js';
 import { ConfigurationModule } from '#common/config/configuration.module.js';
-import type { Settings } from '#common/config/settings.js';
+import type { AppSettings } from '#common/config/settings.js';
 import { LogModule } from '#kafka/client/log.module.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { StateTablesModule } from '#kafka/transport/state/state-tables.module.js';
@@ -28,7 +28,7 @@ const domainModules: Readonly<Record<ModuleName, () => Promise<Type>>> = {
 /** The root module: the libraries that every process needs, and the selected domain modules. */
 @Module({})
 export class AppModule {
-  static async compose(settings: Settings): Promise<DynamicModule> {
+  static async compose(settings: AppSettings): Promise<DynamicModule> {
     const loaders = Object.entries(domainModules).filter(([name]) =>
       settings.modules.includes(name),
     );

@@ -1,5 +1,6 @@
 import 'reflect-metadata';
 import type { Logger } from '@nestjs/common';
+import type { EnvFile } from '#common/config/env-file.js';
 import type { RequestedSettings } from '#common/config/settings.js';
 import { greeting } from '#platform/greeting.js';
 import { startPlatform, type Platform } from '#platform/platform.js';
@@ -8,7 +9,11 @@ import { runProgram } from '#platform/run-program.js';
 /** What to stop at shutdown. The platform may still be starting. */
 const running: { application?: () => Promise<void>; platform?: Promise<Platform> } = {};
 
-async function start(requested: RequestedSettings, logger: Logger): Promise<void> {
+async function start(
+  requested: RequestedSettings,
+  logger: Logger,
+  envFile?: EnvFile,
+): Promise<void> {
   // The application's code loads while Postgres and the broker start.
   const spawned = new Promise<void>((resolve) => {
     running.platform = startPlatform(requested, logger, resolve);
@@ -17,13 +22,22 @@ async function start(requested: RequestedSettings, logger: Logger): Promise<void
     running.platform!,
     spawned.then(() => import('#platform/application.js')),
   ]);
-  const app = await startApp(platform.settings);
+  const app = await startApp({
+    modules: requested.modules,
+    env: process.env,
+    ...platform.overrides,
+  });
   running.application = () => stopApp(app);
-  announce(requested, platform, urlOf(app));
+  announce(requested, platform, urlOf(app), envFile);
 }
 
 /** Sends the URL to the parent process if there is one, or else prints the greeting. */
-function announce(requested: RequestedSettings, platform: Platform, url: string): void {
+function announce(
+  requested: RequestedSettings,
+  platform: Platform,
+  url: string,
+  envFile?: EnvFile,
+): void {
   if (process.send !== undefined) {
     process.send({ url });
     return;
@@ -31,8 +45,9 @@ function announce(requested: RequestedSettings, platform: Platform, url: string)
   const text = greeting({
     url,
     requested,
+    envFile,
     brokers: platform.settings.kafka.brokers,
-    newAdminKey: platform.adminKeyCreated ? platform.settings.adminKey : undefined,
+    newAdminKey: platform.adminKeyCreated ? platform.settings.keys.adminKey : undefined,
     startedInMs: process.uptime() * 1_000,
   });
   process.stdout.write(text);

@@ -95,6 +95,7 @@ const brokerPort = await freePort();
 const brokers = process.env.KAFKA_BROKERS ?? `127.0.0.1:${brokerPort}`;
 const topic = `bench-${Date.now()}`;
 const millrace = await start(programPath('main'), [], {
+  MILLRACE_IGNORE_ENV_FILE: 'true',
   MILLRACE_DATA_DIR: dataDir,
   MILLRACE_HTTP_PORT: '0',
   MILLRACE_KAFKA_PORT: String(brokerPort),

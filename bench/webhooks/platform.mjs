@@ -49,6 +49,7 @@ export class Platform {
     platform.environment = {
       ...process.env,
       ...Object.fromEntries(without.map((name) => [name, ''])),
+      MILLRACE_IGNORE_ENV_FILE: 'true',
       MILLRACE_DATA_DIR: platform.dataDir,
       MILLRACE_FILES_DIR: join(platform.dataDir, 'files'),
       MILLRACE_HTTP_PORT: String(await freePort()),

@@ -1,10 +1,13 @@
+import type { ConfigType } from '@nestjs/config';
 import { NestFactory } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { FastifyInstance } from 'fastify';
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 
-import type { Settings } from '#common/config/settings.js';
+import { httpConfig } from '#common/config/http.config.js';
+import { logConfig } from '#common/config/log.config.js';
+import type { AppSettings } from '#common/config/settings.js';
 import { configureHttp } from '#common/http/configure-http.js';
 import { httpAdapter } from '#common/http/http-adapter.js';
 import { connectTransports, startTransports } from '#kafka/transport/connect-transports.js';
@@ -37,19 +40,23 @@ const closeSilent = new WeakMap<NestFastifyApplication, () => void>();
  * Creates the application with the selected modules and migrates their databases. It does not
  * listen yet, neither on HTTP nor on Kafka.
  */
-export async function createApp(settings: Settings): Promise<NestFastifyApplication> {
+export async function createApp(settings: AppSettings): Promise<NestFastifyApplication> {
+  // Nest needs its adapter and its logger before it can inject anything.
+  const { allowOrigins } = httpConfig(settings.env ?? {}, settings.http);
+  const { level } = logConfig(settings.env ?? {}, settings.log);
   const app = await NestFactory.create<NestFastifyApplication>(
     await AppModule.compose(settings),
-    httpAdapter({}, settings.http.allowOrigins),
-    { logger: new ApplicationLogger(settings.logLevel), abortOnError: false },
+    httpAdapter({}, allowOrigins),
+    { logger: new ApplicationLogger(level), abortOnError: false },
   );
-  configureHttp(app, settings.logLevel === 'debug' || settings.logLevel === 'trace');
+  configureHttp(app, level === 'debug' || level === 'trace');
   connectTransports(app);
   closeSilent.set(app, watchSilentConnections(fastifyOf(app).server));
   return app;
 }
 
-async function listen(app: NestFastifyApplication, { http }: Settings): Promise<void> {
+async function listen(app: NestFastifyApplication): Promise<void> {
+  const http = app.get<ConfigType<typeof httpConfig>>(httpConfig.KEY);
   try {
     await app.listen(http.port, http.host);
   } catch (error) {
@@ -58,12 +65,12 @@ async function listen(app: NestFastifyApplication, { http }: Settings): Promise<
 }
 
 /** Creates and starts the application. Resolves when it is ready for requests. */
-export async function startApp(settings: Settings): Promise<NestFastifyApplication> {
+export async function startApp(settings: AppSettings): Promise<NestFastifyApplication> {
   const app = await createApp(settings);
   try {
     await app.init();
     await startTransports(app);
-    await listen(app, settings);
+    await listen(app);
     return app;
   } catch (error) {
     await stopApp(app);

@@ -5,9 +5,10 @@ import {
   type OnApplicationBootstrap,
   type OnModuleDestroy,
 } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
 import { PeriodicTask } from '#common/async/periodic-task.js';
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { storageConfig } from '#common/config/storage.config.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { diskSpaceOf, diskStateOf, inMegabytes } from '#common/health/disk-space.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
@@ -30,14 +31,14 @@ export class DiskWatch implements OnApplicationBootstrap, OnModuleDestroy {
   private logged = { state: 'fine', at: 0 };
 
   constructor(
-    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(storageConfig.KEY) private readonly storage: ConfigType<typeof storageConfig>,
     private readonly health: HealthRegistry,
     private readonly metrics: MetricsRegistry,
   ) {}
 
   async onApplicationBootstrap(): Promise<void> {
-    const { diskReserveBytes } = this.settings;
-    if (diskReserveBytes === undefined) return;
+    const { reserveBytes } = this.storage;
+    if (reserveBytes === undefined) return;
     await this.measure();
     this.task.start();
     this.health.register('disk', async () => ({ ok: true, detail: this.detail }));
@@ -51,7 +52,7 @@ export class DiskWatch implements OnApplicationBootstrap, OnModuleDestroy {
       this.metrics,
       'millrace_disk_reserve_bytes',
       'Free space at which the embedded broker refuses events.',
-      () => diskReserveBytes,
+      () => reserveBytes,
     );
   }
 
@@ -60,12 +61,12 @@ export class DiskWatch implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   private async measure(): Promise<void> {
-    const { dataDir, diskReserveBytes = 0 } = this.settings;
+    const { dataDir, reserveBytes = 0 } = this.storage;
     try {
       const space = await diskSpaceOf(dataDir);
       this.freeBytes = space.freeBytes;
-      const state = diskStateOf(space, diskReserveBytes);
-      const left = `${inMegabytes(space.freeBytes)} are free. The embedded broker takes no events at ${inMegabytes(diskReserveBytes)}.`;
+      const state = diskStateOf(space, reserveBytes);
+      const left = `${inMegabytes(space.freeBytes)} are free. The embedded broker takes no events at ${inMegabytes(reserveBytes)}.`;
       this.report(
         state,
         `The disk is ${state === 'full' ? 'full' : 'nearly full'}: ${left} ${ADVICE}`,

@@ -1,9 +1,11 @@
+import { describeEnvFile, type EnvFile } from '#common/config/env-file.js';
 import type { RequestedSettings } from '#common/config/settings.js';
 
 /** The content of the greeting. */
 export interface GreetingInfo {
   readonly url: string;
   readonly requested: RequestedSettings;
+  readonly envFile?: EnvFile;
   readonly brokers: readonly string[];
   /** Set only at the start that created the key. */
   readonly newAdminKey?: string;
@@ -13,13 +15,20 @@ export interface GreetingInfo {
 /** Quotes a text for a POSIX shell. */
 const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
-const keyFile = ({ dataDir }: RequestedSettings): string => `${dataDir}/admin.key`;
+const keyFile = ({ storage }: RequestedSettings): string => `${storage.dataDir}/admin.key`;
 
 /** A shell expression that reads the key without showing it. */
 function keyExpression(requested: RequestedSettings): string {
-  return requested.adminKey === undefined
+  return requested.keys.adminKey === undefined
     ? `$(cat ${quoted(keyFile(requested))})`
     : '$MILLRACE_ADMIN_KEY';
+}
+
+/** The shell does not know a key that is in `.env`. This line gives it the key, and shows none. */
+function keyLines(envFile?: EnvFile): readonly string[] {
+  if (!envFile?.names.includes('MILLRACE_ADMIN_KEY')) return [];
+  const find = `grep -o '^[^#]*MILLRACE_ADMIN_KEY[^#]*' ${quoted(envFile.path)}`;
+  return [`MILLRACE_ADMIN_KEY=$(${find} | grep -o 'mr_[A-Za-z0-9_-]*' | tail -n 1)`];
 }
 
 function curlLines(url: string, requested: RequestedSettings): readonly string[] {
@@ -37,26 +46,29 @@ function adminKeyLine({ requested, newAdminKey }: GreetingInfo): string {
   if (newAdminKey !== undefined) {
     return `${newAdminKey}  (not shown again; stored in ${keyFile(requested)})`;
   }
-  return requested.adminKey === undefined ? `in ${keyFile(requested)}` : 'in MILLRACE_ADMIN_KEY';
+  return requested.keys.adminKey === undefined
+    ? `in ${keyFile(requested)}`
+    : 'in MILLRACE_ADMIN_KEY';
 }
 
 /** The text that a start prints: URL, admin key, and lines to paste into a shell. */
 export function greeting(info: GreetingInfo): string {
-  const { url, requested, brokers, startedInMs } = info;
+  const { url, requested, envFile, brokers, startedInMs } = info;
   const embedded = (own: unknown): string => (own === undefined ? ' (embedded)' : '');
   const lines = [
     `Millrace listens on ${url}  (ready in ${(startedInMs / 1_000).toFixed(1)} s)`,
     '',
     ...(requested.modules.includes('activity') ? [`  Console    ${url}/console`] : []),
+    ...(envFile === undefined ? [] : [`  Settings   ${describeEnvFile(envFile)}`]),
     `  Modules    ${requested.modules.join(', ')}`,
     `  Kafka      ${brokers.join(', ')}${embedded(requested.kafka.brokers)}`,
-    `  Postgres   ${requested.databaseUrl === undefined ? 'embedded' : 'DATABASE_URL'}`,
-    `  Data       ${requested.dataDir}`,
+    `  Postgres   ${requested.database.url === undefined ? 'embedded' : 'DATABASE_URL'}`,
+    `  Data       ${requested.storage.dataDir}`,
     `  Admin key  ${adminKeyLine(info)}`,
     '',
     'Try it: create a topic, publish an event, read the stream (Ctrl-C ends it):',
     '',
-    ...curlLines(url, requested).map((line) => `  ${line}\n`),
+    ...[...keyLines(envFile), ...curlLines(url, requested)].map((line) => `  ${line}\n`),
   ];
   return `\n${lines.join('\n')}\n`;
 }

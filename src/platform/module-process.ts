@@ -25,12 +25,14 @@ const program = fileURLToPath(new URL('../main.js', import.meta.url));
 function environmentOf(settings: Settings, module: string, port: number): NodeJS.ProcessEnv {
   return {
     ...process.env,
-    DATABASE_URL: settings.databaseUrl,
+    // It inherits the file's variables. A restart must not read a file that has changed since.
+    MILLRACE_IGNORE_ENV_FILE: 'true',
+    DATABASE_URL: settings.database.url,
     KAFKA_BROKERS: settings.kafka.brokers.join(','),
-    MILLRACE_ADMIN_KEY: settings.adminKey,
-    MILLRACE_ENCRYPTION_KEY: settings.encryptionKey.toString('hex'),
-    MILLRACE_DATA_DIR: settings.dataDir,
-    MILLRACE_DISK_RESERVE_BYTES: settings.diskReserveBytes?.toString(),
+    MILLRACE_ADMIN_KEY: settings.keys.adminKey,
+    MILLRACE_ENCRYPTION_KEY: settings.keys.encryptionKey.toString('hex'),
+    MILLRACE_DATA_DIR: settings.storage.dataDir,
+    MILLRACE_DISK_RESERVE_BYTES: settings.storage.reserveBytes?.toString(),
     MILLRACE_HTTP_PORT: String(port),
     MILLRACE_MODULES: module,
   };

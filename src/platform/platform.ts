@@ -1,5 +1,5 @@
 import { loadInstallationKeys, removeEncryptionKey } from '#common/config/key-files.js';
-import type { RequestedSettings, Settings } from '#common/config/settings.js';
+import type { Overrides, RequestedSettings, Settings } from '#common/config/settings.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { makeDurableDirectory } from '#common/files/durable-directory.js';
@@ -15,6 +15,8 @@ import type { PlatformLog } from './supervised-process.js';
 /** The complete settings of the application, and the embedded servers behind them. */
 export interface Platform {
   readonly settings: Settings;
+  /** The part of the settings that the platform has provided, for the application's namespaces. */
+  readonly overrides: Overrides;
   /** True at the start that created the admin key. Only this start shows it. */
   readonly adminKeyCreated: boolean;
   /** Stops the embedded servers. Call it after the application has drained. */
@@ -42,21 +44,21 @@ const outcomeOf = <T>(outcome: PromiseSettledResult<T>): T => {
 };
 
 async function databaseOf(
-  { dataDir, databaseUrl }: RequestedSettings,
+  { storage, database }: RequestedSettings,
   started: Started,
   log: PlatformLog,
   onSpawned: () => void,
 ): Promise<string> {
-  if (databaseUrl !== undefined) {
+  if (database.url !== undefined) {
     onSpawned();
-    return databaseUrl;
+    return database.url;
   }
-  started.postgres = await startEmbeddedPostgres(dataDir, log, onSpawned);
+  started.postgres = await startEmbeddedPostgres(storage.dataDir, log, onSpawned);
   return started.postgres.url;
 }
 
 async function brokersOf(
-  { dataDir, kafka, diskReserveBytes = 0, notificationsTopic }: RequestedSettings,
+  { storage: { dataDir, reserveBytes = 0 }, kafka, notifications }: RequestedSettings,
   started: Started,
   log: PlatformLog,
   onSpawned: () => void,
@@ -66,12 +68,15 @@ async function brokersOf(
     return kafka.brokers;
   }
   // Modules need their own topics to deliver, and to delete what fills the disk.
-  const topicPrefixes = [kafka.prefix, notificationsTopic ?? []].flat();
-  const reserve = { bytes: diskReserveBytes, topicPrefixes };
+  const topicPrefixes = [kafka.prefix, notifications.topic];
+  const reserve = { bytes: reserveBytes, topicPrefixes };
   const options = { dataDir, port: kafka.embeddedPort, reserve, onSpawned };
   started.broker = await startEmbeddedBroker(options, log);
   return [started.broker.address];
 }
+
+const hasEmbeddedServer = ({ database, kafka }: RequestedSettings): boolean =>
+  database.url === undefined || kafka.brokers === undefined;
 
 /** Starts both servers at the same time and adds them to `started`. */
 async function startServers(
@@ -80,9 +85,9 @@ async function startServers(
   log: PlatformLog,
   onSpawned: () => void,
 ) {
-  const { dataDir, databaseUrl, kafka } = requested;
+  const { dataDir } = requested.storage;
   // Without embedded servers, the directory contains only keys, which processes may share.
-  if (databaseUrl === undefined || kafka.brokers === undefined) {
+  if (hasEmbeddedServer(requested)) {
     await requireDirectoryFormat(dataDir);
     started.lock = await lockDataDir(dataDir);
   }
@@ -90,15 +95,15 @@ async function startServers(
     databaseOf(requested, started, log, onSpawned),
     brokersOf(requested, started, log, onSpawned),
   ]);
-  return { databaseUrl: outcomeOf(database), brokers: outcomeOf(brokers) };
+  return { url: outcomeOf(database), brokers: outcomeOf(brokers) };
 }
 
 /** Chooses the disk's reserve, if an embedded server uses the disk. */
 async function withReserve(requested: RequestedSettings): Promise<RequestedSettings> {
-  const { dataDir, databaseUrl, kafka, diskReserveBytes } = requested;
-  const isEmbedded = databaseUrl === undefined || kafka.brokers === undefined;
-  if (!isEmbedded || diskReserveBytes !== undefined) return requested;
-  return { ...requested, diskReserveBytes: defaultReserveOf(await diskSpaceOf(dataDir)) };
+  const { dataDir, reserveBytes } = requested.storage;
+  if (!hasEmbeddedServer(requested) || reserveBytes !== undefined) return requested;
+  const storage = { dataDir, reserveBytes: defaultReserveOf(await diskSpaceOf(dataDir)) };
+  return { ...requested, storage };
 }
 
 /** Postgres needs this much for two files of its write-ahead log. */
@@ -130,29 +135,41 @@ export async function startPlatform(
     toSpawn -= 1;
     if (toSpawn === 0) onSpawned();
   };
+  const { dataDir } = requested.storage;
   const { embeddedPort: _, ...kafka } = requested.kafka;
   try {
-    await makeDurableDirectory(requested.dataDir, 0o700);
+    await makeDurableDirectory(dataDir, 0o700);
     const chosen = await withReserve(requested);
-    const { databaseUrl, brokers } = await startServers(chosen, started, log, countDown);
+    const { url, brokers } = await startServers(chosen, started, log, countDown);
     const { adminKeyCreated, encryptionKeyCreated, ...keys } = await loadInstallationKeys(
-      requested.dataDir,
-      requested,
+      dataDir,
+      requested.keys,
     );
-    const settings = { ...chosen, ...keys, databaseUrl, kafka: { ...kafka, brokers } };
+    const settings = {
+      ...chosen,
+      keys: { ...chosen.keys, ...keys },
+      database: { ...chosen.database, url },
+      kafka: { ...kafka, brokers },
+    };
     const poolSizes = await prepareDatabase(settings, log).catch(async (error: unknown) => {
       // The operator could take the new file for the original one.
       if (encryptionKeyCreated && error instanceof EncryptionKeyRefused)
-        await removeEncryptionKey(requested.dataDir);
+        await removeEncryptionKey(dataDir);
       throw error;
     });
     return {
-      settings: { ...settings, poolSizes },
+      settings,
+      overrides: {
+        keys,
+        database: { url, poolSizes },
+        kafka: { brokers },
+        storage: chosen.storage,
+      },
       adminKeyCreated,
       stop: () => stopAll(started),
     };
   } catch (error) {
     await stopAll(started);
-    throw await explained(requested.dataDir, error);
+    throw await explained(dataDir, error);
   }
 }

@@ -1,4 +1,5 @@
 import { Logger } from '@nestjs/common';
+import { describeEnvFile, loadEnvFile, type EnvFile } from '#common/config/env-file.js';
 import { loadSettings } from '#common/config/load-settings.js';
 import type { RequestedSettings } from '#common/config/settings.js';
 import { StartRefused } from '#common/config/start-refused.js';
@@ -10,27 +11,36 @@ import { drainOnSignals, endOnUncaughtErrors } from './shutdown-signals.js';
 /** A program that `runProgram` starts and stops. */
 export interface Program {
   /** Resolves when it is ready. */
-  start(requested: RequestedSettings, logger: Logger): Promise<void>;
+  start(requested: RequestedSettings, logger: Logger, envFile?: EnvFile): Promise<void>;
   /** Stops everything, even if `start` has not finished. */
   stop(): Promise<void>;
 }
 
-async function fail(error: unknown, program: Program, logger: Logger): Promise<never> {
-  if (error instanceof StartRefused) process.stderr.write(`millrace: ${error.message}\n`);
+async function fail(
+  error: unknown,
+  program: Program,
+  logger: Logger,
+  envFile?: EnvFile,
+): Promise<never> {
+  // The cause may be a line that the operator has forgotten, or has written for another program.
+  const source = envFile?.names.length ? ` (${describeEnvFile(envFile)}.)` : '';
+  if (error instanceof StartRefused) process.stderr.write(`millrace: ${error.message}${source}\n`);
   else logger.fatal(error instanceof Error ? error : String(error));
   await program.stop();
   process.exit(1);
 }
 
 /**
- * Runs a program: reads the settings, configures the log, checks a given database,
+ * Runs a program: reads `.env` and the settings, configures the log, checks a given database,
  * and drains on signals. If the program cannot start, prints the reason and exits with 1.
  */
 export async function runProgram(program: Program): Promise<void> {
   const logger = new Logger('Millrace');
+  let envFile: EnvFile | undefined;
   try {
+    envFile = await loadEnvFile();
     const { settings, warnings } = loadSettings(process.env, moduleNames);
-    Logger.overrideLogger(new ApplicationLogger(settings.logLevel));
+    Logger.overrideLogger(new ApplicationLogger(settings.log.level));
     endOnUncaughtErrors((error, origin) => logger.fatal(error, origin));
     drainOnSignals({
       drain: async (reason) => {
@@ -39,10 +49,12 @@ export async function runProgram(program: Program): Promise<void> {
       },
       onForced: (reason) => logger.error(`Ended without draining: ${reason}`),
     });
-    for (const warning of warnings) logger.warn(warning);
-    if (settings.databaseUrl !== undefined) await checkDatabase(settings.databaseUrl, logger);
-    await program.start(settings, logger);
+    // The greeting comes only after the wait for the servers that the file may name.
+    if (envFile !== undefined) logger.log(describeEnvFile(envFile));
+    for (const warning of [...(envFile?.warnings ?? []), ...warnings]) logger.warn(warning);
+    if (settings.database.url !== undefined) await checkDatabase(settings.database.url, logger);
+    await program.start(settings, logger, envFile);
   } catch (error) {
-    await fail(error, program, logger);
+    await fail(error, program, logger, envFile);
   }
 }

@@ -1,4 +1,5 @@
 import type { Logger } from '@nestjs/common';
+import { describeEnvFile, type EnvFile } from '#common/config/env-file.js';
 import type { RequestedSettings, Settings } from '#common/config/settings.js';
 import { startGateway, type Gateway } from './gateway/gateway.js';
 import { startModuleProcess, type ModuleProcess } from './module-process.js';
@@ -21,10 +22,10 @@ const running: {
 
 /** Ports go up by module. The gateway has the first port, so the first module gets the last. */
 function settingsOf(settings: Settings, index: number): Settings {
-  const { host, port } = settings.http;
+  const { port } = settings.http;
   return {
     ...settings,
-    http: { host, port: port === 0 ? 0 : port + (index || settings.modules.length) },
+    http: { ...settings.http, port: port === 0 ? 0 : port + (index || settings.modules.length) },
   };
 }
 
@@ -39,7 +40,11 @@ async function startModules(settings: Settings, logger: Logger): Promise<void> {
   if (failed !== undefined) throw failed.reason;
 }
 
-async function start(requested: RequestedSettings, logger: Logger): Promise<void> {
+async function start(
+  requested: RequestedSettings,
+  logger: Logger,
+  envFile?: EnvFile,
+): Promise<void> {
   running.platform = startPlatform(requested, logger);
   const { settings } = await running.platform;
   await startModules(settings, logger);
@@ -49,8 +54,11 @@ async function start(requested: RequestedSettings, logger: Logger): Promise<void
   const lines = modules.map(({ module, url }) => `  ${module.padEnd(14)} ${url}\n`);
   if (settings.modules.includes('activity'))
     lines.push(`\n  The console is at ${gateway}/console\n`);
+  if (envFile !== undefined) lines.push(`\n  ${describeEnvFile(envFile)}\n`);
   const key =
-    requested.adminKey === undefined ? `${requested.dataDir}/admin.key` : 'MILLRACE_ADMIN_KEY';
+    requested.keys.adminKey === undefined
+      ? `${requested.storage.dataDir}/admin.key`
+      : 'MILLRACE_ADMIN_KEY';
   process.stdout.write(
     `\nMillrace listens on ${gateway} and runs a process per module:\n\n${lines.join('')}\n  The admin key is in ${key}\n\n`,
   );

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { interpolate } from './support/packaging/compose-file.js';
+import { interpolate, variablesIn } from './support/packaging/compose-file.js';
 import { isIgnored } from './support/packaging/docker-ignore.js';
 import { parseDockerfile } from './support/packaging/dockerfile.js';
 import { packagingFaults, type Packaging } from './support/packaging/packaging-faults.js';
@@ -41,6 +41,16 @@ describe('the packaging', () => {
 
   it('fits the project, and its parts fit each other', () => {
     expect(packagingFaults(packaging, project)).toEqual([]);
+  });
+
+  it('gives the containers no address, port or directory from a .env for npm start', () => {
+    const compose = packaging['docker-compose.yml'];
+    const asked = variablesIn(compose);
+    expect(asked).toContain('MILLRACE_LOG_LEVEL');
+    expect(asked.filter((name) => /^KAFKA_|_(?:URL|HOST|PORT|DIR|MODULES)$/.test(name))).toEqual(
+      [],
+    );
+    expect(compose).not.toContain('env_file');
   });
 
   it.each(violations)('is turned red: in %s, %s', (path, fault, from, to) => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { isRunning } from '#platform/running-processes.js';
 import { eventually } from '../support/eventually.js';
 
-const START = join(import.meta.dirname, '../../scripts/start.mjs');
+const SCRIPTS = join(import.meta.dirname, '../../scripts');
 
 /** None of the machine's own settings, and any free port. */
 function environment(dataDir: string, more: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
@@ -14,6 +14,7 @@ function environment(dataDir: string, more: Readonly<Record<string, string>>): N
   );
   return {
     ...Object.fromEntries(own),
+    MILLRACE_IGNORE_ENV_FILE: 'true',
     MILLRACE_DATA_DIR: dataDir,
     MILLRACE_HTTP_PORT: '0',
     MILLRACE_KAFKA_PORT: '0',
@@ -47,9 +48,16 @@ export class MillraceProcess {
   }
 
   /** Starts without waiting. */
-  static spawn(dataDir: string, more: Readonly<Record<string, string>> = {}): MillraceProcess {
+  static spawn(
+    dataDir: string,
+    more: Readonly<Record<string, string>> = {},
+    script: 'start' | 'start-split' = 'start',
+  ): MillraceProcess {
     const env = environment(dataDir, more);
-    return new MillraceProcess(spawn(process.execPath, [START], { env }), dataDir);
+    return new MillraceProcess(
+      spawn(process.execPath, [join(SCRIPTS, `${script}.mjs`)], { env }),
+      dataDir,
+    );
   }
 
   /** Starts and waits for the greeting. Rejects with the output if the process ends instead. */

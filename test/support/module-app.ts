@@ -2,7 +2,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
 
-import type { Settings } from '#common/config/settings.js';
+import type { AppSettings } from '#common/config/settings.js';
 import { newUid } from '#common/entities/ids.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
@@ -41,15 +41,14 @@ export async function testBed(broker = process.env['MILLRACE_TEST_KAFKA']!): Pro
 export const settingsOf = (
   { database, prefix, broker, adminKey }: TestBed,
   modules: readonly ModuleName[],
-  more: Partial<Settings> = {},
-): Settings => ({
+  more: Partial<AppSettings> = {},
+): AppSettings => ({
   http: { host: '127.0.0.1', port: 0 },
   modules,
-  logLevel: (process.env['MILLRACE_TEST_LOG_LEVEL'] as 'info' | undefined) ?? 'fatal',
-  dataDir: tmpdir(),
-  adminKey,
-  encryptionKey: ENCRYPTION_KEY,
-  databaseUrl: database.url,
+  log: { level: (process.env['MILLRACE_TEST_LOG_LEVEL'] as 'info' | undefined) ?? 'fatal' },
+  storage: { dataDir: tmpdir() },
+  keys: { adminKey, encryptionKey: ENCRYPTION_KEY },
+  database: { url: database.url },
   kafka: { brokers: [broker], ssl: false, prefix },
   ...more,
 });
@@ -155,5 +154,5 @@ export class ModuleApp {
 export const startModules = (
   bed: TestBed,
   modules: readonly ModuleName[],
-  more?: Partial<Settings>,
+  more?: Partial<AppSettings>,
 ): Promise<NestFastifyApplication> => startApp(settingsOf(bed, modules, more));

@@ -1,30 +1,34 @@
 import { Module, type DynamicModule } from '@nestjs/common';
 import { ConfigModule, registerAs } from '@nestjs/config';
-import { SETTINGS, type Settings } from './settings.js';
+import { namespaces, type AppSettings, type Overrides } from './settings.js';
+import type { Environment } from './variables.js';
+
+type Factory = (env: Environment, overrides?: object) => object;
 
 /**
- * Provides the settings: `@Inject(SETTINGS) settings: Settings`, or
- * `ConfigService.get('millrace.http.port')`. `loadSettings` has read and checked them before Nest
- * starts, so Nest reads neither .env files nor the environment.
+ * Provides every namespace to all modules:
+ * `@Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>`. See docs/adr/0140.
  */
 @Module({})
 export class ConfigurationModule {
-  static forRoot(settings: Settings): DynamicModule {
-    const millrace = registerAs('millrace', () => settings);
+  /** Binds the namespaces to one application. It neither reads nor writes `process.env`. */
+  static forRoot({ env = {}, ...overrides }: Partial<AppSettings>): DynamicModule {
+    // The same name gives the same `KEY`.
+    const load = Object.entries<Factory>(namespaces).map(([name, factory]) =>
+      registerAs(name, () => factory(env, overrides[name as keyof Overrides])),
+    );
     return {
       module: ConfigurationModule,
-      global: true,
       imports: [
         ConfigModule.forRoot({
           isGlobal: true,
+          load,
+          // `loadEnvFile` has read it, because the platform needs it before Nest exists.
           ignoreEnvFile: true,
-          ignoreEnvVars: true,
+          validatePredefined: false,
           skipProcessEnv: true,
-          load: [millrace],
         }),
       ],
-      providers: [{ provide: SETTINGS, useExisting: millrace.KEY }],
-      exports: [SETTINGS],
     };
   }
 }

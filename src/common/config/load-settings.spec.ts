@@ -11,18 +11,17 @@ describe('settings', () => {
     expect(settings).toMatchObject({
       http: { host: '127.0.0.1', port: 8080, allowOrigins: [] },
       modules: moduleNames,
-      logLevel: 'info',
+      log: { level: 'info' },
       kafka: { ssl: false, prefix: 'millrace.', embeddedPort: 9092 },
       attempts: { enabled: true, retentionSeconds: 604_800, maxBytes: 2_000_000_000 },
-      webhookAllowCidrs: [],
-      filesDir: undefined,
-      filesAllowCidrs: [],
+      webhooks: { allowCidrs: [] },
+      files: { dir: undefined, allowCidrs: [] },
     });
-    expect(settings.dataDir).toBe(`${process.cwd()}/.millrace`);
-    expect(settings.databaseUrl).toBeUndefined();
+    expect(settings.storage.dataDir).toBe(`${process.cwd()}/.millrace`);
+    expect(settings.database.url).toBeUndefined();
     expect(settings.kafka.brokers).toBeUndefined();
-    expect(settings.adminKey).toBeUndefined();
-    expect(settings.encryptionKey).toBeUndefined();
+    expect(settings.keys.adminKey).toBeUndefined();
+    expect(settings.keys.encryptionKey).toBeUndefined();
     expect(warnings).toEqual([]);
   });
 
@@ -45,7 +44,7 @@ describe('settings', () => {
     const key = Buffer.from(Array.from({ length: 32 }, (_, index) => index * 7));
     for (const encoding of ['hex', 'base64', 'base64url'] as const) {
       const settings = settingsOf({ MILLRACE_ENCRYPTION_KEY: key.toString(encoding) });
-      expect(settings.encryptionKey).toEqual(key);
+      expect(settings.keys.encryptionKey).toEqual(key);
     }
   });
 

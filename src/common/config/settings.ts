@@ -1,103 +1,57 @@
-/** Log levels; each includes those before it. */
-export const logLevels = ['silent', 'fatal', 'error', 'warn', 'info', 'debug', 'trace'] as const;
+import type { ConfigType } from '@nestjs/config';
+import { attemptsConfig } from './attempts.config.js';
+import { databaseConfig, type DatabaseSettings } from './database.config.js';
+import { filesConfig } from './files.config.js';
+import { httpConfig } from './http.config.js';
+import { kafkaConfig, type RequestedKafka } from './kafka.config.js';
+import { keysConfig, type KeySettings } from './keys.config.js';
+import { logConfig } from './log.config.js';
+import { notificationsConfig } from './notifications.config.js';
+import { storageConfig } from './storage.config.js';
+import type { Environment } from './variables.js';
+import { webhooksConfig } from './webhooks.config.js';
 
-/** One of the log levels. */
-export type LogLevel = (typeof logLevels)[number];
+/**
+ * The namespaces of `@nestjs/config`, by name. Each is a plain function of an environment and of
+ * values that override it. No other code reads the environment.
+ */
+export const namespaces = {
+  attempts: attemptsConfig,
+  database: databaseConfig,
+  files: filesConfig,
+  http: httpConfig,
+  kafka: kafkaConfig,
+  keys: keysConfig,
+  log: logConfig,
+  notifications: notificationsConfig,
+  storage: storageConfig,
+  webhooks: webhooksConfig,
+};
 
-/** Supported SASL mechanisms. */
-export const saslMechanisms = ['plain', 'scram-sha-256', 'scram-sha-512'] as const;
+type Namespaces = {
+  readonly [Name in keyof typeof namespaces]: ConfigType<(typeof namespaces)[Name]>;
+};
 
-/** Credentials for Kafka. */
-export interface SaslCredentials {
-  readonly mechanism: (typeof saslMechanisms)[number];
-  readonly username: string;
-  readonly password: string;
-}
+/** Values that win over the environment: the platform's addresses and keys, or those of a test. */
+export type Overrides = { readonly [Name in keyof Namespaces]?: Partial<Namespaces[Name]> };
 
-/** How to reach Kafka. */
-export interface KafkaSettings {
-  readonly brokers: readonly string[];
-  readonly ssl: boolean;
-  readonly sasl?: SaslCredentials;
-  /** Prefix of internal topics and groups (`millrace.`): two installations can share a cluster. */
-  readonly prefix: string;
-}
-
-/** What the attempt log keeps. */
-export interface AttemptSettings {
-  /** Whether the process reports attempts and counts. */
-  readonly enabled: boolean;
-  readonly retentionSeconds: number;
-  /** In Postgres, with indexes. */
-  readonly maxBytes: number;
-}
-
-/** The settings of the attempt log, or their defaults. */
-export const attemptSettingsOf = ({ attempts }: Pick<Settings, 'attempts'>): AttemptSettings =>
-  attempts ?? { enabled: true, retentionSeconds: 7 * 86_400, maxBytes: 2_000_000_000 };
-
-/** One for each module that has a schema, and two spare ones. */
-export const MIN_DATABASE_CONNECTIONS = 11;
-
-/** The validated settings of the process. No other code reads the environment. */
-export interface Settings {
-  readonly http: {
-    readonly host: string;
-    readonly port: number;
-    /** Origins whose pages may use the API: `https://shop.example`. */
-    readonly allowOrigins?: readonly string[];
-  };
+/** The complete settings of a process. */
+export interface Settings extends Namespaces {
   /** Names of domain modules. */
   readonly modules: readonly string[];
-  readonly logLevel: LogLevel;
-  /** Absolute path. */
-  readonly dataDir: string;
-  /**
-   * Bytes of the data directory's disk that events must leave free. Undefined: no embedded server
-   * uses that disk, or the platform has yet to choose the default.
-   */
-  readonly diskReserveBytes?: number;
-  /** `mr_…`; has all rights. */
-  readonly adminKey: string;
-  /** 32 bytes; authenticates key records and internal requests, encrypts secrets. */
-  readonly encryptionKey: Buffer;
-  /** The fingerprint of a lost encryption key, which `encryptionKey` may replace. */
-  readonly abandonedEncryptionKey?: string;
-  readonly databaseUrl: string;
-  /** The connections that all modules together may open; undefined: the platform chooses. */
-  readonly databaseConnections?: number;
-  /** The connections of each module, which the platform derives; undefined: 5. */
-  readonly poolSizes?: Readonly<Record<string, number>>;
-  readonly kafka: KafkaSettings;
-  readonly attempts?: AttemptSettings;
-  /** The topic of the catalog that gets notifications; undefined: none. */
-  readonly notificationsTopic?: string;
-  /** Private networks that webhooks may connect to, as CIDR blocks. */
-  readonly webhookAllowCidrs?: readonly string[];
-  /** The absolute path below which `file:` destinations lie; undefined: they are refused. */
-  readonly filesDir?: string;
-  /** Private networks in which S3 stores may be, as CIDR blocks. */
-  readonly filesAllowCidrs?: readonly string[];
 }
 
 /**
  * Settings from the environment, before the platform creates the missing keys, Postgres and broker.
  */
-export interface RequestedSettings extends Omit<
-  Settings,
-  'adminKey' | 'encryptionKey' | 'databaseUrl' | 'poolSizes' | 'kafka'
-> {
-  readonly adminKey?: string;
-  readonly encryptionKey?: Buffer;
-  /** Undefined: an embedded Postgres. */
-  readonly databaseUrl?: string;
-  readonly kafka: Omit<KafkaSettings, 'brokers'> & {
-    /** Undefined: an embedded broker. */
-    readonly brokers?: readonly string[];
-    /** Port of the embedded broker; 0 selects a free one. */
-    readonly embeddedPort: number;
-  };
+export interface RequestedSettings extends Omit<Settings, 'keys' | 'database' | 'kafka'> {
+  readonly keys: Partial<KeySettings>;
+  readonly database: Partial<DatabaseSettings>;
+  readonly kafka: RequestedKafka;
 }
 
-/** Nest injection token of the process's Settings. */
-export const SETTINGS = Symbol('Settings');
+/** The modules of one application, and the sources of its namespaces. */
+export interface AppSettings extends Overrides, Pick<Settings, 'modules'> {
+  /** Default: an empty one, so that the applications of a test share nothing. */
+  readonly env?: Environment;
+}

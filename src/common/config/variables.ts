@@ -1,7 +1,25 @@
+import { isIP } from 'node:net';
 import { SettingInvalid } from './start-refused.js';
 
 /** The environment, as `process.env` gives it. */
 export type Environment = Readonly<Record<string, string | undefined>>;
+
+function isCidr(block: string): boolean {
+  const [address = '', bits = '', ...rest] = block.split('/');
+  const family = isIP(address);
+  return (
+    family !== 0 &&
+    rest.length === 0 &&
+    /^\d{1,3}$/.test(bits) &&
+    Number(bits) <= (family === 4 ? 32 : 128)
+  );
+}
+
+/** A value that the environment or the platform must give. @throws SettingInvalid */
+export function required<T>(name: string, value: T | undefined): T {
+  if (value === undefined) throw new SettingInvalid(name, 'is not set');
+  return value;
+}
 
 /**
  * Reads typed values from environment variables. An empty value counts as not set. Error messages
@@ -66,5 +84,13 @@ export class Variables {
       .filter((item) => item !== '');
     if (items.length > 0) return items;
     throw new SettingInvalid(name, `must be a comma-separated list, not "${value}"`);
+  }
+
+  /** Comma-separated CIDR blocks; none if it is not set. */
+  cidrs(name: string): readonly string[] {
+    const blocks = this.list(name) ?? [];
+    const wrong = blocks.find((block) => !isCidr(block));
+    if (wrong === undefined) return blocks;
+    throw new SettingInvalid(name, `must be CIDR blocks like 10.0.0.0/8, not "${wrong}"`);
   }
 }

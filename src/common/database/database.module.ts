@@ -8,9 +8,10 @@ import {
   type OnModuleInit,
   type Provider,
 } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import { getDataSourceToken, getRepositoryToken } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { databaseConfig } from '#common/config/database.config.js';
 import { registerErrorTranslator } from '#common/errors/error-translators.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
@@ -24,11 +25,13 @@ const OWN_DATA_SOURCE = Symbol('OwnDataSource');
 const OWN_NAME = Symbol('OwnName');
 const logger = new Logger('Database');
 
-function openDataSource(settings: Settings, schema: ModuleSchema): Promise<DataSource> {
-  const url = settings.databaseUrl;
+function openDataSource(
+  { url, poolSizes }: ConfigType<typeof databaseConfig>,
+  schema: ModuleSchema,
+): Promise<DataSource> {
   const lost = (error: unknown) =>
     logger.warn(`${schema.module} lost a connection to Postgres: ${messageOf(error)}`);
-  const options = dataSourceOptions(url, schema, lost, settings.poolSizes?.[schema.module]);
+  const options = dataSourceOptions(url, schema, lost, poolSizes?.[schema.module]);
   const open = async () => {
     await migrateSchema(url, schema);
     return new DataSource(options).initialize();
@@ -64,8 +67,9 @@ export class DatabaseModule implements OnModuleInit, OnApplicationShutdown {
     const shared: Provider[] = [
       {
         provide: token,
-        useFactory: (settings: Settings) => openDataSource(settings, schema),
-        inject: [SETTINGS],
+        useFactory: (database: ConfigType<typeof databaseConfig>) =>
+          openDataSource(database, schema),
+        inject: [databaseConfig.KEY],
       },
       ...schema.entities.map((entity) => repository(entity, schema.module)),
     ];

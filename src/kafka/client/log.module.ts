@@ -7,9 +7,10 @@ import {
   type OnApplicationBootstrap,
   type OnApplicationShutdown,
 } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import type { Registry } from 'prom-client';
 
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { kafkaConfig } from '#common/config/kafka.config.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
 import { EVENT_LOG, MESSAGE_LOG, type EventLog } from './event-log.js';
@@ -75,21 +76,21 @@ class LogLifecycle implements OnApplicationBootstrap, OnApplicationShutdown {
     },
     {
       provide: EVENT_LOG,
-      inject: [SETTINGS, MetricsRegistry, UnreadableRanges],
+      inject: [kafkaConfig.KEY, MetricsRegistry, UnreadableRanges],
       useFactory: (
-        settings: Settings,
+        kafka: ConfigType<typeof kafkaConfig>,
         metrics: MetricsRegistry,
         unreadable: UnreadableRanges,
       ): EventLog => {
-        const log = new KafkaEventLog(settings.kafka, undefined, unreadable);
+        const log = new KafkaEventLog(kafka, undefined, unreadable);
         showLog(metrics, log);
         return log;
       },
     },
     {
       provide: MESSAGE_LOG,
-      inject: [SETTINGS, UnreadableRanges],
-      useFactory: ({ kafka }: Settings, unreadable: UnreadableRanges): EventLog =>
+      inject: [kafkaConfig.KEY, UnreadableRanges],
+      useFactory: (kafka: ConfigType<typeof kafkaConfig>, unreadable: UnreadableRanges): EventLog =>
         new KafkaEventLog({ ...kafka, readsUncommitted: true }, undefined, unreadable),
     },
     LogLifecycle,

@@ -1,5 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import type { ConfigType } from '@nestjs/config';
+import { kafkaConfig } from '#common/config/kafka.config.js';
+import { keysConfig } from '#common/config/keys.config.js';
 import { MESSAGE_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { InternalTopics } from './connection/internal-topics.js';
 import { RecordSender } from './connection/record-sender.js';
@@ -18,13 +20,14 @@ export class TransportCore {
   readonly messages: OutgoingMessages;
 
   constructor(
-    @Inject(SETTINGS) settings: Settings,
+    @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
+    @Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>,
     @Inject(MESSAGE_LOG) readonly log: EventLog,
     readonly metrics: TransportMetrics,
   ) {
     this.sender = new RecordSender(log.publisher);
-    this.names = new TopicNames(settings.kafka.prefix);
-    this.signer = new MessageSigner(settings.encryptionKey);
+    this.names = new TopicNames(kafka.prefix);
+    this.signer = new MessageSigner(keys.encryptionKey);
     this.topics = new InternalTopics(log.admin);
     this.messages = new OutgoingMessages(this.names, this.signer);
   }

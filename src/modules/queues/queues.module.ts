@@ -1,6 +1,7 @@
 import { Injectable, Module } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { keysConfig } from '#common/config/keys.config.js';
 import { queueDeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { queueHealthReported } from '#kafka/contracts/health.contracts.js';
@@ -52,8 +53,9 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
       providers: [
         {
           provide: Receipts,
-          useFactory: ({ encryptionKey }: Settings) => new Receipts(encryptionKey),
-          inject: [SETTINGS],
+          useFactory: ({ encryptionKey }: ConfigType<typeof keysConfig>) =>
+            new Receipts(encryptionKey),
+          inject: [keysConfig.KEY],
         },
         PeekMessages,
         PurgeQueue,

@@ -1,6 +1,8 @@
 import { Module, type Provider } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { keysConfig } from '#common/config/keys.config.js';
+import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { AddressGuard } from '#common/net/address-guard.js';
@@ -79,13 +81,13 @@ const useCases = [
 const fromSettings: Provider[] = [
   {
     provide: AddressGuard,
-    useFactory: ({ webhookAllowCidrs }: Settings) => new AddressGuard(webhookAllowCidrs),
-    inject: [SETTINGS],
+    useFactory: ({ allowCidrs }: ConfigType<typeof webhooksConfig>) => new AddressGuard(allowCidrs),
+    inject: [webhooksConfig.KEY],
   },
   {
     provide: Cipher,
-    useFactory: ({ encryptionKey }: Settings) => new Cipher(encryptionKey),
-    inject: [SETTINGS],
+    useFactory: ({ encryptionKey }: ConfigType<typeof keysConfig>) => new Cipher(encryptionKey),
+    inject: [keysConfig.KEY],
   },
 ];
 

@@ -1,5 +1,7 @@
 import { Module } from '@nestjs/common';
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import type { ConfigType } from '@nestjs/config';
+import { keysConfig } from '#common/config/keys.config.js';
+import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import { Quotas } from '#common/quota/quotas.js';
@@ -32,18 +34,23 @@ import { SendTest } from './use-cases/send-test.js';
       providers: [
         {
           provide: WebhookSender,
-          inject: [SETTINGS, CLOCK, Quotas],
-          useFactory: ({ webhookAllowCidrs = [] }: Settings, clock: Clock, quotas: Quotas) =>
+          inject: [webhooksConfig.KEY, CLOCK, Quotas],
+          useFactory: (
+            { allowCidrs }: ConfigType<typeof webhooksConfig>,
+            clock: Clock,
+            quotas: Quotas,
+          ) =>
             new WebhookSender(
-              new AddressGuard(webhookAllowCidrs),
+              new AddressGuard(allowCidrs),
               clock,
               quotas.of('webhook_requests').capacity,
             ),
         },
         {
           provide: Cipher,
-          inject: [SETTINGS],
-          useFactory: ({ encryptionKey }: Settings) => new Cipher(encryptionKey),
+          inject: [keysConfig.KEY],
+          useFactory: ({ encryptionKey }: ConfigType<typeof keysConfig>) =>
+            new Cipher(encryptionKey),
         },
 
         SendTest,

@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { escapeLiteral } from 'pg';
-import type { Settings } from '#common/config/settings.js';
+import type { KeySettings } from '#common/config/keys.config.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import type { Session } from '#common/database/session.js';
 import { Cipher, DecryptionFailed } from '#common/encryption/cipher.js';
@@ -71,7 +71,7 @@ async function hasForeignSecrets(session: Session, key: Buffer): Promise<boolean
  */
 export async function checkEncryptionKey(
   session: Session,
-  { encryptionKey, abandonedEncryptionKey }: Settings,
+  { encryptionKey, abandonedEncryptionKey }: KeySettings,
 ): Promise<boolean> {
   const own = fingerprintOf(encryptionKey);
   const stored = await storedFingerprints(session);
@@ -90,7 +90,7 @@ export async function checkEncryptionKey(
  * loads its code meanwhile, and would keep the lock from all others for seconds.
  * @throws EncryptionKeyRefused if a process with another key was first
  */
-export async function storeEncryptionKey(session: Session, settings: Settings): Promise<void> {
+export async function storeEncryptionKey(session: Session, settings: KeySettings): Promise<void> {
   const own = escapeLiteral(KEY_MARK + fingerprintOf(settings.encryptionKey));
   const abandoned = escapeLiteral(KEY_MARK + (settings.abandonedEncryptionKey ?? ''));
   const program = `DECLARE target text; BEGIN

@@ -1,4 +1,4 @@
-import { MIN_DATABASE_CONNECTIONS } from '#common/config/settings.js';
+import { MIN_DATABASE_CONNECTIONS } from '#common/config/database.config.js';
 import { modulesWithSchema, poolSizesOf, type ConnectionLimits } from './pool-sizes.js';
 
 const sizesOf = (limits: Partial<ConnectionLimits>) =>

@@ -1,4 +1,4 @@
-import { MIN_DATABASE_CONNECTIONS } from '#common/config/settings.js';
+import { MIN_DATABASE_CONNECTIONS } from '#common/config/database.config.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 

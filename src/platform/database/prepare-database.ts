@@ -9,6 +9,8 @@ import { checkEncryptionKey, storeEncryptionKey } from './encryption-key.js';
 import { modulesWithSchema, poolSizesOf, type ConnectionLimits } from './pool-sizes.js';
 import { requireSessionMode } from './pooling-mode.js';
 
+type DatabaseUse = Pick<Settings, 'modules' | 'database' | 'keys'>;
+
 function whenAvailable<T>(
   databaseUrl: string,
   log: PlatformLog,
@@ -44,11 +46,15 @@ async function allowedConnections(session: Session): Promise<AllowedConnections>
   return row;
 }
 
-async function claimSchemas(session: Session, settings: Settings, log: PlatformLog): Promise<void> {
-  const isReplaced = await checkEncryptionKey(session, settings);
+async function claimSchemas(
+  session: Session,
+  settings: DatabaseUse,
+  log: PlatformLog,
+): Promise<void> {
+  const isReplaced = await checkEncryptionKey(session, settings.keys);
   for (const module of modulesWithSchema)
     if (settings.modules.includes(module)) await requireSchema(session, module);
-  await storeEncryptionKey(session, settings);
+  await storeEncryptionKey(session, settings.keys);
   if (isReplaced)
     log.warn(
       'The former encryption key is abandoned. Create the webhooks and S3 destinations again, because their secrets are unreadable.',
@@ -61,10 +67,11 @@ async function claimSchemas(session: Session, settings: Settings, log: PlatformL
  * @throws StartRefused for another key, a mixed schema, missing rights, or too few connections
  */
 export function prepareDatabase(
-  settings: Settings,
+  settings: DatabaseUse,
   log: PlatformLog,
 ): Promise<Readonly<Record<string, number>>> {
-  const { databaseUrl, databaseConnections: wanted, modules } = settings;
+  const { modules } = settings;
+  const { url: databaseUrl, connections: wanted } = settings.database;
   return whenAvailable(databaseUrl, log, async (session) => {
     const limits = await allowedConnections(session);
     const poolSizes = poolSizesOf({ ...limits, wanted, modules, isPooled: session.isPooled });

@@ -1,11 +1,12 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises';
 
 import { Inject, Injectable, Logger, type BeforeApplicationShutdown } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import { Counter } from 'prom-client';
 
 import { PeriodicTask } from '#common/async/periodic-task.js';
 import { within } from '#common/async/wait.js';
-import { attemptSettingsOf, SETTINGS, type Settings } from '#common/config/settings.js';
+import { attemptsConfig } from '#common/config/attempts.config.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -54,12 +55,12 @@ export class Reporter implements AttemptRecorder, BeforeApplicationShutdown {
   private closed = false;
 
   constructor(
-    @Inject(SETTINGS) settings: Settings,
+    @Inject(attemptsConfig.KEY) attempts: ConfigType<typeof attemptsConfig>,
     @Inject(CLOCK) private readonly clock: Clock,
     topic: ReportTopic,
     registry: MetricsRegistry,
   ) {
-    this.enabled = attemptSettingsOf(settings).enabled;
+    this.enabled = attempts.enabled;
     const dropped = new Counter({
       name: 'millrace_reports_dropped_total',
       help: 'Reports of attempts that were dropped because Kafka did not take them in time.',

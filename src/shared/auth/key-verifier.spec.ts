@@ -1,4 +1,4 @@
-import type { Settings } from '#common/config/settings.js';
+import type { KeySettings } from '#common/config/keys.config.js';
 import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { hashOf, newApiKey } from './api-key.js';
@@ -15,7 +15,7 @@ class Keys {
   lookups = 0;
 
   readonly verifier = new KeyVerifier(
-    { adminKey } as Settings,
+    { adminKey } as KeySettings,
     {
       indexBy: () => ({
         get: (hash: string) => this.known.get(hash),

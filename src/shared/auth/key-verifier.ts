@@ -1,8 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import { timingSafeEqual } from 'node:crypto';
 
 import { apiKeyPattern } from '#common/config/key-format.js';
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { keysConfig } from '#common/config/keys.config.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
@@ -53,11 +54,11 @@ export class KeyVerifier {
   private readonly pending: PendingLookups;
 
   constructor(
-    @Inject(SETTINGS) settings: Settings,
+    @Inject(keysConfig.KEY) { adminKey }: ConfigType<typeof keysConfig>,
     @InjectStateTable(keysState) keys: StateTable<KeyState>,
   ) {
     this.index = keys.indexBy(({ hash }) => hash);
-    this.adminHash = Buffer.from(hashOf(settings.adminKey), 'hex');
+    this.adminHash = Buffer.from(hashOf(adminKey), 'hex');
     this.pending = new PendingLookups((hash) => this.index.lookup(hash));
   }
 

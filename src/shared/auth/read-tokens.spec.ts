@@ -1,4 +1,4 @@
-import type { Settings } from '#common/config/settings.js';
+import type { KeySettings } from '#common/config/keys.config.js';
 import { newUid } from '#common/entities/ids.js';
 import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
@@ -21,9 +21,9 @@ const key: KeyState = {
 describe('read tokens', () => {
   const known = new Map([[key.uid, key]]);
   let now = new Date('2030-01-01T00:00:00Z');
-  const processWith = (shared: Partial<Settings> = {}) =>
+  const processWith = (shared: Partial<KeySettings> = {}) =>
     new ReadTokens(
-      { ...settings, ...shared } as Settings,
+      { ...settings, ...shared } as KeySettings,
       { now: () => now, monotonicMs: () => 0 },
       {
         indexBy: () => ({ lookup: async (uid: string) => known.get(uid) }),

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { keysConfig } from '#common/config/keys.config.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
@@ -20,11 +21,11 @@ export class ReadTokens {
   private readonly tokens: SignedTokens;
 
   constructor(
-    @Inject(SETTINGS) settings: Settings,
+    @Inject(keysConfig.KEY) secrets: ConfigType<typeof keysConfig>,
     @Inject(CLOCK) clock: Clock,
     @InjectStateTable(keysState) keys: StateTable<KeyState>,
   ) {
-    this.tokens = new SignedTokens(KIND, settings, clock, keys);
+    this.tokens = new SignedTokens(KIND, secrets, clock, keys);
   }
 
   /** Creates a token that needs no escaping in a URL. */

@@ -1,6 +1,6 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 
-import type { Settings } from '#common/config/settings.js';
+import type { KeySettings } from '#common/config/keys.config.js';
 import type { Clock } from '#common/time/clock.js';
 import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -37,7 +37,7 @@ export class SignedTokens {
 
   constructor(
     private readonly kind: TokenKind,
-    { encryptionKey, adminKey }: Settings,
+    { encryptionKey, adminKey }: KeySettings,
     private readonly clock: Clock,
     keys: StateTable<KeyState>,
   ) {

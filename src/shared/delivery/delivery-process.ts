@@ -5,7 +5,8 @@ import {
   type OnApplicationBootstrap,
   type OnModuleDestroy,
 } from '@nestjs/common';
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import type { ConfigType } from '@nestjs/config';
+import { kafkaConfig } from '#common/config/kafka.config.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -35,7 +36,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     @Inject(DELIVERY_OPTIONS) private readonly options: DeliveryModuleOptions,
     @Inject(DELIVERY_MODE) private readonly mode: DeliveryMode,
     @Inject(DELIVERY_LIMITS) limits: DeliveryLimits,
-    @Inject(SETTINGS) settings: Settings,
+    @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
     @Inject(EVENT_LOG) eventLog: EventLog,
     @Inject(CLOCK) clock: Clock,
     private readonly tables: StateTables,
@@ -47,7 +48,7 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     const { module } = options;
     this.logger = new Logger(`Delivery ${module}`);
     this.engine = new DeliveryEngine({
-      groupId: `${settings.kafka.prefix}${module}.delivery`,
+      groupId: `${kafka.prefix}${module}.delivery`,
       wholeTopics: mode.wholeTopics,
       eventLog,
       store,

@@ -1,8 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import { isDeepStrictEqual } from 'node:util';
 import zlib from 'node:zlib';
 
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { filesConfig } from '#common/config/files.config.js';
+import { keysConfig } from '#common/config/keys.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { AddressGuard, isForbiddenHost } from '#common/net/address-guard.js';
 import type { FilesSettings, S3Settings } from '#kafka/contracts/batch-settings.js';
@@ -20,9 +22,6 @@ import { bucketUrlOf, credentialsIn, type S3Credentials } from './domain/s3-defi
 /** The key that makes a request. */
 export type Caller = Pick<Principal, 'tenant'>;
 
-/** The installation's settings that concern files. */
-export type FilesEnvironment = Pick<Settings, 'encryptionKey' | 'filesDir' | 'filesAllowCidrs'>;
-
 /**
  * Turns the field `files` of a subscription or job into stored settings: checks it, and encrypts
  * the credentials for the owner's uid.
@@ -32,9 +31,12 @@ export class FilesDefinitions {
   private readonly cipher: Cipher;
   private readonly guard: AddressGuard;
 
-  constructor(@Inject(SETTINGS) private readonly environment: FilesEnvironment) {
-    this.cipher = new Cipher(environment.encryptionKey);
-    this.guard = new AddressGuard(environment.filesAllowCidrs);
+  constructor(
+    @Inject(filesConfig.KEY) private readonly allowed: ConfigType<typeof filesConfig>,
+    @Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>,
+  ) {
+    this.cipher = new Cipher(keys.encryptionKey);
+    this.guard = new AddressGuard(allowed.allowCidrs);
   }
 
   /** The settings of a new owner. @throws the errors of `revise` and `requirePermitted` */
@@ -60,7 +62,7 @@ export class FilesDefinitions {
     if (open.compression === 'zstd' && present?.compression !== 'zstd') requireZstd();
     if (s3 === null) {
       if (moves && caller.tenant !== null) throw new DirectoryForbidden();
-      if (moves) directoryPathOf(open.url, this.environment.filesDir);
+      if (moves) directoryPathOf(open.url, this.allowed.dir);
       return { ...open, s3 };
     }
     // A caller who does not know the credentials must not use them for another destination.

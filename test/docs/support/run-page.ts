@@ -42,6 +42,7 @@ export async function runPage(
   const blocks = JSON.parse(await ports.replaceIn(JSON.stringify(written))) as Block[];
   blocks.push({ location: 'the end of the page', language: 'sh', code: 'stop_all', notes: {} });
   const session = new Session({
+    MILLRACE_IGNORE_ENV_FILE: 'true',
     MILLRACE_HTTP_PORT: await ports.of('8080'),
     MILLRACE_KAFKA_PORT: await ports.of('9092'),
     MILLRACE_URL: await ports.replaceIn('http://127.0.0.1:8080'),

@@ -1,7 +1,7 @@
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
-import type { Settings } from '#common/config/settings.js';
+import type { AppSettings } from '#common/config/settings.js';
 import { newUid } from '#common/entities/ids.js';
 import type {
   ActivityReport,
@@ -46,7 +46,7 @@ export class AttemptsApp extends ModuleApp {
   private readonly reporter = newUid();
   private sequence = 0;
 
-  static async start(bed: TestBed, more?: Partial<Settings>): Promise<AttemptsApp> {
+  static async start(bed: TestBed, more?: Partial<AppSettings>): Promise<AttemptsApp> {
     return new AttemptsApp(await startModules(bed, ['activity'], more), bed);
   }
 

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 
 import { encodePageCursor } from '#common/collections/paging.js';
-import { attemptSettingsOf } from '#common/config/settings.js';
+import { attemptsConfig } from '#common/config/attempts.config.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { attemptStatuses } from '#kafka/contracts/activity.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -15,7 +15,7 @@ import { eventually } from '../../support/eventually.js';
 import { testBed } from '../../support/module-app.js';
 import { AttemptsApp, groupsOf, single, success } from './attempts-app.js';
 
-const defaults = attemptSettingsOf({});
+const defaults = attemptsConfig({});
 const DAY_MS = 86_400_000;
 const iso = (ms: number): string => new Date(ms).toISOString();
 

@@ -55,7 +55,7 @@ describe('notifications', () => {
   beforeAll(async () => {
     const [bed, name] = [await testBed(), uniqueName('alerts')];
     app = new ModuleApp(
-      await startModules(bed, ['activity', 'streams'], { notificationsTopic: name }),
+      await startModules(bed, ['activity', 'streams'], { notifications: { topic: name } }),
       bed,
     );
     [orders, alerts] = await Promise.all([app.createTopic(), app.createTopic({ name })]);

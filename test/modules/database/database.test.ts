@@ -3,7 +3,6 @@ import { getDataSourceToken, getRepositoryToken } from '@nestjs/typeorm';
 import { Test, type TestingModule } from '@nestjs/testing';
 import type { DataSource, QueryRunner, Repository } from 'typeorm';
 import { ConfigurationModule } from '#common/config/configuration.module.js';
-import type { Settings } from '#common/config/settings.js';
 import { DatabaseUnavailable, translateDatabaseError } from '#common/database/database.errors.js';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
@@ -11,15 +10,10 @@ import { NoteEntity, toySchema } from './toy-schema.js';
 
 const quiet = new ConsoleLogger({ logLevels: [] });
 
-const settingsFor = (databaseUrl: string): Settings => ({
-  http: { host: '127.0.0.1', port: 0 },
-  modules: [],
-  logLevel: 'silent',
-  dataDir: '/nowhere',
-  adminKey: 'mr_01234567890123456789',
-  encryptionKey: Buffer.alloc(32),
-  databaseUrl,
-  kafka: { brokers: [], ssl: false, prefix: 'millrace.' },
+const settingsFor = (url: string) => ({
+  database: { url },
+  keys: { adminKey: '', encryptionKey: Buffer.alloc(32) },
+  kafka: { brokers: [] },
 });
 
 describe('the database of a module', () => {

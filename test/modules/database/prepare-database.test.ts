@@ -3,7 +3,8 @@ import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
 import { DataSource, type QueryRunner } from 'typeorm';
-import type { RequestedSettings, Settings } from '#common/config/settings.js';
+import type { KeySettings } from '#common/config/keys.config.js';
+import { loadSettings } from '#common/config/load-settings.js';
 import { dataSourceOptions } from '#common/database/data-source-options.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
 import { Cipher } from '#common/encryption/cipher.js';
@@ -29,9 +30,12 @@ afterEach(async () => {
   await database.drop();
 });
 
-function prepare(more: Partial<Settings> = {}, log = keptLog()) {
-  const settings = { databaseUrl: database.url, modules: ['catalog'], encryptionKey: KEY, ...more };
-  return prepareDatabase(settings as Settings, log);
+type Differences = Partial<KeySettings> & { databaseUrl?: string; modules?: string[] };
+
+function prepare(differences: Differences = {}, log = keptLog()) {
+  const { databaseUrl: url = database.url, modules = ['catalog'], ...more } = differences;
+  const keys = { adminKey: '', encryptionKey: KEY, ...more };
+  return prepareDatabase({ modules, database: { url }, keys }, log);
 }
 
 /** The database's part of a start. */
@@ -186,10 +190,13 @@ describe('the encryption key', () => {
 
   it('is not left behind by the refused start that generated it', () =>
     withScratchDirectory(async (dataDir) => {
-      const kafka = { brokers: ['unused:9092'] };
-      const requested = { dataDir, databaseUrl: database.url, modules: ['catalog'], kafka };
-      const startWith = (more = {}) =>
-        startPlatform({ ...requested, ...more } as unknown as RequestedSettings, keptLog());
+      const env = {
+        MILLRACE_DATA_DIR: dataDir,
+        DATABASE_URL: database.url,
+        KAFKA_BROKERS: 'unused',
+      };
+      const { settings } = loadSettings(env, ['catalog']);
+      const startWith = (keys = {}) => startPlatform({ ...settings, keys }, keptLog());
       await prepare();
       const message = await startWith().then(() => '', String);
       expect(await readdir(dataDir)).toEqual(['admin.key']);

@@ -19,9 +19,8 @@ describe('the definition of a batch subscription', () => {
 
   beforeAll(async () => {
     app = await SubscriptionsApp.start({
-      filesDir: '/srv/files',
-      filesAllowCidrs: ['10.1.0.0/16'],
-      webhookAllowCidrs: ['10.2.0.0/16'],
+      files: { dir: '/srv/files', allowCidrs: ['10.1.0.0/16'] },
+      webhooks: { allowCidrs: ['10.2.0.0/16'] },
     });
     ({ name: topic } = await app.createTopic());
   });
@@ -43,7 +42,7 @@ describe('the definition of a batch subscription', () => {
     };
   const storedCredentials = async () => {
     const { uid, settings } = await row();
-    return new FilesDefinitions(app.settings).credentialsOf(uid, settings.files.s3!);
+    return app.app.get(FilesDefinitions).credentialsOf(uid, settings.files.s3!);
   };
 
   it('has defaults, and shows its credentials nowhere', async () => {
@@ -61,7 +60,7 @@ describe('the definition of a batch subscription', () => {
       },
     });
     const kafka = await new PlainKafka().connect();
-    const states = `${app.settings.kafka.prefix}state.${subscriptionsState.name}`;
+    const states = `${app.bed.prefix}state.${subscriptionsState.name}`;
     const records = await kafka.read(states, await kafka.count(states));
     await kafka.close();
     for (const kept of [records, await row()]) {

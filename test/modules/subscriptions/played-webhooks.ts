@@ -5,7 +5,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
 import { CommonModule } from '#common/common.module.js';
 import { ConfigurationModule } from '#common/config/configuration.module.js';
-import type { Settings } from '#common/config/settings.js';
+import type { AppSettings } from '#common/config/settings.js';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { configureHttp } from '#common/http/configure-http.js';
 import { httpAdapter } from '#common/http/http-adapter.js';
@@ -66,7 +66,7 @@ export class PlayedWebhooks {
     private readonly script: Script,
   ) {}
 
-  static async start(settings: Settings): Promise<PlayedWebhooks> {
+  static async start(settings: AppSettings): Promise<PlayedWebhooks> {
     const script = new Script();
     class Played {}
     Module({

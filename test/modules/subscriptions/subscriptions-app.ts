@@ -3,7 +3,7 @@ import { getDataSourceToken } from '@nestjs/typeorm';
 import { randomBytes } from 'node:crypto';
 import type { DataSource } from 'typeorm';
 
-import type { Settings } from '#common/config/settings.js';
+import type { AppSettings } from '#common/config/settings.js';
 import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import { startApp } from '#platform/application.js';
 import '#modules/subscriptions/subscriptions.module.js';
@@ -17,18 +17,20 @@ export class SubscriptionsApp extends ModuleApp {
     app: NestFastifyApplication,
     bed: TestBed,
     readonly webhooks: PlayedWebhooks,
-    readonly settings: Settings,
   ) {
     super(app, bed);
   }
 
   /** @param more the settings in which tests differ */
-  static async start(more: Partial<Settings> = {}): Promise<SubscriptionsApp> {
+  static async start(more: Partial<AppSettings> = {}): Promise<SubscriptionsApp> {
     const bed = await testBed();
     const encryptionKey = randomBytes(32);
-    const settings = settingsOf(bed, ['subscriptions'], { encryptionKey, ...more });
+    const settings = settingsOf(bed, ['subscriptions'], {
+      keys: { adminKey: bed.adminKey, encryptionKey },
+      ...more,
+    });
     const webhooks = await PlayedWebhooks.start(settings);
-    return new SubscriptionsApp(await startApp(settings), bed, webhooks, settings);
+    return new SubscriptionsApp(await startApp(settings), bed, webhooks);
   }
 
   get dataSource(): DataSource {

@@ -37,7 +37,7 @@ describe('a webhook', () => {
   let topic: string;
 
   beforeAll(async () => {
-    app = await SubscriptionsApp.start({ webhookAllowCidrs: ['10.0.0.0/16'] });
+    app = await SubscriptionsApp.start({ webhooks: { allowCidrs: ['10.0.0.0/16'] } });
     ({ name: topic } = await app.createTopic());
   });
   afterAll(() => app.stop());

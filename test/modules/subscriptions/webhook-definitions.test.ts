@@ -176,7 +176,7 @@ describe('the definition of a webhook', () => {
 
   it('publishes no event if a repeated request changes nothing', async () => {
     const { id } = await created();
-    const updates = `${app.settings.kafka.prefix}${subscriptionUpdated.name}`;
+    const updates = `${app.bed.prefix}${subscriptionUpdated.name}`;
     await call('PATCH', id, { webhook: { maxInFlight: 1 } });
     const published = await kafka.count(updates);
     await call('PUT', id, { topic, kind: 'webhook', webhook: { url, maxInFlight: 1 } });

@@ -126,7 +126,7 @@ describe('the secret of a webhook', () => {
       [id],
     );
     const kafka = await new PlainKafka().connect();
-    const stateTopic = `${app.settings.kafka.prefix}state.${subscriptionsState.name}`;
+    const stateTopic = `${app.bed.prefix}state.${subscriptionsState.name}`;
     const records = await kafka.read(stateTopic, await kafka.count(stateTopic));
     await kafka.close();
     const kept = [...rows.map(({ row }) => row), ...records.map((each) => JSON.stringify(each))];

@@ -2,6 +2,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
 import { randomBytes } from 'node:crypto';
 
+import { logConfig } from '#common/config/log.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { newUid } from '#common/entities/ids.js';
 import { toRecord } from '#common/events/codec/kafka-binding.js';
@@ -90,14 +91,14 @@ export class WebhooksApp extends ModuleApp {
     bed: TestBed,
     { limits = {}, allowCidrs = ['127.0.0.0/8'], health = {} }: WebhooksAppOptions = {},
   ): Promise<WebhooksApp> {
-    const settings = settingsOf(bed, ['webhooks'], { webhookAllowCidrs: allowCidrs });
+    const settings = settingsOf(bed, ['webhooks'], { webhooks: { allowCidrs } });
     const root = await AppModule.compose(settings);
     const testing = await Test.createTestingModule({ imports: [root] })
       .overrideProvider(DELIVERY_LIMITS)
       .useValue({ ...defaultDeliveryLimits, ...limits })
       .overrideProvider(HEALTH_LIMITS)
       .useValue({ ...healthLimits, ...health })
-      .setLogger(new ApplicationLogger(settings.logLevel))
+      .setLogger(new ApplicationLogger(logConfig({}, settings.log).level))
       .compile();
     const app = testing.createNestApplication<NestFastifyApplication>(httpAdapter());
     configureHttp(app);

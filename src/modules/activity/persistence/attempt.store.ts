@@ -1,9 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import { InjectDataSource } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
 import { groupBy } from '#common/collections/group-by.js';
-import { attemptSettingsOf, SETTINGS, type Settings } from '#common/config/settings.js';
+import { attemptsConfig } from '#common/config/attempts.config.js';
 import type { AttemptStatus } from '#kafka/contracts/activity.contracts.js';
 import { PACK_LIMITS } from '#shared/attempt-log/attempt-ranges.js';
 import {
@@ -66,7 +67,7 @@ const packOf = ({ partition, status, facts, ...pack }: Row): AttemptPack => ({
 export class AttemptStore implements AttemptLog {
   constructor(
     @InjectDataSource('activity') private readonly dataSource: DataSource,
-    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(attemptsConfig.KEY) private readonly settings: ConfigType<typeof attemptsConfig>,
   ) {}
 
   async ofEvent(
@@ -89,7 +90,7 @@ export class AttemptStore implements AttemptLog {
   }
 
   async completeSince(): Promise<Date | null> {
-    if (!attemptSettingsOf(this.settings).enabled) return null;
+    if (!this.settings.enabled) return null;
     const [{ since }] = await this.dataSource.query<[{ since: Date }]>(
       `SELECT CASE WHEN enabled THEN complete_since ELSE now() END AS since FROM attempt_log`,
     );

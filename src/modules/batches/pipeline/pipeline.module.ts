@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 
 import { Module } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { storageConfig } from '#common/config/storage.config.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { FilesDefinitions } from '#shared/file-settings/files-definitions.js';
 import { DESTINATIONS, SPOOL } from '../domain/ports.js';
@@ -10,13 +11,13 @@ import { MarkerStore } from '../persistence/marker.store.js';
 import { FileDestinations } from './destinations/file-destinations.js';
 import { DiskSpool } from './spool/disk-spool.js';
 
-const openSpool = ({ dataDir }: Settings, quotas: Quotas): DiskSpool =>
+const openSpool = ({ dataDir }: ConfigType<typeof storageConfig>, quotas: Quotas): DiskSpool =>
   new DiskSpool(join(dataDir, 'spool'), quotas.of('spool_bytes'));
 
 /** The spool and the destinations, which subscriptions and exports share. */
 @Module({
   providers: [
-    { provide: SPOOL, inject: [SETTINGS, Quotas], useFactory: openSpool },
+    { provide: SPOOL, inject: [storageConfig.KEY, Quotas], useFactory: openSpool },
     { provide: DESTINATIONS, useClass: FileDestinations },
     FilesDefinitions,
     MarkerStore,

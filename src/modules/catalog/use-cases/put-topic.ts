@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { kafkaConfig } from '#common/config/kafka.config.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import type { TopicInput } from '#kafka/contracts/catalog.contracts.js';
 import { requireTopic } from '#shared/auth/permissions.js';
@@ -27,7 +28,7 @@ export class PutTopic {
     private readonly intents: TopicIntents,
     private readonly createTopic: CreateTopic,
     private readonly changeTopic: ChangeTopic,
-    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(kafkaConfig.KEY) private readonly kafka: ConfigType<typeof kafkaConfig>,
   ) {}
 
   /** @throws the errors of the catalog and of src/shared/auth, LogError, PreconditionFailed */
@@ -37,7 +38,7 @@ export class PutTopic {
     input: TopicInput,
     ifMatch?: string,
   ): Promise<PutTopicResult> {
-    requireTopicName(name, this.settings.kafka.prefix);
+    requireTopicName(name, this.kafka.prefix);
     requireTopic(principal, name);
     if (principal.tenant !== null) throw new CatalogReadOnly();
     const found = await this.topics.find(name);

@@ -1,6 +1,7 @@
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { kafkaConfig } from '#common/config/kafka.config.js';
 import type { DiskInfo, Layout, Observed, TopicInfo } from '#kafka/client/inspect/cluster-info.js';
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
@@ -29,7 +30,7 @@ export class ClusterReadings implements OnModuleDestroy {
   private readonly catalog: StateIndex<TopicState>;
 
   constructor(
-    @Inject(SETTINGS) { kafka }: Settings,
+    @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
   ) {
     this.inspector = new ClusterInspector(kafka);

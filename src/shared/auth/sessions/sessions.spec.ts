@@ -1,4 +1,4 @@
-import type { Settings } from '#common/config/settings.js';
+import type { KeySettings } from '#common/config/keys.config.js';
 import { newUid } from '#common/entities/ids.js';
 import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
@@ -8,7 +8,7 @@ import { ADMIN } from '../principal.js';
 import { ReadTokens } from '../read-tokens.js';
 import { Sessions } from './sessions.js';
 
-const settings = { encryptionKey: Buffer.alloc(32, 7), adminKey: newApiKey() } as Settings;
+const settings = { encryptionKey: Buffer.alloc(32, 7), adminKey: newApiKey() } as KeySettings;
 const keys = { indexBy: () => ({}) } as unknown as StateTable<KeyState>;
 const at = (seconds: number) => ({ now: () => new Date(seconds * 1000), monotonicMs: () => 0 });
 const [own, other] = ['http://host:8080', 'http://host:3000'];

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { keysConfig } from '#common/config/keys.config.js';
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
@@ -23,11 +24,11 @@ export class Sessions {
   private readonly cookieName: string;
 
   constructor(
-    @Inject(SETTINGS) settings: Settings,
+    @Inject(keysConfig.KEY) secrets: ConfigType<typeof keysConfig>,
     @Inject(CLOCK) private readonly clock: Clock,
     @InjectStateTable(keysState) keys: StateTable<KeyState>,
   ) {
-    this.tokens = new SignedTokens(KIND, settings, clock, keys);
+    this.tokens = new SignedTokens(KIND, secrets, clock, keys);
     // All ports of a host share cookies, so each installation needs its own name.
     this.cookieName = `millrace_session_${this.tokens.fingerprint}`;
   }

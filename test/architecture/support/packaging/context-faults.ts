@@ -1,11 +1,12 @@
-import { copyOf, type Instruction, type Stage } from './dockerfile.js';
 import { isIgnored } from './docker-ignore.js';
+import { copyOf, type Instruction, type Stage } from './dockerfile.js';
 import { isCompiled, SOURCES, type ProjectFacts } from './project-facts.js';
 import { faultsOf, type Rule } from './rule.js';
 
 /** Secrets, and what would only make the context large. */
 const KEPT_OUT = [
   '.env',
+  'src/.env',
   '.git/config',
   '.millrace/admin.key',
   'dist/main.js',

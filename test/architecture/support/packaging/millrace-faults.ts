@@ -22,7 +22,7 @@ function settingsRules(environment: Variables): readonly Rule[] {
     const { settings, warnings } = loadSettings(environment, moduleNames);
     return [
       ...warnings.map((warning): Rule => [false, warning]),
-      [settings.databaseUrl !== undefined, 'it looks for an embedded Postgres'],
+      [settings.database.url !== undefined, 'it looks for an embedded Postgres'],
       [settings.kafka.brokers !== undefined, 'it looks for an embedded broker'],
     ];
   } catch (error) {

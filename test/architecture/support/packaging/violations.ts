@@ -69,7 +69,8 @@ const ofTheContext: readonly (readonly [fault: string, from: string, to: string]
   ['.dockerignore keeps out LICENSE', '!LICENSE\n', ''],
   ['.dockerignore keeps out src/', '!src\n', ''],
   ['.dockerignore keeps out src/', '**/testing', 'src/kafka'],
-  ['.dockerignore lets .env in', '*\n!LICENSE', '!LICENSE'],
+  ['.dockerignore lets .git/config in', '*\n!LICENSE', '!LICENSE'],
+  ['.dockerignore lets src/.env in', '**/.env', ''],
   ['.dockerignore lets .millrace/admin.key in', '!src\n', '!src\n!.millrace\n'],
 ];
 

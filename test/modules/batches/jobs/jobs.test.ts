@@ -14,7 +14,10 @@ let directory: string;
 beforeAll(async () => {
   const bed = await testBed();
   directory = await mkdtemp(join(tmpdir(), 'millrace-jobs-'));
-  const settings = { dataDir: directory, filesDir: directory, filesAllowCidrs: ['127.0.0.0/8'] };
+  const settings = {
+    storage: { dataDir: directory },
+    files: { dir: directory, allowCidrs: ['127.0.0.0/8'] },
+  };
   app = new JobsApp(await startModules(bed, ['batches'], settings), bed);
 });
 

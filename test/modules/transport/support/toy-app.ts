@@ -5,7 +5,7 @@ import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 import { CommonModule } from '#common/common.module.js';
 import { ConfigurationModule } from '#common/config/configuration.module.js';
-import type { Settings } from '#common/config/settings.js';
+import type { AppSettings } from '#common/config/settings.js';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
 import { configureHttp } from '#common/http/configure-http.js';
@@ -69,14 +69,10 @@ export interface ToyOptions {
   readonly encryptionKey?: Buffer;
 }
 
-const settingsOf = ({ databaseUrl, prefix, brokers, encryptionKey }: ToyOptions): Settings => ({
-  http: { host: '127.0.0.1', port: 0 },
+const settingsOf = ({ databaseUrl, prefix, brokers, encryptionKey }: ToyOptions): AppSettings => ({
   modules: [],
-  logLevel: 'silent',
-  dataDir: '',
-  adminKey: '',
-  encryptionKey: encryptionKey ?? Buffer.alloc(32, 9),
-  databaseUrl,
+  keys: { adminKey: '', encryptionKey: encryptionKey ?? Buffer.alloc(32, 9) },
+  database: { url: databaseUrl },
   kafka: { brokers: brokers ?? [process.env['MILLRACE_TEST_KAFKA']!], ssl: false, prefix },
 });
 

@@ -5,14 +5,10 @@ import {
   type OnApplicationBootstrap,
   type OnModuleDestroy,
 } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
 import { PeriodicTask } from '#common/async/periodic-task.js';
-import {
-  attemptSettingsOf,
-  SETTINGS,
-  type AttemptSettings,
-  type Settings,
-} from '#common/config/settings.js';
+import { attemptsConfig } from '#common/config/attempts.config.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { PeriodStore } from '../../persistence/period.store.js';
@@ -25,7 +21,6 @@ const UNCHECKED_SHARE = 1 / 256;
 @Injectable()
 export class ExpireAttempts implements OnApplicationBootstrap, OnModuleDestroy {
   private readonly logger = new Logger(ExpireAttempts.name);
-  private readonly settings: AttemptSettings;
   private readonly task = new PeriodicTask({
     pauseMs: () => EVERY_MS,
     run: () => this.expire(),
@@ -34,12 +29,10 @@ export class ExpireAttempts implements OnApplicationBootstrap, OnModuleDestroy {
   private uncheckedBytes = 0;
 
   constructor(
-    @Inject(SETTINGS) settings: Settings,
+    @Inject(attemptsConfig.KEY) private readonly settings: ConfigType<typeof attemptsConfig>,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly periods: PeriodStore,
-  ) {
-    this.settings = attemptSettingsOf(settings);
-  }
+  ) {}
 
   onApplicationBootstrap(): void {
     this.task.start({ now: true });

@@ -5,9 +5,10 @@ import {
   type OnApplicationBootstrap,
   type OnModuleDestroy,
 } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
 import { PeriodicTask } from '#common/async/periodic-task.js';
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { notificationsConfig } from '#common/config/notifications.config.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord } from '#common/events/codec/kafka-binding.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
@@ -41,7 +42,8 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
   private stored: ReadonlySet<string> = new Set();
 
   constructor(
-    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(notificationsConfig.KEY)
+    private readonly settings: ConfigType<typeof notificationsConfig>,
     @Inject(EVENT_LOG) private readonly log: EventLog,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
     @InjectStateTable(subscriptionsState)
@@ -74,9 +76,7 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
     // Otherwise a new topic or subscription would look like a deleted one.
     const current = await Promise.all([this.topics.caughtUp(), this.subscriptions.caughtUp()]);
     if (current.includes(false)) throw new TransportUnavailable('The state tables are behind.');
-    const topic = [...this.topics.values()].find(
-      ({ name }) => name === this.settings.notificationsTopic,
-    );
+    const topic = [...this.topics.values()].find(({ name }) => name === this.settings.topic);
     if (topic === undefined) return this.advise();
     const events = incidents.flatMap((incident) => {
       const subscription = this.subscriptions.get(incident.subscriptionUid);
@@ -105,11 +105,10 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
   }
 
   private advise(): void {
-    const { notificationsTopic } = this.settings;
-    if (this.hasAdvised || notificationsTopic === undefined) return;
+    if (this.hasAdvised) return;
     this.hasAdvised = true;
     this.logger.log(
-      `To get notifications about failing subscriptions, create the topic ${notificationsTopic}.`,
+      `To get notifications about failing subscriptions, create the topic ${this.settings.topic}.`,
     );
   }
 }

@@ -1,13 +1,11 @@
 import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
-import { SETTINGS } from '#common/config/settings.js';
+import { filesConfig } from '#common/config/files.config.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import { Quotas } from '#common/quota/quotas.js';
 import type { FilesSettings } from '#kafka/contracts/batch-settings.js';
-import {
-  FilesDefinitions,
-  type FilesEnvironment,
-} from '#shared/file-settings/files-definitions.js';
+import { FilesDefinitions } from '#shared/file-settings/files-definitions.js';
 import type { Destination, Destinations, FolderOwner } from '../../domain/ports.js';
 import { storeHolderOf } from '../../domain/store-holder.js';
 import { MarkerStore } from '../../persistence/marker.store.js';
@@ -27,18 +25,18 @@ export class FileDestinations implements Destinations, OnApplicationShutdown {
   private readonly client: S3Client;
 
   constructor(
-    @Inject(SETTINGS) private readonly environment: FilesEnvironment,
+    @Inject(filesConfig.KEY) private readonly allowed: ConfigType<typeof filesConfig>,
     @Inject(MarkerStore) private readonly markers: Markers,
     private readonly definitions: FilesDefinitions,
     private readonly quotas: Quotas,
   ) {
-    this.client = new S3Client(new AddressGuard(environment.filesAllowCidrs));
+    this.client = new S3Client(new AddressGuard(allowed.allowCidrs));
   }
 
   open(owner: FolderOwner, files: FilesSettings): Destination {
     const { url, s3 } = files;
     if (s3 === null) {
-      const directory = new DirectoryFolder(this.markers, this.environment.filesDir, owner, url);
+      const directory = new DirectoryFolder(this.markers, this.allowed.dir, owner, url);
       return new ProbedDestination(directory, COPIES_AT_ONCE);
     }
     const bucket = new S3Folder(this.client, `${url.replace(/\/$/, '')}/${owner.id}`, s3, () =>

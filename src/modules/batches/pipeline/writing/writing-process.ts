@@ -5,9 +5,10 @@ import {
   type OnApplicationBootstrap,
   type OnModuleDestroy,
 } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
 import { PeriodicTask } from '#common/async/periodic-task.js';
-import { SETTINGS, type Settings } from '#common/config/settings.js';
+import { kafkaConfig } from '#common/config/kafka.config.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -50,7 +51,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
   private stopListening = (): void => undefined;
 
   constructor(
-    @Inject(SETTINGS) settings: Settings,
+    @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
     @Inject(EVENT_LOG) eventLog: EventLog,
     @Inject(CLOCK) clock: Clock,
     @Inject(SPOOL) spool: Spool,
@@ -66,7 +67,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     private readonly health: HealthRegistry,
   ) {
     this.engine = new FileEngine({
-      groupId: `${settings.kafka.prefix}batches.delivery`,
+      groupId: `${kafka.prefix}batches.delivery`,
       eventLog,
       clock,
       spool,

@@ -1,0 +1,44 @@
+import { registerAs } from '@nestjs/config';
+import { SettingInvalid } from './start-refused.js';
+import { required, Variables, type Environment } from './variables.js';
+
+/** One for each module that has a schema, and two spare ones. */
+export const MIN_DATABASE_CONNECTIONS = 11;
+
+/** How to reach Postgres. */
+export interface DatabaseSettings {
+  readonly url: string;
+  /** The connections that all modules together may open; undefined: the platform chooses. */
+  readonly connections?: number;
+  /** The connections of each module, which the platform derives; undefined: 5. */
+  readonly poolSizes?: Readonly<Record<string, number>>;
+}
+
+function loadDatabaseUrl(variables: Variables): string | undefined {
+  const value = variables.optional('DATABASE_URL');
+  if (value === undefined) return undefined;
+  const protocol = URL.canParse(value) ? new URL(value).protocol : undefined;
+  if (protocol === 'postgres:' || protocol === 'postgresql:') return value;
+  throw new SettingInvalid(
+    'DATABASE_URL',
+    'must be a URL like postgres://user:password@host:5432/database',
+  );
+}
+
+/** The Postgres that the environment names. Without a URL, the platform starts one. */
+export function requestedDatabase(env: Environment): Partial<DatabaseSettings> {
+  const variables = new Variables(env);
+  return {
+    url: loadDatabaseUrl(variables),
+    connections: variables.integer('MILLRACE_DATABASE_CONNECTIONS', MIN_DATABASE_CONNECTIONS),
+  };
+}
+
+/** The namespace `database`. @throws SettingInvalid if neither argument has a URL */
+export const databaseConfig = registerAs(
+  'database',
+  (env: Environment = process.env, overrides: Partial<DatabaseSettings> = {}): DatabaseSettings => {
+    const database = { ...requestedDatabase(env), ...overrides };
+    return { ...database, url: required('DATABASE_URL', database.url) };
+  },
+);

@@ -1,0 +1,47 @@
+import { registerAs } from '@nestjs/config';
+import { SettingInvalid } from './start-refused.js';
+import { Variables, type Environment } from './variables.js';
+
+/** Where the process listens, and for which pages. */
+export interface HttpSettings {
+  readonly host: string;
+  /** 0 selects a free one. */
+  readonly port: number;
+  /** Origins whose pages may use the API: `https://shop.example`. */
+  readonly allowOrigins: readonly string[];
+}
+
+/**
+ * Whether a text has the form of the header `Origin`: scheme, host, and the port unless it is the
+ * scheme's default. Apps and extensions use their own schemes.
+ */
+function isOrigin(text: string): boolean {
+  if (text.includes('*') || !URL.canParse(text)) return false;
+  const { protocol, host } = new URL(text);
+  return host !== '' && text === `${protocol}//${host}`;
+}
+
+function loadAllowedOrigins(variables: Variables): readonly string[] {
+  const name = 'MILLRACE_HTTP_ALLOW_ORIGINS';
+  const origins = variables.list(name) ?? [];
+  const wrong = origins.find((origin) => !isOrigin(origin));
+  if (wrong === undefined) return origins;
+  throw new SettingInvalid(
+    name,
+    `must be exact origins like https://shop.example, without a path or "*", not "${wrong}"`,
+  );
+}
+
+/** The namespace `http`: the `MILLRACE_HTTP_…` variables. */
+export const httpConfig = registerAs(
+  'http',
+  (env: Environment = process.env, overrides: Partial<HttpSettings> = {}): HttpSettings => {
+    const variables = new Variables(env);
+    return {
+      host: variables.text('MILLRACE_HTTP_HOST', '127.0.0.1'),
+      port: variables.port('MILLRACE_HTTP_PORT', 8080),
+      allowOrigins: loadAllowedOrigins(variables),
+      ...overrides,
+    };
+  },
+);

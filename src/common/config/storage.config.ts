@@ -1,0 +1,27 @@
+import { registerAs } from '@nestjs/config';
+import { resolve } from 'node:path';
+import { Variables, type Environment } from './variables.js';
+
+/** The data directory and its disk. */
+export interface StorageSettings {
+  /** Absolute path. */
+  readonly dataDir: string;
+  /**
+   * Bytes of the data directory's disk that events must leave free. Undefined: no embedded server
+   * uses that disk, or the platform has yet to choose the default.
+   */
+  readonly reserveBytes?: number;
+}
+
+/** The namespace `storage`: `MILLRACE_DATA_DIR` and `MILLRACE_DISK_RESERVE_BYTES`. */
+export const storageConfig = registerAs(
+  'storage',
+  (env: Environment = process.env, overrides: Partial<StorageSettings> = {}): StorageSettings => {
+    const variables = new Variables(env);
+    return {
+      dataDir: resolve(variables.text('MILLRACE_DATA_DIR', './.millrace')),
+      reserveBytes: variables.integer('MILLRACE_DISK_RESERVE_BYTES', 0),
+      ...overrides,
+    };
+  },
+);
