@@ -1,5 +1,7 @@
 import type { Consumer } from 'kafkajs';
 
+import { allContracts } from '#kafka/contracts/index.js';
+import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import { uniqueName } from '../support/client.js';
 import { startCommand } from '../support/command-line.js';
 import { foreignKafka, stuckConsumer } from '../support/kafka-groups.js';
@@ -55,6 +57,43 @@ describe('the cluster', () => {
         { partition: 0, lag: 0 },
         { partition: 2, committedOffset: null, lag: null },
       ],
+    });
+  });
+
+  it('gets at most 60 topics with 100 partitions from Millrace', async () => {
+    const { brokers, prefix } = millrace().installation.kafka;
+    const ids = await Promise.all([
+      millrace().createStream(topic),
+      millrace().createQueue(topic),
+      millrace().createWebhook(topic, { url: 'http://127.0.0.1:9/' }),
+    ]);
+    for (const id of ids) {
+      await untilPasses(() => millrace().must('GET', `/v1/subscriptions/${id}/stats`));
+    }
+    await untilPasses(() => millrace().must('DELETE', `/v1/subscriptions/${ids[0]}`));
+    const names = new TopicNames(prefix);
+    const ofContracts = allContracts.map((contract) =>
+      contract.kind === 'report' ? names.ofReports(contract) : names.of(contract),
+    );
+    const admin = foreignKafka(brokers).admin();
+    await admin.connect();
+    const { topics } = await untilPasses(async () => {
+      const own = (await admin.listTopics()).filter((name) => name.startsWith(prefix));
+      // No topic is left that only a later use would create.
+      expect(own).toEqual(expect.arrayContaining(ofContracts));
+      return admin.fetchTopicMetadata({ topics: own });
+    }).finally(() => admin.disconnect());
+    expect(topics.length).toBeLessThanOrEqual(60);
+    expect(topics.flatMap(({ partitions }) => partitions).length).toBeLessThanOrEqual(100);
+    const sizes = Object.fromEntries(
+      topics.map(({ name, partitions }) => [name.slice(prefix.length), partitions.length]),
+    );
+    expect(sizes).toMatchObject({
+      'ingest.events.publish.v1': 3,
+      'queues.messages.receive.v1': 3,
+      'queues.requests': 3,
+      'catalog.topic.put.v1': 1,
+      'catalog.topic.deleted.v1': 1,
     });
   });
 

@@ -18,6 +18,23 @@ export class RequestTimedOut extends errorClass('TRANSPORT.REQUEST_TIMED_OUT', '
 /** Kafka does not respond, so the message was not sent. */
 export class TransportUnavailable extends errorClass('TRANSPORT.UNAVAILABLE', 'unavailable') {}
 
+/** Too many requests of one contract wait in a module, so it did not execute this one. */
+export class ModuleOverloaded extends errorClass('TRANSPORT.OVERLOADED', 'unavailable') {
+  constructor(module: string, contract: string) {
+    super(`Too many requests of ${contract} wait in ${module}.`, { module, contract });
+  }
+}
+
+/** A module got a request that it has no handler for, probably from a newer process. */
+export class ContractUnknown extends errorClass('TRANSPORT.CONTRACT_UNKNOWN', 'unavailable') {
+  constructor(module: string, contract: string) {
+    super(
+      `The module ${module} does not know the request "${contract}". All processes need the same version of Millrace.`,
+      { module, contract },
+    );
+  }
+}
+
 /** The request arrived after its deadline and was not executed. */
 export class DeadlinePassed extends errorClass('TRANSPORT.DEADLINE_PASSED', 'timeout') {}
 

@@ -127,7 +127,7 @@ describe('dead letters', () => {
     await plain.send(prefix + widgetMade.name, { key: 'k', value: 'no JSON' });
     await eventually(list, ({ data }) => data.length === 1);
     await toy.stop();
-    const partitions = [0, 1, 2].map((partition) => ({ partition, offset: '0' }));
+    const partitions = [{ partition: 0, offset: '0' }];
     await plain.admin.setOffsets({
       groupId: `${prefix}beta`,
       topic: prefix + widgetMade.name,

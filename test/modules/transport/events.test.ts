@@ -1,8 +1,9 @@
 import { eventually } from '../../support/eventually.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
+import { untilPasses } from '../../support/until-passes.js';
 import { PlainKafka } from './support/plain-kafka.js';
 import { ToyApp } from './support/toy-app.js';
-import { alpha, beta, widgetLost, widgetMade } from './support/toy-contracts.js';
+import { alpha, ask, beta, tell, widgetLost, widgetMade } from './support/toy-contracts.js';
 
 describe('domain events', () => {
   let database: TestDatabase;
@@ -88,7 +89,7 @@ describe('domain events', () => {
     await eventually(effects, (found) => found.length === 1);
     await toy.stop();
     const group = { groupId: `${prefix}beta`, topic: prefix + widgetMade.name };
-    const partitions = [0, 1, 2].map((partition) => ({ partition, offset: '0' }));
+    const partitions = [{ partition: 0, offset: '0' }];
     await plain.admin.setOffsets({ ...group, partitions });
     toy = await ToyApp.start({ databaseUrl: database.url, prefix });
     recordEffects();
@@ -168,6 +169,37 @@ describe('domain events', () => {
       { id: 'weak', attempt: 3, noted: [{ attempt: 3 }] },
     ]);
     await eventually(noted, (rows) => rows.length === 0);
+  });
+
+  it('keep their order in the topics of an earlier version, whose request topics go', async () => {
+    await toy.stop();
+    prefix = `${database.name}.earlier.`;
+    const configEntries = [{ name: 'retention.ms', value: '604800000' }];
+    const topics = [widgetMade, tell, ask].map(({ name }) => prefix + name);
+    await plain.admin.createTopics({
+      topics: topics.map((topic) => ({ topic, numPartitions: 3, configEntries })),
+    });
+    // These keys have the partitions 0, 1 and 2.
+    const keys = ['k2', 'k3', 'k1'];
+    await plain.send(topics[0]!, ...keys.map((key) => ({ key, value: `{"id":"${key} old"}` })));
+    toy = await ToyApp.start({ databaseUrl: database.url, prefix, modules: [alpha] });
+    for (const key of keys) await publish(widgetMade, `${key} new`, key);
+    const stored = await plain.read(topics[0]!, 6);
+    const idsIn = (partition: number) =>
+      stored.filter((record) => record.partition === partition).map(({ value }) => value);
+    expect([0, 1, 2].map(idsIn)).toEqual(
+      keys.map((key) => [`{"id":"${key} old"}`, `{"id":"${key} new"}`]),
+    );
+    await toy.stop();
+    toy = await ToyApp.start({ databaseUrl: database.url, prefix });
+    const inbox = () => toy.dataSource(beta).query<unknown[]>(`SELECT message_id FROM inbox`);
+    await eventually(inbox, (rows) => rows.length === 6);
+    const reply = await untilPasses(() => toy.client.request(tell, { text: 'x' }));
+    expect(reply).toEqual({ text: 'told x' });
+    await eventually(
+      () => plain.admin.listTopics(),
+      (all) => !all.includes(prefix + ask.name),
+    );
   });
 
   it('of a recreated topic are all handled', async () => {

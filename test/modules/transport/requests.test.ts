@@ -1,17 +1,25 @@
 import { randomUUID } from 'node:crypto';
 import { ClientKafka, type KafkaOptions } from '@nestjs/microservices';
+import pDefer from 'p-defer';
 import { firstValueFrom } from 'rxjs';
 import { MillraceError, type ErrorKind } from '#common/errors/millrace-error.js';
+import { TransportCore } from '#kafka/transport/transport-core.js';
+import { signedRequestParts } from '#kafka/transport/wire/message-signer.js';
 import { eventually } from '../../support/eventually.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
+import { untilPasses } from '../../support/until-passes.js';
 import { PlainKafka, type PlainRecord } from './support/plain-kafka.js';
 import { ToyApp } from './support/toy-app.js';
-import { alpha, ask, beta, tell, type Question } from './support/toy-contracts.js';
+import { alpha, ask, beta, count, tell, type Question } from './support/toy-contracts.js';
 
 class QuestionTooHard extends MillraceError {
   readonly code = 'ALPHA.QUESTION_TOO_HARD';
   readonly kind: ErrorKind = 'conflict';
 }
+
+/** The topic that the internal requests of alpha share. */
+const shared = { name: 'alpha.requests' };
+const patient = { timeoutMs: 120_000 };
 
 describe('requests between modules', () => {
   let database: TestDatabase;
@@ -34,13 +42,13 @@ describe('requests between modules', () => {
 
   /** Sends a request like a foreign program, and waits for its reply. */
   async function sendPlainly(
-    contract: { readonly name: string },
+    { name }: { readonly name: string },
     headers: Record<string, string>,
     value: unknown = { text: 'x' },
   ): Promise<PlainRecord> {
     const replyTopic = `${prefix}${randomUUID()}`;
     await plain.admin.createTopics({ topics: [{ topic: replyTopic, numPartitions: 2 }] });
-    await plain.send(prefix + contract.name, {
+    await plain.send(prefix + name, {
       value: JSON.stringify(value),
       headers: {
         kafka_correlationId: 'c1',
@@ -137,6 +145,58 @@ describe('requests between modules', () => {
     expect(await outcome).toBe('timed out');
   });
 
+  it('are not held up by a flood of another contract in their partitions', async () => {
+    const gate = pDefer<void>();
+    toy.script.onAsk = () => gate.promise.then(() => ({ text: 'done' }));
+    const text = 'x'.repeat(64 * 1024);
+    const open = new Set<Promise<unknown>>();
+    const errors: string[] = [];
+    // Each of the three partitions runs 16 of them, and lets 1 MiB wait: 16 more.
+    const flood = (): readonly string[] => {
+      while (open.size < 120) {
+        const request: Promise<unknown> = toy.client
+          .request(ask, { text }, patient)
+          .catch((error: MillraceError) => errors.push(error.code))
+          .finally(() => open.delete(request));
+        open.add(request);
+      }
+      return errors;
+    };
+    await eventually(flood, (codes) => codes.includes('TRANSPORT.OVERLOADED'));
+    const quick = Array.from({ length: 30 }, () =>
+      untilPasses(() => toy.client.request(count, { text: 'abc' }, patient)),
+    );
+    expect(await Promise.all(quick)).toEqual(quick.map(() => ({ text: '3' })));
+    gate.resolve();
+    await Promise.all(open);
+    const topic = prefix + shared.name;
+    await untilPasses(async () =>
+      expect(await plain.committed(`${prefix}alpha`, topic)).toBe(await plain.count(topic)),
+    );
+  });
+
+  it('of a newer sender get an error', async () => {
+    const newer = { ...ask, name: 'alpha.question.ask.v2' };
+    await untilPasses(() =>
+      expect(toy.client.request(newer, { text: 'x' })).rejects.toMatchObject({
+        code: 'TRANSPORT.CONTRACT_UNKNOWN',
+        details: { contract: newer.name },
+      }),
+    );
+  });
+
+  it('cannot use the signature of another contract, nor be a command in the shared topic', async () => {
+    const signer = toy.app.get(TransportCore, { strict: false }).signer;
+    const parts = signedRequestParts(count.name, { kafka_correlationId: 'c1' }, '{"text":"x"}');
+    const sendAs = ({ name }: { readonly name: string }) =>
+      sendPlainly(shared, { 'millrace-contract': name, 'millrace-signature': signer.sign(parts) });
+    const [own, ...others] = await Promise.all([count, ask, tell].map(sendAs));
+    expect(own!.value).toBe('{"text":"1"}');
+    for (const { headers } of others) {
+      expect(headers['kafka_nest-err']).toContain('TRANSPORT.NOT_AUTHENTIC');
+    }
+  });
+
   it('are not executed after their deadline', async () => {
     const seen: string[] = [];
     toy.script.onTell = async ({ text }) => {
@@ -170,7 +230,10 @@ describe('requests between modules', () => {
       executed = true;
       return { text: '' };
     };
-    const reply = await sendPlainly(ask, { 'millrace-signature': 'AAAA' });
+    const reply = await sendPlainly(shared, {
+      'millrace-contract': ask.name,
+      'millrace-signature': 'AAAA',
+    });
     expect(reply.headers['kafka_nest-err']).toContain('TRANSPORT.NOT_AUTHENTIC');
     expect(executed).toBe(false);
   });

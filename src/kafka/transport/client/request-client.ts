@@ -3,7 +3,7 @@ import type { HealthState } from '#common/health/health-registry.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
-import type { InternalTopics, TopicPurpose } from '../connection/internal-topics.js';
+import { purposeOf, type InternalTopics } from '../connection/internal-topics.js';
 import type { TopicLog } from '../follow/partition-follower.js';
 import { TopicListener } from '../follow/topic-listener.js';
 import type { RequestOutcome } from '../metrics/transport-metrics.js';
@@ -158,12 +158,11 @@ export class RequestClient {
     if (authorization !== undefined) headers[headerNames.authorization] = authorization;
     if (contract.access === 'internal') {
       const parts = signedRequestParts(contract.name, headers, value);
+      headers[headerNames.contract] = contract.name;
       headers[headerNames.signature] = signer.sign(parts);
     }
     const topic = names.of(contract);
-    const purposes = new Map<string, TopicPurpose>([
-      [topic, contract.broadcast ? 'broadcasts' : 'messages'],
-    ]);
+    const purposes = new Map([[topic, purposeOf(contract)]]);
     try {
       await this.replies.listener.listening();
       await topics.ensure(purposes);
@@ -183,6 +182,7 @@ export class RequestClient {
 
 function outcomeOf(error: unknown): RequestOutcome {
   if (error instanceof RequestTimedOut) return 'timed-out';
+  if (error instanceof RemoteError && error.code === 'TRANSPORT.OVERLOADED') return 'overloaded';
   return error instanceof TransportUnavailable ? 'not-sent' : 'refused';
 }
 

@@ -1,3 +1,5 @@
+import { jest } from '@jest/globals';
+import { Logger } from '@nestjs/common';
 import type { LogAdmin } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { InternalTopics, type TopicPurpose } from './internal-topics.js';
@@ -7,14 +9,20 @@ type Configs = Readonly<Record<string, string>>;
 /** Topics and the configs that are set on them. */
 class FakeAdmin {
   mayChange = true;
+  partitions = 1;
 
   constructor(readonly topics: Map<string, Configs>) {}
 
   listTopics = async () => [...this.topics.keys()];
-  describeTopic = async () => ({ partitions: [{}] });
+  describeTopic = async () => ({ partitions: Array.from({ length: this.partitions }) });
   ownTopicConfigs = async (name: string) => this.topics.get(name)!;
   createTopic = async ({ name, configs }: { name: string; configs: Configs }) =>
     void this.topics.set(name, configs);
+
+  async deleteTopic(name: string): Promise<void> {
+    if (!this.mayChange) throw new LogUnavailable('Not allowed.');
+    this.topics.delete(name);
+  }
 
   async setTopicConfigs(name: string, configs: Configs): Promise<void> {
     if (!this.mayChange) throw new LogUnavailable('Not allowed.');
@@ -32,7 +40,7 @@ async function ensured(purpose: TopicPurpose, before?: Configs): Promise<Configs
 describe('topics between modules', () => {
   it.each<[TopicPurpose, string]>([
     ['state', 'compact'],
-    ['messages', 'delete'],
+    ['events', 'delete'],
     ['replies', 'delete'],
     ['dead-letters', 'delete'],
   ])('for %s do not depend on the defaults of the broker', async (purpose, policy) => {
@@ -46,8 +54,8 @@ describe('topics between modules', () => {
 
   it('that an operator has created get missing configs, and keep those that are set', async () => {
     const changed = { 'retention.ms': '1', 'max.message.bytes': '2' };
-    expect(await ensured('messages', changed)).toEqual({
-      ...(await ensured('messages')),
+    expect(await ensured('events', changed)).toEqual({
+      ...(await ensured('events')),
       ...changed,
     });
   });
@@ -57,6 +65,45 @@ describe('topics between modules', () => {
     admin.mayChange = false;
     const topics = new InternalTopics(admin as unknown as LogAdmin);
     await expect(topics.ensure(new Map([['t', 'state']]))).resolves.toBeUndefined();
+  });
+
+  it.each<TopicPurpose>(['requests', 'management-commands', 'broadcasts', 'replies'])(
+    'for %s keep records for an hour, in segments that end sooner',
+    async (purpose) => {
+      expect(await ensured(purpose)).toMatchObject({
+        'retention.ms': '3600000',
+        'segment.ms': '600000',
+      });
+    },
+  );
+
+  it("for commands lose the seven days of an earlier version, but not an operator's", async () => {
+    const week = { 'retention.ms': '604800000' };
+    expect(await ensured('requests', week)).toEqual(await ensured('requests'));
+    expect(await ensured('requests', { ...week, 'segment.ms': '600000' })).toMatchObject(week);
+    expect(await ensured('requests', { 'retention.ms': '5' })).toMatchObject({
+      'retention.ms': '5',
+    });
+  });
+
+  it('may have more partitions only if a group reads them', async () => {
+    const admin = new FakeAdmin(new Map([['t', {}]]));
+    admin.partitions = 3;
+    const ensure = (purpose: TopicPurpose) =>
+      new InternalTopics(admin as unknown as LogAdmin).ensure(new Map([['t', purpose]]));
+    await ensure('events');
+    await ensure('management-commands');
+    await expect(ensure('replies')).rejects.toMatchObject({ code: 'TRANSPORT.TOPIC_MISSHAPEN' });
+  });
+
+  it('that are obsolete and cannot be deleted are named in one warning', async () => {
+    const admin = new FakeAdmin(new Map(['a', 'b', 'other'].map((name) => [name, {}])));
+    admin.mayChange = false;
+    const warn = jest.spyOn(Logger.prototype, 'warn').mockImplementation(() => undefined);
+    const topics = new InternalTopics(admin as unknown as LogAdmin);
+    await topics.removeObsolete(['a', 'b', 'gone'], new AbortController().signal);
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/: a, b\. .*Not allowed/)]]);
+    warn.mockRestore();
   });
 
   it('for states must be compacted', async () => {

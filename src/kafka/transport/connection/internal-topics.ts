@@ -1,12 +1,30 @@
 import { Logger } from '@nestjs/common';
 import pLimit from 'p-limit';
 import type { LogAdmin } from '#kafka/client/event-log.js';
-import { LogTopicExists } from '#kafka/client/log.errors.js';
+import { LogTopicExists, LogTopicGone } from '#kafka/client/log.errors.js';
+import type { EventContract, RequestContract } from '#kafka/contracts/contract.js';
 import { InternalTopicMisshapen } from '../transport.errors.js';
+import { sharesTopic } from '../wire/topic-names.js';
 
 /** The purpose of a topic between modules, which decides its partitions and retention. */
 export type TopicPurpose =
-  'state' | 'messages' | 'broadcasts' | 'replies' | 'dead-letters' | 'reports';
+  | 'state'
+  | 'events'
+  | 'requests'
+  | 'management-commands'
+  | 'broadcasts'
+  | 'replies'
+  | 'dead-letters'
+  | 'reports';
+
+/** The purpose of the topic that carries an event or a request. */
+export function purposeOf(
+  contract: EventContract<unknown> | RequestContract<unknown, unknown>,
+): TopicPurpose {
+  if (contract.kind === 'event') return 'events';
+  if (contract.broadcast) return 'broadcasts';
+  return sharesTopic(contract) || contract.partitions === 3 ? 'requests' : 'management-commands';
+}
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -33,6 +51,15 @@ const keptFor = (retentionMs: number, maxBytes: number): Readonly<Record<string,
   'max.message.bytes': String(maxBytes),
 });
 
+/**
+ * Configs for requests and replies, which hold API keys and events, and are useless after their
+ * deadline. Kafka deletes only whole segments, and by default writes to one for seven days.
+ */
+const keptBriefly = (maxBytes: number): Readonly<Record<string, string>> => ({
+  ...keptFor(HOUR_MS, maxBytes),
+  'segment.ms': String(HOUR_MS / 6),
+});
+
 const configsOf: Readonly<Record<TopicPurpose, Readonly<Record<string, string>>>> = {
   state: {
     ...always,
@@ -41,10 +68,12 @@ const configsOf: Readonly<Record<TopicPurpose, Readonly<Record<string, string>>>
     'delete.retention.ms': String(DAY_MS),
     'max.message.bytes': String(USUAL_BYTES),
   },
-  messages: keptFor(7 * DAY_MS, USUAL_BYTES),
-  broadcasts: keptFor(HOUR_MS, USUAL_BYTES),
+  events: keptFor(7 * DAY_MS, USUAL_BYTES),
+  requests: keptBriefly(USUAL_BYTES),
+  'management-commands': keptBriefly(USUAL_BYTES),
+  broadcasts: keptBriefly(USUAL_BYTES),
   // A reply may contain an event, even in base64.
-  replies: keptFor(HOUR_MS, 2 * MIB),
+  replies: keptBriefly(2 * MIB),
   // Larger than the original message, because it also contains the error.
   'dead-letters': keptFor(90 * DAY_MS, 2 * MIB),
   // Only a buffer for the time in which `activity` or Postgres is down.
@@ -55,15 +84,21 @@ const configsOf: Readonly<Record<TopicPurpose, Readonly<Record<string, string>>>
   },
 };
 
-/** State, broadcasts, replies, dead letters and reports are each read in one sequence. */
-const partitionsOf: Readonly<Record<TopicPurpose, number>> = {
-  state: 1,
-  messages: 3,
-  broadcasts: 1,
-  replies: 1,
-  'dead-letters': 1,
-  reports: 1,
+/**
+ * The partitions of a new topic that a consumer group reads. An existing one may have any number.
+ * All other topics are read in one sequence, and must have one.
+ */
+const partitionsOf: Readonly<Partial<Record<TopicPurpose, number>>> = {
+  events: 1,
+  requests: 3,
+  'management-commands': 1,
 };
+
+/** Earlier versions kept commands for seven days, and set no `segment.ms`. */
+const keepsCommandsLong = (purpose: TopicPurpose, own: Readonly<Record<string, string>>): boolean =>
+  (purpose === 'requests' || purpose === 'management-commands') &&
+  own['retention.ms'] === String(7 * DAY_MS) &&
+  own['segment.ms'] === undefined;
 
 /** Millrace reads only the first partition, even if somebody else created the topic. */
 async function assertOnePartition(admin: LogAdmin, topic: string): Promise<void> {
@@ -113,6 +148,35 @@ export class InternalTopics {
     }
   }
 
+  /**
+   * Deletes topics that only earlier versions used, if they exist. Never rejects: it logs those
+   * that stay, and the next start tries again.
+   */
+  async removeObsolete(topics: readonly string[], signal: AbortSignal): Promise<void> {
+    const left = new Set<string>();
+    try {
+      for (const topic of await this.admin.listTopics())
+        if (topics.includes(topic)) left.add(topic);
+      for (const topic of left) {
+        if (signal.aborted) return;
+        await this.admin.deleteTopic(topic).catch((error: unknown) => {
+          // Another process was faster.
+          if (!(error instanceof LogTopicGone)) throw error;
+        });
+        left.delete(topic);
+        this.logger.log(`Deleted ${topic}, which only an earlier version used`);
+      }
+    } catch (error) {
+      if (signal.aborted) return;
+      if (left.size === 0) this.logger.debug(`Topics cannot be listed: ${String(error)}`);
+      else {
+        this.logger.warn(
+          `Please delete these topics, which only an earlier version used: ${[...left].join(', ')}. Millrace could not: ${String(error)}`,
+        );
+      }
+    }
+  }
+
   /** Call this after a failed send: somebody may have deleted a topic. */
   forget(topics: Iterable<string>): void {
     for (const topic of topics) this.known.delete(topic);
@@ -134,7 +198,7 @@ export class InternalTopics {
     try {
       await this.admin.createTopic({
         name: topic,
-        partitions: partitionsOf[purpose],
+        partitions: partitionsOf[purpose] ?? 1,
         configs: configsOf[purpose],
       });
     } catch (error) {
@@ -144,11 +208,14 @@ export class InternalTopics {
   }
 
   private async check(topic: string, purpose: TopicPurpose): Promise<void> {
-    if (partitionsOf[purpose] === 1) await assertOnePartition(this.admin, topic);
+    if (partitionsOf[purpose] === undefined) await assertOnePartition(this.admin, topic);
     const wanted = configsOf[purpose];
     const own = await this.admin.ownTopicConfigs(topic);
     if (purpose === 'state') assertCompacted(topic, own['cleanup.policy'] ?? 'compact');
-    const open = Object.entries(wanted).filter(([name]) => own[name] === undefined);
+    const outdated = keepsCommandsLong(purpose, own) ? 'retention.ms' : undefined;
+    const open = Object.entries(wanted).filter(
+      ([name]) => own[name] === undefined || name === outdated,
+    );
     if (open.length > 0) await this.set(topic, Object.fromEntries(open));
   }
 
@@ -157,7 +224,7 @@ export class InternalTopics {
     try {
       await this.admin.setTopicConfigs(topic, configs);
     } catch (error) {
-      this.logger.warn(`${topic} keeps the broker's defaults: ${String(error)}`);
+      this.logger.warn(`${topic} keeps its configs: ${String(error)}`);
     }
   }
 }

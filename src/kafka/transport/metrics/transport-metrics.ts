@@ -7,7 +7,7 @@ import { OutboxGauges } from './outbox-gauges.js';
 export type EventOutcome = 'handled' | 'failed' | 'dead-lettered';
 
 /** The result of a request for its sender. */
-export type RequestOutcome = 'answered' | 'refused' | 'timed-out' | 'not-sent';
+export type RequestOutcome = 'answered' | 'refused' | 'overloaded' | 'timed-out' | 'not-sent';
 
 /** The transport's metrics. Labels are modules and contracts, whose number the code fixes. */
 @Injectable()

@@ -24,6 +24,21 @@ export function toConsumedRecord(record: LogRecord): ConsumedRecord {
   return { topic, partition, offset, timestamp, key, value, rawHeaders: headers, headers: text };
 }
 
+/** A record with bytes of its own. The original keeps its whole fetched batch in memory. */
+export const copyOf = (record: ConsumedRecord): ConsumedRecord => ({
+  ...record,
+  key: record.key && Buffer.from(record.key),
+  value: record.value && Buffer.from(record.value),
+  rawHeaders: record.rawHeaders.map(({ name, value }) => ({ name, value: Buffer.from(value) })),
+});
+
+/** The bytes of a record's key, value and headers. */
+export const sizeOf = ({ key, value, rawHeaders }: ConsumedRecord): number =>
+  rawHeaders.reduce(
+    (sum, header) => sum + header.name.length + header.value.length,
+    (key?.length ?? 0) + (value?.length ?? 0),
+  );
+
 /** A record that could not be read: only its position is known. */
 export const withoutContent = (address: TopicPartition, offset: number): ConsumedRecord => ({
   ...address,

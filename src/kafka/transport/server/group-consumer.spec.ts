@@ -77,7 +77,7 @@ describe("a module's consumer", () => {
       log,
       groupId: 'g',
       topics: ['t'],
-      concurrencyOf: () => 1,
+      rulesOf: () => ({ concurrency: 1 }),
       handle: async ({ offset }) => void handled.push(offset),
       handleUnreadable: async ({ offset }) => void lost.push(offset),
       prepare: async () => undefined,

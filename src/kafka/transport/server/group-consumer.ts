@@ -8,15 +8,14 @@ import type { HealthState } from '#common/health/health-registry.js';
 import type { EventLog, PartitionGroup, TopicPartition } from '#kafka/client/event-log.js';
 import { PartitionFollower, type TopicLog } from '../follow/partition-follower.js';
 import { toConsumedRecord, withoutContent, type RecordHandler } from './consumed-record.js';
-import { PartitionLane } from './partition-lane.js';
+import { PartitionLane, type LaneRules } from './partition-lane.js';
 
 /** Dependencies of a partition's intake. */
 interface IntakeParts {
   readonly log: TopicLog;
   /** The group's committed offset; undefined: it has none. */
   readonly committed: () => Promise<number | undefined>;
-  /** How many records may be handled at once. */
-  readonly concurrency: number;
+  readonly rules: LaneRules;
   readonly handle: RecordHandler;
   /** Settles unreadable records. It gets the last of their offsets, and no content. */
   readonly handleUnreadable: RecordHandler;
@@ -31,9 +30,9 @@ class PartitionIntake {
 
   constructor(
     readonly address: TopicPartition,
-    { log, committed, concurrency, handle, handleUnreadable, onTopicGone }: IntakeParts,
+    { log, committed, rules, handle, handleUnreadable, onTopicGone }: IntakeParts,
   ) {
-    this.lane = new PartitionLane(concurrency, handle);
+    this.lane = new PartitionLane(rules, handle);
     this.follower = new PartitionFollower(log, {
       ...address,
       from: committed,
@@ -60,6 +59,12 @@ class PartitionIntake {
     this.follower.stop();
     await this.lane.close();
   }
+
+  /** Like `close`, but leaves an offset to commit after which nothing was handled. */
+  async handOver(): Promise<void> {
+    this.follower.stop();
+    await this.lane.handOver();
+  }
 }
 
 const COMMIT_EVERY_MS = 250;
@@ -74,8 +79,8 @@ export interface GroupConsumerParts {
   readonly log: Pick<EventLog, 'read' | 'joinGroup' | 'admin'>;
   readonly groupId: string;
   readonly topics: readonly string[];
-  /** How many records of one partition may be handled at once. */
-  readonly concurrencyOf: (topic: string) => number;
+  /** The rules for each partition of a topic. */
+  readonly rulesOf: (topic: string) => LaneRules;
   readonly handle: RecordHandler;
   /** See IntakeParts. */
   readonly handleUnreadable: RecordHandler;
@@ -168,12 +173,12 @@ export class GroupConsumer {
   }
 
   private take(partitions: readonly TopicPartition[]): void {
-    const { log, groupId, concurrencyOf, handle, handleUnreadable } = this.parts;
+    const { log, groupId, rulesOf, handle, handleUnreadable } = this.parts;
     for (const address of partitions) {
       const intake = new PartitionIntake(address, {
         log,
         committed: () => log.admin.committedOffset(groupId, address),
-        concurrency: concurrencyOf(address.topic),
+        rules: rulesOf(address.topic),
         handle,
         handleUnreadable,
         onTopicGone: () => void this.prepare(),
@@ -186,7 +191,7 @@ export class GroupConsumer {
   /** Commits continue until the last record is settled. */
   private async handBack(partitions: readonly TopicPartition[]): Promise<void> {
     const given = this.among(partitions);
-    await Promise.all(given.map((intake) => intake.close()));
+    await Promise.all(given.map((intake) => intake.handOver()));
     await this.commits.idle();
     await this.commits.run();
     this.forget(given);

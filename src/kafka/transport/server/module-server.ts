@@ -4,18 +4,20 @@ import type { HealthState } from '#common/health/health-registry.js';
 import type { EventContract, RequestContract } from '#kafka/contracts/contract.js';
 import { allContracts } from '#kafka/contracts/index.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
-import type { TopicPurpose } from '../connection/internal-topics.js';
+import { purposeOf } from '../connection/internal-topics.js';
 import { TopicListener } from '../follow/topic-listener.js';
 import { transportIdOf } from '../tokens.js';
 import type { TransportCore } from '../transport-core.js';
+import { sharesTopic } from '../wire/topic-names.js';
 import { toConsumedRecord, type ConsumedRecord, type Handling } from './consumed-record.js';
 import type { EventProcessor, EventRoute } from './event-processor.js';
 import { GroupConsumer } from './group-consumer.js';
 import { CONTRACT_EXTRA } from './handles.decorators.js';
+import type { LaneRules } from './partition-lane.js';
 import type { RequestProcessor } from './request-processor.js';
+import { concurrencyOf, SharedRequests } from './shared-requests.js';
 
 const USUALLY_JOINED_WITHIN_MS = 1_000;
-const REQUESTS_AT_ONCE = 16;
 
 /** Dependencies of a module's server. */
 export interface ServerParts {
@@ -38,14 +40,20 @@ type Route = EventContract<unknown> | RequestContract<unknown, unknown>;
 export class ModuleServer extends Server<never, never> {
   override readonly propagatesEventHandlerErrors = true;
   override readonly transportId: symbol;
+  /** Contracts with a topic of their own, by that topic. */
   private readonly routes = new Map<string, { contract: Route; handler: MessageHandler }>();
   private readonly broadcasts = new Map<string, TopicListener>();
+  private readonly shared: SharedRequests;
+  private readonly sharedTopic: string;
+  private readonly stopping = new AbortController();
   private consumer: GroupConsumer | undefined;
   private draining: Promise<unknown> | undefined;
 
   constructor(private readonly parts: ServerParts) {
     super();
     this.transportId = transportIdOf(parts.module);
+    this.shared = new SharedRequests(parts.module, parts.requests);
+    this.sharedTopic = parts.core.names.requests(parts.module);
   }
 
   /** Nest calls this for each decorated method. A contract has one handler. */
@@ -61,7 +69,7 @@ export class ModuleServer extends Server<never, never> {
       throw new Error(`${module}: the handler of ${String(pattern)} has no contract`);
     }
     const topic = core.names.of(contract);
-    if (this.routes.has(topic) || this.broadcasts.has(topic)) {
+    if (this.broadcasts.has(topic) || this.consumed.some(({ name }) => name === contract.name)) {
       throw new Error(`${module} has two handlers of ${contract.name}. Remove one.`);
     }
     super.addHandler(pattern, handler, isEventHandler, extras);
@@ -70,6 +78,8 @@ export class ModuleServer extends Server<never, never> {
         void this.parts.requests.process({ contract, handler }, toConsumedRecord(record));
       });
       this.broadcasts.set(topic, listener);
+    } else if (contract.kind === 'request' && sharesTopic(contract)) {
+      this.shared.add({ contract, handler });
     } else this.routes.set(topic, { contract, handler });
   }
 
@@ -81,13 +91,13 @@ export class ModuleServer extends Server<never, never> {
   async listen(callback: (error?: unknown) => void): Promise<void> {
     this.parts.startSending();
     const listening = [...this.broadcasts.values()].map((listener) => listener.listening());
-    if (this.routes.size > 0) {
+    if (this.consumed.length > 0) {
       this.consumer = this.createConsumer();
       this.consumer.start();
     }
     await Promise.all([
       this.consumer?.joined(USUALLY_JOINED_WITHIN_MS),
-      waitAtMost(USUALLY_JOINED_WITHIN_MS, Promise.all(listening)),
+      waitAtMost(USUALLY_JOINED_WITHIN_MS, Promise.all([...listening, this.removeFormerTopics()])),
     ]);
     callback();
   }
@@ -98,6 +108,7 @@ export class ModuleServer extends Server<never, never> {
   }
 
   async drain(): Promise<void> {
+    this.stopping.abort();
     this.draining ??= Promise.all(
       [this.consumer, ...this.broadcasts.values()].map(async (reader) => reader?.stop()),
     );
@@ -107,7 +118,7 @@ export class ModuleServer extends Server<never, never> {
   health(): HealthState {
     const failing = [...this.broadcasts.values()].find((listener) => !listener.health().ok);
     if (failing !== undefined) return failing.health();
-    if (this.routes.size === 0) return { ok: true };
+    if (this.consumed.length === 0) return { ok: true };
     return this.consumer?.health() ?? { ok: false, detail: 'Not started.' };
   }
 
@@ -127,20 +138,32 @@ export class ModuleServer extends Server<never, never> {
     return undefined;
   }
 
+  /** The contracts that the module's consumer group reads. */
+  private get consumed(): readonly Route[] {
+    return [...[...this.routes.values()].map(({ contract }) => contract), ...this.shared.contracts];
+  }
+
+  /** They hold only requests, whose senders have stopped waiting. */
+  private async removeFormerTopics(): Promise<void> {
+    const { names, topics } = this.parts.core;
+    const former = this.shared.contracts.map((contract) => names.formerOf(contract));
+    if (former.length > 0) await topics.removeObsolete(former, this.stopping.signal);
+  }
+
   private createConsumer(): GroupConsumer {
     const { core, module } = this.parts;
-    const topics = [...this.routes.keys()];
-    const purposes = new Map<string, TopicPurpose>(
-      [...topics, ...this.publishedTopics()].map((topic) => [topic, 'messages']),
+    const topics = [...new Set(this.consumed.map((contract) => core.names.of(contract)))];
+    const purposes = new Map(
+      [...this.consumed, ...this.published].map((contract) => [
+        core.names.of(contract),
+        purposeOf(contract),
+      ]),
     );
     return new GroupConsumer({
       log: core.log,
       groupId: core.names.group(module),
       topics,
-      concurrencyOf: (topic) => {
-        const contract = this.routes.get(topic)?.contract;
-        return contract?.kind === 'request' ? (contract.concurrency ?? REQUESTS_AT_ONCE) : 1;
-      },
+      rulesOf: (topic) => this.rulesOf(topic),
       handle: (record, handling) => this.dispatch(record, handling),
       handleUnreadable: (record, { signal }) => this.giveUp(record, signal),
       prepare: () => {
@@ -151,12 +174,17 @@ export class ModuleServer extends Server<never, never> {
     });
   }
 
-  /** Topics of the module's own events, so that others can subscribe before the first event. */
-  private publishedTopics(): readonly string[] {
-    const { core, module } = this.parts;
+  /** The module creates the topics of its own events, so that others can subscribe before the first. */
+  private get published(): readonly Route[] {
     return allContracts
-      .filter(({ kind, owner }) => kind === 'event' && owner === module)
-      .map((contract) => core.names.of(contract));
+      .filter((contract) => contract.kind === 'event')
+      .filter(({ owner }) => owner === this.parts.module);
+  }
+
+  private rulesOf(topic: string): LaneRules {
+    if (topic === this.sharedTopic) return this.shared.rules;
+    const contract = this.routes.get(topic)?.contract;
+    return { concurrency: contract?.kind === 'request' ? concurrencyOf(contract) : 1 };
   }
 
   /** An unreadable request has no reply. An unreadable event becomes a dead letter. */
@@ -166,6 +194,7 @@ export class ModuleServer extends Server<never, never> {
   }
 
   private async dispatch(record: ConsumedRecord, handling: Handling): Promise<void> {
+    if (record.topic === this.sharedTopic) return this.shared.handle(record);
     const route = this.routes.get(record.topic);
     if (route === undefined) return;
     const { contract, handler } = route;

@@ -1,7 +1,8 @@
 import * as fc from 'fast-check';
+import pDefer from 'p-defer';
 
 import type { ConsumedRecord, RecordHandler } from './consumed-record.js';
-import { OffsetTracker, PartitionLane } from './partition-lane.js';
+import { MOST_WAITING, OffsetTracker, PartitionLane, type Sharing } from './partition-lane.js';
 
 const record = (offset: number): ConsumedRecord => ({
   topic: 't',
@@ -27,7 +28,8 @@ describe('the lane of a partition', () => {
       log.push(`take ${offset}`);
       hold.set(offset, resolve);
     });
-  const laneOf = (concurrency: number, handler = handle) => new PartitionLane(concurrency, handler);
+  const laneOf = (concurrency: number, handler = handle) =>
+    new PartitionLane({ concurrency }, handler);
 
   beforeEach(() => {
     log = [];
@@ -114,6 +116,96 @@ describe('the lane of a partition', () => {
     give(lane, 0);
     await lane.close();
     expect(lane.uncommitted).toBeUndefined();
+  });
+});
+
+describe('the lane of a partition that contracts share', () => {
+  let begun: number[];
+  let refused: number[];
+  let hold: Map<number, () => void>;
+  let refusing: Promise<void>;
+  let lane: PartitionLane;
+  let next: number;
+
+  beforeEach(() => {
+    [begun, refused, hold, refusing, next] = [[], [], new Map(), Promise.resolve(), 0];
+    const sharing: Sharing = {
+      contractOf: ({ headers }) => ({ name: headers['contract']!, concurrency: 2 }),
+      refuse: ({ offset }) => refusing.then(() => void refused.push(offset)),
+    };
+    lane = new PartitionLane({ concurrency: 4, sharing }, async ({ offset, headers }) => {
+      begun.push(offset);
+      if (headers['contract'] === 'slow') await new Promise<void>((end) => hold.set(offset, end));
+    });
+  });
+
+  const send = (contract: string, count = 1, value: Buffer | null = null): void => {
+    for (let sent = 0; sent < count; sent += 1) {
+      lane.enqueue({ ...record(next++), value, headers: { contract } });
+    }
+  };
+  /** Ends the slow requests, also those that begin meanwhile. */
+  const endSlow = async (): Promise<void> => {
+    for (const end of hold.values()) {
+      end();
+      await settled();
+    }
+  };
+
+  it('refuses what floods one contract, reads on, and serves the others', async () => {
+    const kept = 2 + MOST_WAITING.records;
+    send('slow', kept + 500);
+    await lane.room();
+    send('quick');
+    await settled();
+    expect(begun).toEqual([0, 1, kept + 500]);
+    expect(refused).toEqual(Array.from({ length: 500 }, (_, n) => kept + n));
+    expect(lane.uncommitted).toBeUndefined();
+    await endSlow();
+    expect(begun).toHaveLength(kept + 1);
+    expect(lane.uncommitted).toBe(next);
+  });
+
+  it('limits the bytes that wait for a contract, and frees them', async () => {
+    const half = Buffer.alloc(MOST_WAITING.bytes / 2);
+    send('slow', 5, half);
+    hold.get(0)!();
+    await settled();
+    send('slow', 2, half);
+    await settled();
+    expect(refused).toEqual([4, 6]);
+  });
+
+  it('stops reading while refusals cannot be sent', async () => {
+    const kafka = pDefer<void>();
+    refusing = kafka.promise;
+    send('slow', MOST_WAITING.records + 100);
+    let hasRoom = false;
+    const room = lane.room().then(() => (hasRoom = true));
+    await settled();
+    expect(hasRoom).toBe(false);
+    kafka.resolve();
+    await room;
+  });
+
+  it('hands over an offset after which nothing was executed, and before which all has a reply', async () => {
+    send('slow', 4);
+    send('quick');
+    send('slow', 2);
+    const handedOver = lane.handOver();
+    await endSlow();
+    await handedOver;
+    expect({ begun, refused }).toEqual({ begun: [0, 1, 4], refused: [2, 3] });
+    expect(lane.uncommitted).toBe(5);
+  });
+
+  it('refuses nothing when the partition is lost, because its next owner executes it', async () => {
+    send('slow', 4);
+    send('quick');
+    const closed = lane.close();
+    await endSlow();
+    await closed;
+    expect({ begun, refused }).toEqual({ begun: [0, 1, 4], refused: [] });
   });
 });
 

@@ -139,7 +139,8 @@ function assertReply(contract: RequestContract<unknown, unknown>, reply: unknown
   }
 }
 
-function replyUntil(record: ConsumedRecord): number {
+/** A request's deadline in Unix milliseconds; the default one if its header is invalid. */
+export function replyUntil(record: ConsumedRecord): number {
   const deadline = Number(record.headers[headerNames.deadline]);
   return Number.isSafeInteger(deadline) ? deadline : record.timestamp + DEFAULT_TIMEOUT_MS;
 }

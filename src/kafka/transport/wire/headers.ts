@@ -35,6 +35,8 @@ export const headerNames = {
   part: 'millrace-part',
   /** Unix milliseconds after which a request must not be executed. */
   deadline: 'millrace-deadline',
+  /** The contract of a request in a module's shared topic. */
+  contract: 'millrace-contract',
   /** `Bearer mr_…`, for public commands. */
   authorization: 'authorization',
   /** HMAC of an internal request, a report or an authenticated state record. */

@@ -1,13 +1,28 @@
 import type { Contract, ReportContract } from '#kafka/contracts/contract.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 
+/** Whether a contract is a request in its module's shared topic. A broadcast has other readers. */
+export const sharesTopic = (contract: Contract): boolean =>
+  contract.kind === 'request' && contract.access === 'internal' && !contract.broadcast;
+
 /** Names of the installation's topics and groups in Kafka. All start with its prefix. */
 export class TopicNames {
   constructor(private readonly prefix: string) {}
 
   /** Topic of a contract. State topics contain `state.`. */
-  of(contract: Pick<Contract, 'name' | 'kind'>): string {
+  of(contract: Contract): string {
+    if (sharesTopic(contract)) return this.requests(contract.owner);
     return `${this.prefix}${contract.kind === 'state' ? 'state.' : ''}${contract.name}`;
+  }
+
+  /** The topic that a module's internal requests share. */
+  requests(module: ModuleName): string {
+    return `${this.prefix}${module}.requests`;
+  }
+
+  /** The topic that an internal request had before they shared one. */
+  formerOf({ name }: Contract): string {
+    return `${this.prefix}${name}`;
   }
 
   ofReports({ topic }: ReportContract<unknown>): string {
@@ -15,8 +30,8 @@ export class TopicNames {
   }
 
   /** The purpose of an outbox row's topic. */
-  purposeOf(topic: string): 'state' | 'messages' {
-    return topic.startsWith(`${this.prefix}state.`) ? 'state' : 'messages';
+  purposeOf(topic: string): 'state' | 'events' {
+    return topic.startsWith(`${this.prefix}state.`) ? 'state' : 'events';
   }
 
   group(module: ModuleName): string {

@@ -78,6 +78,11 @@ export const ask = defineRequest<Question, { readonly text: string }>({
   replySchema: answer,
 });
 
+export const count = defineRequest<Question, { readonly text: string }>({
+  ...ask,
+  name: 'alpha.question.count.v1',
+});
+
 export const tell = defineRequest<Question, { readonly text: string }>({
   name: 'alpha.question.tell.v1',
   owner: alpha,

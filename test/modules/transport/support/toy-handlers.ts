@@ -5,6 +5,7 @@ import { MessageContext } from '#kafka/transport/server/message-context.js';
 import {
   ask,
   beta,
+  count,
   tell,
   widgetLost,
   widgetMade,
@@ -32,6 +33,11 @@ export class AlphaController {
   @HandlesRequest(ask)
   ask(@Payload() payload: Question, @Ctx() context: MessageContext): Promise<unknown> {
     return this.script.onAsk(payload, context);
+  }
+
+  @HandlesRequest(count)
+  count(@Payload() { text }: Question): Question {
+    return { text: String(text.length) };
   }
 
   @HandlesRequest(tell)
