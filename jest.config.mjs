@@ -79,10 +79,18 @@ export default {
       ...withServers,
       ...without(...ABOVE_KAFKA, '*.long'),
     }),
-    project('e2e-rest', [`test/e2e/{${ABOVE_KAFKA}}.test.ts`, 'test/console/*.test.ts'], {
-      ...withServers,
-      ...without('*.long'),
-    }),
+    project(
+      'e2e-rest',
+      [
+        `test/e2e/{${ABOVE_KAFKA}}.test.ts`,
+        'test/console/*.test.ts',
+        'examples/shop/payments/test/*.test.ts',
+      ],
+      {
+        ...withServers,
+        ...without('*.long'),
+      },
+    ),
     project('kill', ['test/crash/kill.test.ts']),
     project('broker', ['packages/{broker,kafka-protocol}/src/**/*.spec.ts']),
     project('packaging', [`test/architecture/{${PACKAGING}}.test.ts`]),

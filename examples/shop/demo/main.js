@@ -4,6 +4,7 @@ import { bundlePackages } from '../../../scripts/bundle-packages.mjs';
 import { buildInBackground } from '../../../scripts/console-state.mjs';
 import { getReadyToRun } from '../../../scripts/ready-to-run.mjs';
 import { reportFailure, withProgress } from '../../demo-support.mjs';
+import { compilePayments } from './compile.js';
 import { Customers } from './customers.js';
 import { badDay } from './scenario.js';
 
@@ -11,6 +12,7 @@ console.log('Starting Millrace, a Postgres for the shop, and six services.');
 console.log('   … building, which takes longer the first time');
 await getReadyToRun();
 await withProgress(() => 'building the client', bundlePackages());
+await compilePayments();
 // This module imports the client, which did not exist before the build.
 const { Shop } = await import('./shop.js');
 

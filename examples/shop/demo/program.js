@@ -2,6 +2,9 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 
+/** Nest's logger begins a line with the process, the time, the level and the context. */
+const NEST_PREFIX = /^\[Nest\] .*?\] /;
+
 /** A Node program that the demo starts, kills and starts again. */
 export class Program {
   /** Its standard output, over all of its starts. */
@@ -34,7 +37,8 @@ export class Program {
       run.abort(new Error(`${path} ended with ${code ?? signal}. ${reason}`));
     });
     child.once('message', () => child.emit('ready'));
-    createInterface(child.stdout).on('line', (line) => {
+    createInterface(child.stdout).on('line', (text) => {
+      const line = text.replace(NEST_PREFIX, '');
       this.lines.push(line);
       if (/^(Postgres is )?ready\b/.test(line)) child.emit('ready');
     });

@@ -98,7 +98,8 @@ export class Shop {
   }
 
   #startService(name, secrets) {
-    return this.#start(name, `examples/shop/${name}.js`, {
+    const file = name === 'payments' ? 'payments/dist/main' : name;
+    return this.#start(name, `examples/shop/${file}.js`, {
       execArgv: ['--import', import.meta.resolve('./end-with-demo.js')],
       env: {
         PORT: this.#ports[name],

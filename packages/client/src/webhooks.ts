@@ -3,4 +3,9 @@ export { expressWebhook } from './webhooks/express.js';
 export { fastifyWebhook } from './webhooks/fastify.js';
 export type { WebhookEvent, WebhookMessage } from './webhooks/messages.js';
 export type { WebhookHandler, WebhookOptions } from './webhooks/receiver.js';
-export { verifyWebhook, type Secrets, type VerifyOptions } from './webhooks/verify.js';
+export {
+  requireSecrets,
+  verifyWebhook,
+  type Secrets,
+  type VerifyOptions,
+} from './webhooks/verify.js';

@@ -1,2 +1,8 @@
 /** `@millrace/nest`: Millrace over REST. Nothing here may import Kafka's libraries. */
-export { Millrace } from '@millrace/client';
+export { MillraceModule } from './millrace.module.js';
+export type { MillraceModuleOptions, WebhookSettings } from './options.js';
+export { MillraceOutbox, type OutboxOptions, type Transaction } from './outbox/outbox.js';
+export { MillraceOutboxModule } from './outbox/outbox.module.js';
+export { VerifyWebhook, WebhookGuard, WebhookMessages } from './webhooks/webhook.guard.js';
+export { QueueWorker, type QueueWorkerOptions } from './workers/queue-worker.decorator.js';
+export { QueueWorkers, type WorkerFailure } from './workers/queue-workers.js';

@@ -93,3 +93,10 @@ start_millrace() {
   local topic
   for topic; do admin PUT "topics/$topic" '{}'; done
 }
+
+# new_nest_project FOLDER: stands in for `nest new`, with the repository's packages, and goes there.
+new_nest_project() {
+  cp -R "$DOCS/fixtures/nest-project" "$1"
+  cd "$1"
+  ln -s "$CHECKOUT/node_modules" node_modules
+}

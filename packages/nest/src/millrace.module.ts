@@ -1,0 +1,52 @@
+import { Millrace, type Retry } from '@millrace/client';
+import { Global, Inject, Logger, Module, type DynamicModule } from '@nestjs/common';
+import { ModulesContainer } from '@nestjs/core';
+
+import { explain } from './errors.js';
+import { DISTANCES, startLastAndStopFirst } from './hook-order.js';
+import { ConfigurableModuleClass, OPTIONS, type MillraceModuleOptions } from './options.js';
+import { WebhookSetup } from './webhooks/webhook-setup.js';
+import { QueueWorkers } from './workers/queue-workers.js';
+
+const WARN_EVERY_MS = 10_000;
+
+function retryWarning(): (retry: Retry) => void {
+  const logger = new Logger('Millrace');
+  let last = -Infinity;
+  return ({ error, attempt }) => {
+    if (performance.now() - last < WARN_EVERY_MS) return;
+    last = performance.now();
+    logger.warn(`Retrying after attempt ${attempt}: ${explain(error)}`);
+  };
+}
+
+/** The client refuses the options that neither it nor the module knows. */
+function createClient(options: MillraceModuleOptions): Millrace {
+  const { workers: _workers, startCheckSeconds: _seconds, webhooks: _webhooks, ...rest } = options;
+  return new Millrace({ ...rest, onRetry: rest.onRetry ?? retryWarning() });
+}
+
+/**
+ * Provides the client `Millrace` to all modules, runs each `@QueueWorker`, and holds the secrets of
+ * `@VerifyWebhook`. Import it once, with `forRoot` or `forRootAsync`.
+ */
+@Global()
+@Module({
+  providers: [
+    { provide: Millrace, inject: [OPTIONS], useFactory: createClient },
+    QueueWorkers,
+    WebhookSetup,
+  ],
+  exports: [Millrace, QueueWorkers, OPTIONS],
+})
+export class MillraceModule extends ConfigurableModuleClass {
+  constructor(@Inject(ModulesContainer) modules: ModulesContainer) {
+    super();
+    startLastAndStopFirst(modules, MillraceModule, DISTANCES.workers);
+  }
+
+  /** Without options, the client reads `MILLRACE_URL` and `MILLRACE_API_KEY`. */
+  static override forRoot(options: MillraceModuleOptions = {}): DynamicModule {
+    return super.forRoot(options);
+  }
+}

@@ -1,0 +1,25 @@
+import type { MillraceOptions } from '@millrace/client';
+import type { Secrets, VerifyOptions } from '@millrace/client/webhooks';
+import { ConfigurableModuleBuilder } from '@nestjs/common';
+
+/** Settings for the requests of one webhook. */
+export interface WebhookSettings extends VerifyOptions {
+  /** The secret `whsec_…`, or several during a rotation. An unset variable fails the start. */
+  readonly secret: Secrets;
+}
+
+/** The client's options, and those of workers and webhooks. */
+export interface MillraceModuleOptions extends MillraceOptions {
+  /** False starts no `@QueueWorker`, as in a process that only serves HTTP. Default: true. */
+  readonly workers?: boolean;
+  /** How long the start waits for Millrace to confirm the workers' key and queues. Default: 5. */
+  readonly startCheckSeconds?: number;
+  /** The webhooks that the application receives, by the name that `@VerifyWebhook` gives. */
+  readonly webhooks?: Readonly<Record<string, WebhookSettings>>;
+}
+
+export const { ConfigurableModuleClass, MODULE_OPTIONS_TOKEN: OPTIONS } =
+  new ConfigurableModuleBuilder<MillraceModuleOptions>({ moduleName: 'Millrace' })
+    .setClassMethodName('forRoot')
+    .setFactoryMethodName('createMillraceOptions')
+    .build();

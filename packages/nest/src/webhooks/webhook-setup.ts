@@ -1,0 +1,41 @@
+import { requireSecrets } from '@millrace/client/webhooks';
+import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
+import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
+import type { FastifyInstance } from 'fastify';
+
+import { misconfigured } from '../errors.js';
+import { OPTIONS, type MillraceModuleOptions } from '../options.js';
+import { webhookMarks } from './webhook.guard.js';
+
+const CLOUD_EVENTS = ['application/cloudevents+json', 'application/cloudevents-batch+json'];
+
+/** Checks the secrets at the start, and lets CloudEvents and batches reach the guard. */
+@Injectable()
+export class WebhookSetup implements OnModuleInit {
+  constructor(
+    @Inject(OPTIONS) private readonly options: MillraceModuleOptions,
+    @Inject(ModulesContainer) private readonly modules: ModulesContainer,
+    @Inject(HttpAdapterHost) private readonly host: HttpAdapterHost,
+  ) {}
+
+  /** @throws MillraceError CLIENT.ARGUMENT_INVALID if a route has no valid secret */
+  onModuleInit(): void {
+    const routes = webhookMarks.findIn(this.modules);
+    for (const { name, mark } of routes) {
+      try {
+        requireSecrets(this.options.webhooks?.[mark]?.secret);
+      } catch (error) {
+        const advice = (error as Error).message;
+        throw misconfigured(`${name} needs MillraceModule's webhooks.${mark}.secret. ${advice}`);
+      }
+    }
+    if (routes.length > 0 && this.host.httpAdapter?.getType() === 'fastify') this.passCloudEvents();
+  }
+
+  /** Fastify refuses a type without a parser. This one leaves the body unread, as Express does. */
+  private passCloudEvents(): void {
+    const fastify = this.host.httpAdapter.getInstance<FastifyInstance>();
+    for (const type of CLOUD_EVENTS.filter((each) => !fastify.hasContentTypeParser(each)))
+      fastify.addContentTypeParser(type, (_request, _body, done) => done(null));
+  }
+}

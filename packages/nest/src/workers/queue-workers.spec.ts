@@ -1,0 +1,187 @@
+import { Millrace, type QueueMessage } from '@millrace/client';
+import { Injectable, Module, Scope, type ModuleMetadata, type Provider } from '@nestjs/common';
+import { Test, type TestingModule } from '@nestjs/testing';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import {
+  MillraceModule,
+  MillraceOutbox,
+  MillraceOutboxModule,
+  QueueWorker,
+  QueueWorkers,
+  type MillraceModuleOptions,
+} from '../index.js';
+import { FakeMillrace, LogLines, refusal, until } from '../testing/fake-millrace.js';
+
+let server: FakeMillrace;
+let log: LogLines;
+let steps: string[];
+let app: TestingModule | undefined;
+
+beforeEach(() => {
+  [server, log, steps, app] = [new FakeMillrace(), new LogLines(), [], undefined];
+});
+afterEach(() => app?.close());
+
+@Injectable()
+class Payments {
+  @QueueWorker('payments')
+  pay({ messageId }: QueueMessage): void {
+    if (messageId === 'bad') throw new Error('No funds.');
+    steps.push(`${this.constructor.name} ${messageId}`);
+  }
+}
+
+async function start(
+  providers: Provider[],
+  options: MillraceModuleOptions = {},
+  imports: ModuleMetadata['imports'] = [],
+): Promise<TestingModule> {
+  const useFactory = () => ({ fetch: server.fetch, startCheckSeconds: 600, ...options });
+  const all = [MillraceModule.forRootAsync({ useFactory }), ...imports];
+  const built = await Test.createTestingModule({ imports: all, providers })
+    .setLogger(log)
+    .compile();
+  return (app = await built.init());
+}
+
+/** A data source that notes when it opens, when its relay leaves, and when it closes. */
+@Injectable()
+class Database {
+  async query(sql: string): Promise<unknown[]> {
+    if (sql.startsWith('DELETE') && steps.length > 0) steps.push('relay stopped');
+    return [];
+  }
+  onApplicationBootstrap = async () => void steps.push(await nextTurn('database open'));
+  onModuleDestroy = () => void steps.push('database closed');
+}
+
+@Module({})
+class DatabaseModule {}
+
+const withOutbox = () => [
+  { module: DatabaseModule, global: true, providers: [Database], exports: [Database] },
+  MillraceOutboxModule.forRoot({ dataSource: Database }),
+];
+
+describe('@QueueWorker', () => {
+  it('starts after all modules, and drains before any closes, even its own', async () => {
+    let finish!: () => void;
+    @Injectable()
+    class Slow {
+      constructor(private readonly millrace: Millrace) {}
+      @QueueWorker('payments')
+      async pay(): Promise<void> {
+        steps.push('began');
+        await new Promise<void>((resolve) => (finish = resolve));
+        await this.millrace.request('GET', '/v1/queues/{id}/peek', { params: { id: 'other' } });
+        steps.push('finished');
+      }
+      onApplicationBootstrap = async () => void steps.push(await nextTurn('own start'));
+      onModuleDestroy = () => void steps.push(`own end after ${server.requests.at(-1)}`);
+    }
+    server.waiting.push('1', '2');
+    const started = await start([Slow], {}, withOutbox());
+    await until(() => finish);
+
+    const closing = started.close();
+    app = undefined;
+    await nextTurn();
+    finish();
+    await closing;
+
+    expect(steps).toEqual([
+      'database open',
+      'own start',
+      'began',
+      'finished',
+      'relay stopped',
+      'own end after payments ack',
+      'database closed',
+    ]);
+    expect(server.waiting).toEqual(['2']);
+  });
+
+  it('logs a failed message and returns it', async () => {
+    server.waiting.push('bad');
+    await start([Payments]);
+    await until(() => server.requests.includes('payments nack'));
+    expect(log.lines).toEqual([
+      'error The worker Payments.pay of "payments" failed at bad: No funds.',
+    ]);
+  });
+
+  it('runs once for an alias, and is inherited unless the subclass names a queue', async () => {
+    class Heir extends Payments {}
+    class Refunds extends Payments {
+      @QueueWorker('refunds')
+      override pay(): void {}
+    }
+    await start([Heir, Refunds, { provide: 'alias', useExisting: Heir }]);
+    const checks = server.requests.filter((request) => request.endsWith('peek'));
+    expect(checks.sort()).toEqual(['payments peek', 'refunds peek']);
+  });
+
+  it('does not run with workers: false', async () => {
+    await start([Payments], { workers: false });
+    expect(server.requests).toEqual([]);
+  });
+
+  it('fails the start if Millrace refuses it', async () => {
+    server.fault = refusal(401, 'AUTH.KEY_INVALID');
+    await expect(start([Payments])).rejects.toMatchObject({
+      code: 'AUTH.KEY_INVALID',
+      message: 'The worker Payments.pay of "payments" cannot start: Refused. (AUTH.KEY_INVALID)',
+    });
+    expect(server.requests).toEqual(['payments peek']);
+  });
+
+  class Idle {
+    @QueueWorker('payments', { concurrency: 0 })
+    pay(): void {}
+  }
+  const perRequest = { provide: Payments, useClass: Payments, scope: Scope.REQUEST };
+
+  it.each<[string, Parameters<typeof start>]>([
+    ['Set concurrency to 1', [[Idle]]],
+    ['must have the default scope', [[perRequest]]],
+    ['"apikey" is unknown', [[], { apikey: 'a' } as never]],
+    ['Set workers to true or false', [[], { workers: 'false' as never }]],
+    ['Import MillraceModule once', [[], {}, [MillraceModule.forRoot()]]],
+  ])('fails the start with "%s"', async (message, args) => {
+    await expect(start(...args)).rejects.toThrow(message);
+  });
+
+  it('lets the application start during an outage, and works afterwards', async () => {
+    server.fault = refusal(503, 'SERVER.UNAVAILABLE');
+    server.waiting.push('1');
+    await start([Payments], { startCheckSeconds: 0.01 });
+    expect(log.lines.join()).toContain('Payments.pay of "payments" waits for Millrace');
+    server.fault = undefined;
+    await until(() => steps.includes('Payments 1'));
+  });
+
+  it('reports a later refusal, and resumes when it ends', async () => {
+    const workers = (await start([Payments])).get(QueueWorkers);
+    server.fault = refusal(404, 'SUBSCRIPTIONS.NOT_FOUND');
+    await until(() => workers.failures().length > 0);
+    expect(workers.failures()).toMatchObject([{ queue: 'payments', error: { status: 404 } }]);
+    expect(log.lines[0]).toMatch(/^error .* is down: .*SUBSCRIPTIONS.NOT_FOUND/);
+
+    server.fault = undefined;
+    server.waiting.push('1');
+    await until(() => steps.includes('Payments 1'));
+    expect(workers.failures()).toEqual([]);
+  });
+});
+
+describe('MillraceOutbox', () => {
+  it.each([undefined, { isTransactionActive: false }])(
+    'refuses a manager with the query runner %j',
+    async (queryRunner) => {
+      const outbox = (await start([], {}, withOutbox())).get(MillraceOutbox);
+      const manager = { queryRunner, query: async () => [] };
+      await expect(outbox.add(manager, 'orders', {})).rejects.toThrow('an open transaction');
+    },
+  );
+});

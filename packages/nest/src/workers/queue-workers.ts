@@ -1,0 +1,136 @@
+import { Millrace, MillraceError, type WorkHandler } from '@millrace/client';
+import {
+  Inject,
+  Injectable,
+  Logger,
+  type OnApplicationBootstrap,
+  type OnModuleDestroy,
+} from '@nestjs/common';
+import { ModulesContainer } from '@nestjs/core';
+import { setMaxListeners } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { explain, misconfigured, stackOf } from '../errors.js';
+import type { Marked } from '../marks.js';
+import { OPTIONS, type MillraceModuleOptions } from '../options.js';
+import { workerMarks, type WorkerMark } from './queue-worker.decorator.js';
+
+type Worker = Marked<WorkerMark>;
+
+/** A worker that Millrace refuses at present. */
+export interface WorkerFailure {
+  /** `Class.method` */
+  readonly worker: string;
+  readonly queue: string;
+  readonly error: unknown;
+}
+
+const MAX_PAUSE_SECONDS = 30;
+
+const titleOf = ({ name, mark }: Worker): string => `The worker ${name} of "${mark.queue}"`;
+
+/** Starts and drains the application's `@QueueWorker` methods. */
+@Injectable()
+export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
+  private readonly logger = new Logger('Millrace');
+  private readonly stopping = new AbortController();
+  private readonly failed = new Map<Worker, unknown>();
+  private readonly running: Promise<void>[] = [];
+
+  constructor(
+    @Inject(Millrace) private readonly millrace: Millrace,
+    @Inject(OPTIONS) private readonly options: MillraceModuleOptions,
+    @Inject(ModulesContainer) private readonly modules: ModulesContainer,
+  ) {
+    // Each failed worker listens during its pause.
+    setMaxListeners(0, this.stopping.signal);
+  }
+
+  /** The workers that lost their key or queue after the start, for a health check. */
+  failures(): WorkerFailure[] {
+    return [...this.failed].map(([{ name, mark }, error]) => ({
+      worker: name,
+      queue: mark.queue,
+      error,
+    }));
+  }
+
+  /** @throws MillraceError if any worker cannot work. Then none starts. */
+  async onApplicationBootstrap(): Promise<void> {
+    const { workers: enabled = true, startCheckSeconds = 5 } = this.options;
+    // The text "false" of an environment variable would count as true.
+    if (typeof enabled !== 'boolean') throw misconfigured('Set workers to true or false.');
+    if (!(startCheckSeconds > 0)) throw misconfigured('Set startCheckSeconds above 0.');
+    const workers = enabled ? workerMarks.findIn(this.modules) : [];
+    await Promise.all(workers.map((worker) => this.check(worker, startCheckSeconds)));
+    this.running.push(...workers.map((worker) => this.keepWorking(worker)));
+  }
+
+  async onModuleDestroy(): Promise<void> {
+    this.stopping.abort();
+    if (this.running.length > 0) this.logger.log('The workers finish their messages.');
+    await Promise.all(this.running.splice(0));
+  }
+
+  /** An outage of Millrace is no reason to keep the rest of the application down. */
+  private async check(worker: Worker, seconds: number): Promise<void> {
+    const limit = AbortSignal.timeout(Math.ceil(seconds * 1000));
+    try {
+      if (!worker.isSingleton)
+        throw misconfigured('Its class and all that it injects must have the default scope.');
+      // A worker that is stopped from the start only checks its options.
+      await this.work(worker, AbortSignal.abort());
+      await this.peek(worker, limit);
+    } catch (error) {
+      if (error instanceof MillraceError) {
+        const message = `${titleOf(worker)} cannot start: ${explain(error)}`;
+        throw new MillraceError(error.code, message, error);
+      }
+      if (error !== limit.reason) throw error;
+      this.logger.warn(`${titleOf(worker)} waits for Millrace, which does not respond.`);
+    }
+  }
+
+  /** The client outwaits outages. It ends at a refusal, which an operator may undo. */
+  private async keepWorking(worker: Worker): Promise<void> {
+    const { signal } = this.stopping;
+    for (let failures = 0; !signal.aborted; failures += 1) {
+      try {
+        if (failures > 0) await this.peek(worker, signal);
+        this.failed.delete(worker);
+        this.logger.log(`${titleOf(worker)} has started.`);
+        await this.work(worker, signal);
+      } catch (error) {
+        if (signal.aborted && error === signal.reason) return;
+        this.failed.set(worker, error);
+        this.logger.error(`${titleOf(worker)} is down: ${explain(error)}`, ...stackOf(error));
+        const pauseMs = Math.min(2 ** failures, MAX_PAUSE_SECONDS) * 1000;
+        // It rejects only at the stop, which ends the loop.
+        await sleep(pauseMs, undefined, { signal }).catch(() => {});
+      }
+    }
+  }
+
+  /** Needs the same rights as receiving, but leases nothing and does not wait for a message. */
+  private async peek({ mark }: Worker, signal: AbortSignal): Promise<void> {
+    const request = { params: { id: mark.queue }, query: { limit: 1 }, signal };
+    await this.millrace.request('GET', '/v1/queues/{id}/peek', request);
+  }
+
+  private work(worker: Worker, signal: AbortSignal): Promise<void> {
+    const { instance, method, mark } = worker;
+    // It looks the method up for each message, so a test can spy on it.
+    const handler: WorkHandler = (...args) => Reflect.get(instance, method).apply(instance, args);
+    return this.millrace.work(mark.queue, handler, {
+      onError: (error, { messageId }) =>
+        this.logger.error(
+          `${titleOf(worker)} failed at ${messageId}: ${explain(error)}`,
+          ...stackOf(error),
+        ),
+      onStall: ({ message }) =>
+        this.logger.warn(`The queue "${mark.queue}" is stalled. ${message}`),
+      ...mark.options,
+      signal,
+    });
+  }
+}
