@@ -162,6 +162,14 @@ describe('the position of a lane', () => {
     expect(position.fromOffset).toBe(1);
   });
 
+  it('keeps the epoch of a seek when a filter makes it go back, until it reads on', () => {
+    const position = new LanePosition(200, 'seek', 250, 3);
+    position.jump(150, 'filter');
+    expect(position.putEpoch).toBe(3);
+    position.passTo(151);
+    expect(position.putEpoch).toBeUndefined();
+  });
+
   it('rejoins only at the live offset', () => {
     const position = new LanePosition(3, 'full', 10);
     expect(() => position.rejoin(10)).toThrow(RangeError);

@@ -44,6 +44,11 @@ export class LanePosition {
     return this.fromOffset === this.put?.from ? this.put.leaderEpoch : undefined;
   }
 
+  /** The log was truncated below the start or the seek, and that gap is recorded. */
+  forgetPut(): void {
+    this.put = undefined;
+  }
+
   get followsLive(): boolean {
     return this.why === null;
   }
@@ -147,7 +152,9 @@ export class LanePosition {
 
   /** Continues at another offset, and stops waiting for events that were read but not settled. */
   jump(offset: number, reason: BehindReason): void {
-    this.put = undefined;
+    // A start or a seek that nobody has checked against the log yet must still be checked.
+    const leaderEpoch = this.putEpoch;
+    this.put = leaderEpoch === undefined ? undefined : { from: offset, leaderEpoch };
     this.dropped.clear();
     this.floor = new Floor(offset, UNBOUNDED);
     this.why = reason;

@@ -154,6 +154,7 @@ export class CatchUp implements LoopOwner {
     if (this.closed || ended === undefined || ended.endOffset >= to) return;
     const from = ended.endOffset;
     lane.recordGap({ reason: 'truncated', topicId: owner.topicId, from, to });
+    lane.position.forgetPut();
     lane.jump(Math.min(from, lane.position.nextOffset), lane.position.reason ?? 'start', from);
     owner.laneChanged(lane.subscriptionUid);
   }

@@ -32,6 +32,11 @@ export class FilterModel {
     return id % 5 !== valid.rejected;
   }
 
+  /** Whether somebody who knew fewer filters may have rejected an event. */
+  wasEverRejected(event: ModelEvent): boolean {
+    return this.revisions.some((_, index) => !this.wants(event, index + 1));
+  }
+
   /** Where to read again if only the first `known` filters were applied to the events before `offset`. */
   rematchFrom(topicId: string, offset: number, known: number): number {
     if (topicId !== this.topicId) return offset;

@@ -516,6 +516,7 @@ export class LaneSimulation {
     const from = putEpoch === undefined ? undefined : log.bounds(putEpoch).epochEnd;
     if (from === undefined || from >= lane.putAt) return;
     lane.recordGap({ reason: 'truncated', topicId: log.topicId, from, to: lane.putAt });
+    lane.position.forgetPut();
     lane.jump(Math.min(from, nextOffset), reason ?? 'start', from);
   }
 
