@@ -15,12 +15,15 @@ export const ENTRIES = {
 const BOTH = { esm: 'js', cjs: 'cjs' };
 const FORMATS = { client: BOTH, cli: { esm: 'js' }, nest: BOTH };
 
+/** A package's own files, and the bundler's helpers for decorators. */
+const INSIDE = /^(\.|@oxc-project\/runtime\/)/;
+
 /** The bundler's input for a package. Other packages stay outside. */
 export const inputOf = (name) => ({
   cwd: join(packages, name),
   input: ENTRIES[name].map((entry) => join(packages, name, 'src', `${entry}.ts`)),
   platform: 'neutral',
-  external: (id, importer, resolved) => Boolean(importer) && !resolved && !id.startsWith('.'),
+  external: (id, importer, resolved) => Boolean(importer) && !resolved && !INSIDE.test(id),
 });
 
 /** Writes a package's JavaScript to a folder. A running program never sees half a file. */
