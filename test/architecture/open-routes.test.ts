@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import type { Contract } from '#kafka/contracts/contract.js';
-import { allContracts } from '#kafka/contracts/index.js';
+import { publicCommands } from '#kafka/contracts/index.js';
 import { commands, routes } from '../support/access-table.js';
 import { declaredRoutes } from './support/declared-routes.js';
 import { openRoutes } from './support/open-routes.js';
@@ -44,9 +44,20 @@ describe('routes and commands', () => {
   it('each have a row in test/support/access-table.ts, which says who may use them', () => {
     const rows = Object.keys(routes).map((route) => route.replace(' /v1/', ' /'));
     expect(declaredRoutes(readSources(root, 'src')).toSorted()).toEqual(rows.toSorted());
-    const open = allContracts.filter((each) => each.kind === 'request' && each.access === 'public');
-    expect(open.map(({ name }) => name)).toEqual(Object.keys(commands).toSorted());
+    expect(publicCommands.map(({ name }) => name)).toEqual(Object.keys(commands).toSorted());
   });
+
+  it.each(publicCommands)(
+    'have the same access: $name and its REST twin',
+    ({ name, twin, scopes }) => {
+      const { scope, orRead, limit } = commands[name]!;
+      for (const route of twin) {
+        const row = routes[route];
+        expect([row?.scope, row?.orRead, row?.limit]).toEqual([scope, orRead, limit]);
+      }
+      if (scope !== 'any') expect(scopes).toEqual(orRead ? [scope, 'read'] : [scope]);
+    },
+  );
 
   it('are found wherever they are declared', () => {
     const controller =

@@ -1,11 +1,14 @@
 import { Client } from 'pg';
 
+import { listTopics } from '#kafka/contracts/catalog.contracts.js';
+import { listSubscriptions } from '#kafka/contracts/subscription-commands.contracts.js';
 import type { Target } from '../support/access-table.js';
 import { BatchJob } from '../support/batch-job.js';
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { ForeignProgram } from '../support/foreign-program.js';
 import { useMillrace } from '../support/use-millrace.js';
+import { describeCommandTwins } from './support/command-twins.js';
 import { entryPoints } from './support/entry-points.js';
 import { places, reaches, type Targets } from './support/reaches.js';
 
@@ -170,6 +173,32 @@ describe('the access table', () => {
       own.webhook,
     ]);
   });
+
+  it.each(reaches)(
+    'lists the same over Kafka for a key that is limited to $to',
+    async ({ limits }) => {
+      const key = await millrace().createKey({ scopes: ['manage'], ...limits(targets) });
+      for (const { topic } of [targets.own, targets.away]) {
+        const topics = await program.command(listTopics, { q: topic }, key);
+        expect(topics.value).toEqual(
+          await millrace().must('GET', `/v1/topics?q=${topic}`, { key }),
+        );
+        const { value } = await program.command(listSubscriptions, { topic }, key);
+        const path = `/v1/subscriptions?topic=${topic}`;
+        const { data } = await millrace().must<{ data: { id: string }[] }>('GET', path, { key });
+        expect(value!.data.map(({ id }) => id)).toEqual(data.map(({ id }) => id));
+      }
+    },
+  );
+
+  it("lists no other tenant's subscriptions over Kafka, also if the command asks for them", async () => {
+    const key = await millrace().createKey({ scopes: ['manage'], tenant: 'globex' });
+    for (const query of [{}, { tenant: 'acme' }, { q: targets.own.webhook }]) {
+      expect((await program.command(listSubscriptions, query, key)).value?.data).toEqual([]);
+    }
+  });
+
+  describeCommandTwins(millrace, () => program);
 
   it('does not let a key delete its subscription and create it on another topic', async () => {
     const id = await millrace().createStream(targets.own.topic);

@@ -76,10 +76,10 @@ export class ForeignProgram {
     return program;
   }
 
-  /** Sends a public command and waits for its reply. */
+  /** Sends a public command and waits for its reply. A text is sent as it is. */
   async command<Request, Reply>(
     contract: RequestContract<Request, Reply>,
-    request: Request,
+    request: Request | string,
     key: string | null = this.installation.adminKey,
   ): Promise<CommandReply<Reply>> {
     const correlation = randomUUID();
@@ -87,7 +87,7 @@ export class ForeignProgram {
       topic: topicOf(this.installation, contract),
       messages: [
         {
-          value: JSON.stringify(request),
+          value: typeof request === 'string' ? request : JSON.stringify(request),
           headers: {
             kafka_correlationId: correlation,
             kafka_replyTopic: this.replyTopic,

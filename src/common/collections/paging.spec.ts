@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 
 import { CursorInvalid } from '#common/http/request-errors.js';
-import { afterId, decodePageCursor, encodePageCursor, mapPage, pageOf } from './paging.js';
+import { afterId, decodePageCursor, encodePageCursor, fitPage, mapPage, pageOf } from './paging.js';
 
 const part = fc.oneof(
   fc.string().filter((text) => !text.includes('\0')),
@@ -61,5 +61,16 @@ describe('pages', () => {
   it('keep their cursor when their items are mapped', () => {
     const page = { data: [1, 2], nextCursor: 'x' };
     expect(mapPage(page, String)).toEqual({ data: ['1', '2'], nextCursor: 'x' });
+  });
+});
+
+describe('a page that must fit a size', () => {
+  const page = { data: ['ää', 'bb', 'cc'], nextCursor: 'next' };
+  const fit = (maxBytes: number) => fitPage(page, maxBytes, (item) => [item]);
+
+  it('ends early, with a cursor at its last item, and is never empty', () => {
+    expect(fit(17)).toEqual(page);
+    expect(fit(16)).toEqual({ data: ['ää', 'bb'], nextCursor: encodePageCursor(['bb']) });
+    expect(fit(1)).toEqual({ data: ['ää'], nextCursor: encodePageCursor(['ää']) });
   });
 });

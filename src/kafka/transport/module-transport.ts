@@ -14,8 +14,10 @@ import { OutboxRelay } from './outbox/outbox-relay.js';
 import { UnitOfWork } from './outbox/unit-of-work.js';
 import { EventProcessor } from './server/event-processor.js';
 import { ModuleServer } from './server/module-server.js';
+import { ReplyAddresses } from './server/reply-addresses.js';
 import { ReplySender } from './server/reply-sender.js';
 import { RequestProcessor } from './server/request-processor.js';
+import { UnansweredRequests } from './server/unanswered-requests.js';
 import type { TransportCore } from './transport-core.js';
 
 /** Deletes obsolete rows of the transport's tables. Never rejects: the next run tries again. */
@@ -78,7 +80,13 @@ export class ModuleTransport {
       module,
       core,
       events: this.events,
-      requests: new RequestProcessor(new ReplySender(sender), signer),
+      requests: new RequestProcessor({
+        addresses: new ReplyAddresses(core),
+        replies: new ReplySender(sender),
+        unanswered: new UnansweredRequests(metrics),
+        signer,
+        dataSource,
+      }),
       startSending: () => this.start(),
       closeAll: parts.closeAll,
     });

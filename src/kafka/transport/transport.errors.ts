@@ -44,6 +44,27 @@ export class ContractViolated extends errorClass('TRANSPORT.CONTRACT_VIOLATED', 
 /** A handler's result does not fit its contract's reply schema, which is a bug of the handler. */
 export class ReplyInvalid extends errorClass('TRANSPORT.REPLY_INVALID', 'internal') {}
 
+/** A request names no usable place for its reply, and was not executed. */
+export class ReplyAddressInvalid extends errorClass('TRANSPORT.REPLY_ADDRESS_INVALID', 'invalid') {}
+
+/** A reply does not fit one record of its topic. The request itself has had its effect. */
+export class ReplyTooLarge extends errorClass('TRANSPORT.REPLY_TOO_LARGE', 'too-large') {
+  constructor() {
+    super(
+      'The command was handled, but its reply does not fit a record. Raise max.message.bytes of the reply topic, or use REST.',
+    );
+  }
+}
+
+/** Kafka has returned a command that Millrace began before, so it was not executed again. */
+export class CommandRepeated extends errorClass('TRANSPORT.COMMAND_REPEATED', 'conflict') {
+  constructor() {
+    super(
+      'Millrace began this command before a restart, and does not repeat it. Read the present state, and send it again if needed.',
+    );
+  }
+}
+
 /** An event's handler did not end in time. The attempt counts as failed. */
 export class HandlerTimedOut extends errorClass('TRANSPORT.HANDLER_TIMED_OUT', 'timeout') {}
 

@@ -46,7 +46,7 @@ describe('requests between modules', () => {
     headers: Record<string, string>,
     value: unknown = { text: 'x' },
   ): Promise<PlainRecord> {
-    const replyTopic = `${prefix}${randomUUID()}`;
+    const replyTopic = `${prefix}reply.${randomUUID()}`;
     await plain.admin.createTopics({ topics: [{ topic: replyTopic, numPartitions: 2 }] });
     await plain.send(prefix + name, {
       value: JSON.stringify(value),
@@ -215,13 +215,18 @@ describe('requests between modules', () => {
     expect(reply).toMatchObject({ partition: 1, headers: { kafka_correlationId: 'c1' } });
   });
 
-  it.each(['{', 'null', '"text"', '{"other":1}'])('reject the payload %s', async (value) => {
-    const replyTopic = `${prefix}${randomUUID()}`;
+  it.each([
+    ['{', 'REQUEST.MALFORMED_JSON'],
+    ['null', 'REQUEST.INVALID'],
+    ['"text"', 'REQUEST.INVALID'],
+    ['{"other":1}', 'REQUEST.INVALID'],
+  ])('reject the payload %s as REST would', async (value, code) => {
+    const replyTopic = `${prefix}reply.${randomUUID()}`;
     await plain.admin.createTopics({ topics: [{ topic: replyTopic }] });
     const headers = { kafka_correlationId: 'c', kafka_replyTopic: replyTopic };
     await plain.send(prefix + tell.name, { value, headers });
     const [reply] = await plain.read(replyTopic, 1);
-    expect(reply!.headers['kafka_nest-err']).toContain('TRANSPORT.CONTRACT_VIOLATED');
+    expect(reply!.headers['kafka_nest-err']).toContain(code);
   });
 
   it('are rejected without the signature of the installation if they are internal', async () => {

@@ -156,11 +156,9 @@ export class RequestClient {
       [headerNames.deadline]: String(deadline),
     };
     if (authorization !== undefined) headers[headerNames.authorization] = authorization;
-    if (contract.access === 'internal') {
-      const parts = signedRequestParts(contract.name, headers, value);
-      headers[headerNames.contract] = contract.name;
-      headers[headerNames.signature] = signer.sign(parts);
-    }
+    const parts = signedRequestParts(contract.name, headers, value);
+    headers[headerNames.contract] = contract.name;
+    headers[headerNames.signature] = signer.sign(parts);
     const topic = names.of(contract);
     const purposes = new Map([[topic, purposeOf(contract)]]);
     try {

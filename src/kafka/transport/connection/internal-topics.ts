@@ -177,6 +177,23 @@ export class InternalTopics {
     }
   }
 
+  /**
+   * Gives a caller's reply topic the retention of replies, unless it has its own. A broker that
+   * creates topics by itself would keep the events in them for days. Never rejects.
+   */
+  async limitRetention(topic: string): Promise<void> {
+    try {
+      const own = await this.admin.ownTopicConfigs(topic);
+      if (own['retention.ms'] !== undefined) return;
+      const times = Object.entries(configsOf.replies).filter(
+        ([name]) => name.endsWith('.ms') && own[name] === undefined,
+      );
+      await this.admin.setTopicConfigs(topic, Object.fromEntries(times));
+    } catch (error) {
+      this.logger.warn(`${topic} may keep replies for long. Set its retention: ${String(error)}`);
+    }
+  }
+
   /** Call this after a failed send: somebody may have deleted a topic. */
   forget(topics: Iterable<string>): void {
     for (const topic of topics) this.known.delete(topic);

@@ -9,16 +9,20 @@ const PRUNED_AT_ONCE = 10_000;
 /** The ids that Postgres accepts as a key. */
 const USABLE_ID = /^[\x20-\x7e]{1,200}$/;
 
+/** Identifies a record. The time tells it from one in a deleted topic of the same name. */
+export const positionIdOf = ({ topic, partition, offset, timestamp }: ConsumedRecord): string =>
+  `${topic}/${partition}/${offset}/${timestamp}`;
+
 /** Identifies an event across all repetitions. Without a usable id, it is the event's position. */
-export function messageIdOf({ headers, ...position }: ConsumedRecord): string {
-  const id = headers[headerNames.messageId];
+export function messageIdOf(record: ConsumedRecord): string {
+  const id = record.headers[headerNames.messageId];
   if (id !== undefined && USABLE_ID.test(id)) return id;
-  return `${position.topic}/${position.partition}/${position.offset}/${position.timestamp}`;
+  return positionIdOf(record);
 }
 
 /**
- * Marks an event as handled, in the handler's transaction. Another process with the same event
- * waits here until the first has committed or rolled back.
+ * Marks an event as handled, in the handler's transaction, or a command as begun. Another process
+ * with the same event waits here until the first has committed or rolled back.
  * @returns false if it was handled before
  */
 export async function enterInInbox(manager: EntityManager, messageId: string): Promise<boolean> {

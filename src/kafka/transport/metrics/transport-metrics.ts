@@ -9,12 +9,16 @@ export type EventOutcome = 'handled' | 'failed' | 'dead-lettered';
 /** The result of a request for its sender. */
 export type RequestOutcome = 'answered' | 'refused' | 'overloaded' | 'timed-out' | 'not-sent';
 
+/** Why the sender of a request does not learn what became of it. */
+export type UnansweredReason = 'address-invalid' | 'failed' | 'not-sent';
+
 /** The transport's metrics. Labels are modules and contracts, whose number the code fixes. */
 @Injectable()
 export class TransportMetrics {
   readonly outboxes: OutboxGauges;
   private readonly events: Counter<'module' | 'contract' | 'outcome'>;
   private readonly requests: Histogram<'module' | 'contract' | 'outcome'>;
+  private readonly unanswered: Counter<'contract' | 'reason'>;
 
   constructor(registry: MetricsRegistry) {
     this.outboxes = new OutboxGauges(registry);
@@ -31,6 +35,16 @@ export class TransportMetrics {
       buckets: [0.005, 0.02, 0.1, 0.5, 2.5, 10],
       registers: [registry],
     });
+    this.unanswered = new Counter({
+      name: 'millrace_commands_unanswered_total',
+      help: 'Commands and requests whose sender may not learn the result, by reason.',
+      labelNames: ['contract', 'reason'],
+      registers: [registry],
+    });
+  }
+
+  countUnanswered(contract: string, reason: UnansweredReason): void {
+    this.unanswered.inc({ contract, reason });
   }
 
   countEvent(module: string, contract: string, outcome: EventOutcome): void {

@@ -1,10 +1,20 @@
-import { applyDecorators, Catch, UseFilters, type ExceptionFilter } from '@nestjs/common';
+import {
+  applyDecorators,
+  Catch,
+  UseFilters,
+  UseInterceptors,
+  type CallHandler,
+  type ExceptionFilter,
+  type ExecutionContext,
+  type NestInterceptor,
+} from '@nestjs/common';
 import { EventPattern, MessagePattern } from '@nestjs/microservices';
 import { throwError, type Observable } from 'rxjs';
 
 import type { EventContract, RequestContract } from '#kafka/contracts/contract.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { transportIdOf } from '../tokens.js';
+import type { MessageContext } from './message-context.js';
 
 /**
  * Passes a handler's error to the module's server unchanged. Nest's own filter would replace it by
@@ -14,6 +24,14 @@ import { transportIdOf } from '../tokens.js';
 class ErrorPassThroughFilter implements ExceptionFilter {
   catch(error: unknown): Observable<never> {
     return throwError(() => error);
+  }
+}
+
+/** Refuses a record that was begun before. It runs after the guards, so only keys can add rows. */
+class AtMostOnceInterceptor implements NestInterceptor {
+  async intercept(context: ExecutionContext, next: CallHandler): Promise<Observable<unknown>> {
+    await context.switchToRpc().getContext<MessageContext>().claim();
+    return next.handle();
   }
 }
 
@@ -30,6 +48,7 @@ export const HandlesRequest = <Request, Reply>(
   applyDecorators(
     MessagePattern(contract.name, transportIdOf(contract.owner), { [CONTRACT_EXTRA]: contract }),
     UseFilters(new ErrorPassThroughFilter()),
+    ...(contract.once ? [UseInterceptors(new AtMostOnceInterceptor())] : []),
   );
 
 /**

@@ -15,6 +15,10 @@ export interface MessageInfo {
   /** `Bearer …` of a public command. */
   readonly authorization?: string;
   readonly transaction?: UnitOfWorkTransaction;
+  /** The bytes of a request. */
+  readonly value?: Buffer;
+  /** Notes that a request has begun. @throws CommandRepeated, DatabaseUnavailable */
+  readonly claim?: () => Promise<void>;
 }
 
 /** The `@Ctx()` of a Kafka handler. Guards get it from `switchToRpc().getContext()`. */
@@ -35,6 +39,15 @@ export class MessageContext extends BaseRpcContext<[MessageInfo]> {
   }
   get authorization(): string | undefined {
     return this.info.authorization;
+  }
+  /** The bytes of a request; undefined for events. */
+  get value(): Buffer | undefined {
+    return this.info.value;
+  }
+
+  /** Notes that a request has begun. @throws CommandRepeated, DatabaseUnavailable */
+  async claim(): Promise<void> {
+    await this.info.claim?.();
   }
 
   /**

@@ -1,37 +1,16 @@
-import { Logger } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 import { backOffMs } from '#common/async/back-off.js';
 import type { OutgoingRecord } from '#kafka/client/event-log.js';
 import { LogRecordTooLarge, LogRequestInvalid, LogTopicGone } from '#kafka/client/log.errors.js';
 import type { RecordSender } from '../connection/record-sender.js';
+import { ReplyTooLarge } from '../transport.errors.js';
 import { headerNames, recordHeaders } from '../wire/headers.js';
 import { toErrorOnWire } from '../wire/wire-error.js';
+import type { ReplyAddress } from './reply-addresses.js';
 import { JsonReply } from './special-replies.js';
-
-/** Where to send a request's reply. */
-export interface ReplyAddress {
-  readonly topic: string;
-  readonly partition?: number;
-  readonly correlationId: string;
-  /** Whether the receiver joins a reply that takes several records. */
-  readonly joinsParts?: boolean;
-}
 
 /** The result of a request, or its error. */
 export type ReplyContent = { readonly result: unknown } | { readonly error: unknown };
-
-/** The address in a request's headers; undefined: nobody waits for a reply. */
-export function replyAddressOf(
-  headers: Readonly<Record<string, string>>,
-): ReplyAddress | undefined {
-  const topic = headers[headerNames.replyTopic];
-  const correlationId = headers[headerNames.correlationId];
-  if (!topic || !correlationId) return undefined;
-  const partition = Number(headers[headerNames.replyPartition] ?? Number.NaN);
-  return Number.isSafeInteger(partition) && partition >= 0
-    ? { topic, correlationId, partition }
-    : { topic, correlationId };
-}
 
 const LONGEST_TRY_MS = 10_000;
 const PART_BYTES = 512 * 1024;
@@ -44,18 +23,31 @@ const isFinal = (error: unknown): boolean =>
 
 /** Sends replies in the format of Nest's Kafka client. */
 export class ReplySender {
-  private readonly logger = new Logger(ReplySender.name);
-
   constructor(private readonly sender: RecordSender) {}
 
   /**
-   * Retries until the reply is sent, the deadline has passed or 10 s are over, and logs a failure.
-   * It gives up at once if the topic or partition does not exist, so others do not wait.
+   * Retries until the reply is sent, the deadline has passed or 10 s are over. It gives up at once
+   * if the topic or partition does not exist, so others do not wait. An error replaces a reply that
+   * is too large.
+   * @throws LogError, TransportUnavailable
    */
   async reply(address: ReplyAddress, outcome: ReplyContent, deadline: number): Promise<void> {
+    try {
+      await this.send(address, outcome, deadline);
+    } catch (error) {
+      if (!(error instanceof LogRecordTooLarge)) throw error;
+      await this.send(address, { error: new ReplyTooLarge() }, deadline);
+    }
+  }
+
+  private async send(
+    address: ReplyAddress,
+    outcome: ReplyContent,
+    deadline: number,
+  ): Promise<void> {
     const { topic, partition } = address;
     const until = Math.min(deadline, Date.now() + LONGEST_TRY_MS);
-    const partitionBy = Buffer.from(address.correlationId);
+    const partitionBy = address.correlationId ?? Buffer.alloc(0);
     const whole = { key: null, partition, partitionBy, ...encode(address, outcome) };
     const records = address.joinsParts ? partsOf(whole) : [whole];
     for (let failures = 1; ; failures += 1) {
@@ -64,10 +56,7 @@ export class ReplySender {
         return;
       } catch (error) {
         const waitMs = backOffMs(failures);
-        if (isFinal(error) || Date.now() + waitMs >= until) {
-          this.logger.warn(`The reply could not be sent to ${topic}: ${String(error)}`);
-          return;
-        }
+        if (isFinal(error) || Date.now() + waitMs >= until) throw error;
         await pause(waitMs);
       }
     }
@@ -86,18 +75,16 @@ function partsOf(whole: OutgoingRecord): readonly OutgoingRecord[] {
 }
 
 function encode(
-  address: ReplyAddress,
+  { correlationId }: ReplyAddress,
   outcome: ReplyContent,
 ): Pick<OutgoingRecord, 'headers' | 'value'> {
-  const headers: Record<string, string> = {
-    [headerNames.correlationId]: address.correlationId,
-    [headerNames.disposed]: 'true',
-  };
-  if ('result' in outcome) {
-    const { result = null } = outcome;
-    const value = Buffer.from(result instanceof JsonReply ? result.text : JSON.stringify(result));
-    return { headers: recordHeaders(headers), value };
-  }
-  headers[headerNames.error] = JSON.stringify(toErrorOnWire(outcome.error));
-  return { headers: recordHeaders(headers), value: null };
+  const error = 'error' in outcome ? JSON.stringify(toErrorOnWire(outcome.error)) : undefined;
+  const headers = [
+    ...(correlationId ? [{ name: headerNames.correlationId, value: correlationId }] : []),
+    ...recordHeaders({ [headerNames.disposed]: 'true', [headerNames.error]: error }),
+  ];
+  if ('error' in outcome) return { headers, value: null };
+  const { result = null } = outcome;
+  const text = result instanceof JsonReply ? result.text : JSON.stringify(result);
+  return { headers, value: Buffer.from(text) };
 }

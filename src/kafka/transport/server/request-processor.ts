@@ -1,23 +1,30 @@
 import { Logger } from '@nestjs/common';
 import type { MessageHandler } from '@nestjs/microservices';
+import type { DataSource } from 'typeorm';
 
 import { within } from '#common/async/wait.js';
+import { messageOf } from '#common/errors/message-of.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
+import { enterInInbox, positionIdOf } from '../inbox/inbox.js';
 import {
+  CommandRepeated,
   ContractViolated,
   DeadlinePassed,
   MessageNotAuthentic,
+  ReplyAddressInvalid,
   ReplyInvalid,
 } from '../transport.errors.js';
-import { assertFits, parseValue } from '../wire/contract-schemas.js';
+import { assertFits, payloadOf } from '../wire/contract-schemas.js';
 import { headerNames } from '../wire/headers.js';
 import { signedRequestParts, type MessageSigner } from '../wire/message-signer.js';
 import { toErrorOnWire } from '../wire/wire-error.js';
 import type { ConsumedRecord } from './consumed-record.js';
 import { invokeHandler } from './invoke-handler.js';
 import { MessageContext } from './message-context.js';
-import { replyAddressOf, type ReplyContent, type ReplySender } from './reply-sender.js';
+import type { ReplyAddress, ReplyAddresses } from './reply-addresses.js';
+import type { ReplyContent, ReplySender } from './reply-sender.js';
 import { JsonReply, NO_REPLY } from './special-replies.js';
+import type { UnansweredRequests } from './unanswered-requests.js';
 
 /** For requests without a deadline, counted from the record's timestamp. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
@@ -51,36 +58,66 @@ export interface RequestRoute {
   readonly handler: MessageHandler;
 }
 
+/** Dependencies of a module's request processor. */
+export interface RequestProcessorParts {
+  readonly addresses: ReplyAddresses;
+  readonly replies: ReplySender;
+  readonly unanswered: UnansweredRequests;
+  readonly signer: MessageSigner;
+  /** The module's database, with its inbox. */
+  readonly dataSource: DataSource;
+}
+
 /**
  * Executes requests and replies. A request gets one attempt, because its sender has a deadline.
- * Late requests are rejected, and internal ones without the installation's signature.
+ * Late requests are rejected, those whose reply could not be sent, and internal ones without the
+ * installation's signature.
  */
 export class RequestProcessor {
   private readonly logger = new Logger(RequestProcessor.name);
 
-  constructor(
-    private readonly replies: ReplySender,
-    private readonly signer: MessageSigner,
-  ) {}
+  constructor(private readonly parts: RequestProcessorParts) {}
 
   /** Executes a request and sends the result or the error. Never rejects. */
   async process(route: RequestRoute, record: ConsumedRecord): Promise<void> {
-    const address = replyAddressOf(record.headers);
-    const outcome = await this.outcomeOf(route, record);
-    if ('error' in outcome) this.report(route.contract.name, outcome.error);
+    const { addresses, unanswered } = this.parts;
+    const { contract } = route;
+    const refuse = (error: unknown): ReplyContent => {
+      unanswered.note(contract.name, 'address-invalid', `was not executed: ${messageOf(error)}`);
+      return { error };
+    };
+    const isSigned = this.isSigned(contract, record);
+    let address: ReplyAddress | undefined;
+    try {
+      address = await addresses.of(contract, record, isSigned);
+    } catch (error) {
+      refuse(error);
+      return;
+    }
+    const outcome =
+      address !== undefined && address.correlationId === undefined
+        ? refuse(new ReplyAddressInvalid(`The header ${headerNames.correlationId} is missing.`))
+        : await this.outcomeOf(route, record, isSigned);
+    if ('error' in outcome) this.report(contract.name, outcome.error, address === undefined);
     if (address === undefined || ('result' in outcome && outcome.result === NO_REPLY)) return;
     // A "too late" error may be late as well. Other replies are useless after the deadline.
     const deadline = Math.max(replyUntil(record), Date.now() + 1_000);
-    await this.replies.reply(
-      { ...address, joinsParts: route.contract.broadcast },
-      outcome,
-      deadline,
-    );
+    try {
+      await this.parts.replies.reply(address, outcome, deadline);
+    } catch (error) {
+      addresses.forget(address.topic);
+      const text = `was handled, but its reply could not be sent to ${address.topic}: ${String(error)}`;
+      unanswered.note(contract.name, 'not-sent', text);
+    }
   }
 
-  private async outcomeOf(route: RequestRoute, record: ConsumedRecord): Promise<ReplyContent> {
+  private async outcomeOf(
+    route: RequestRoute,
+    record: ConsumedRecord,
+    isSigned: boolean,
+  ): Promise<ReplyContent> {
     try {
-      return { result: await this.execute(route, record) };
+      return { result: await this.execute(route, record, isSigned) };
     } catch (error) {
       return { error };
     }
@@ -89,6 +126,7 @@ export class RequestProcessor {
   private async execute(
     { contract, handler }: RequestRoute,
     record: ConsumedRecord,
+    isSigned: boolean,
   ): Promise<unknown> {
     const { headers } = record;
     const deadline = deadlineOf(headers[headerNames.deadline], record.timestamp);
@@ -96,35 +134,51 @@ export class RequestProcessor {
       new DeadlinePassed(`${contract.name} arrived or ended after its deadline.`, { deadline });
     const leftMs = remainingMs(deadline, Date.now());
     if (leftMs <= 0) throw late();
-    this.assertAuthentic(contract, record);
-    const payload = parseValue(contract.name, record.value);
-    assertFits(contract.name, contract.schema, payload);
+    if (contract.access === 'internal' && !isSigned) {
+      throw new MessageNotAuthentic(`Only Millrace's modules can send ${contract.name}.`);
+    }
+    const payload = payloadOf(contract, record.value);
     const context = new MessageContext({
       contract: contract.name,
       headers,
       attempt: 1,
       deadline,
       authorization: headers[headerNames.authorization],
+      value: record.value ?? undefined,
+      claim: () => this.claim(record),
     });
     const reply = await within(leftMs, invokeHandler(handler, payload, context), late);
     assertReply(contract, reply);
     return reply;
   }
 
-  private assertAuthentic(
+  private isSigned(
     contract: RequestContract<unknown, unknown>,
     { headers, value }: ConsumedRecord,
-  ): void {
-    if (contract.access === 'public') return;
+  ): boolean {
+    const signature = headers[headerNames.signature];
+    if (signature === undefined) return false;
     const parts = signedRequestParts(contract.name, headers, value?.toString('utf8') ?? null);
-    if (!this.signer.isValid(parts, headers[headerNames.signature])) {
-      throw new MessageNotAuthentic(`Only Millrace's modules can send ${contract.name}.`);
-    }
+    return this.parts.signer.isValid(parts, signature);
   }
 
-  private report(contract: string, error: unknown): void {
-    if (toErrorOnWire(error).kind === 'internal') this.logger.error(`${contract} failed`, error);
+  /** The position identifies the record: a command that is sent again is a new one. */
+  private async claim(record: ConsumedRecord): Promise<void> {
+    const isFirst = await enterInInbox(this.parts.dataSource.manager, positionIdOf(record));
+    if (!isFirst) throw new CommandRepeated();
+  }
+
+  private report(contract: string, error: unknown, isUnanswered: boolean): void {
+    const { kind, code } = toErrorOnWire(error);
+    if (kind === 'internal') this.logger.error(`${contract} failed`, error);
     else this.logger.debug(`${contract}: ${String(error)}`);
+    if (isUnanswered) {
+      this.parts.unanswered.note(
+        contract,
+        'failed',
+        `failed with ${code}, and has no reply topic.`,
+      );
+    }
   }
 }
 

@@ -1,6 +1,14 @@
-import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
+import { isUtf8 } from 'node:buffer';
+import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js';
 
-import type { JsonSchema } from '#kafka/contracts/contract.js';
+import { parseJsonBody } from '#common/http/body-parsers.js';
+import {
+  BodyNotJson,
+  BodyNotUtf8,
+  RequestInvalid,
+  UnknownField,
+} from '#common/http/request-errors.js';
+import type { JsonSchema, RequestContract } from '#kafka/contracts/contract.js';
 import { ContractViolated } from '../transport.errors.js';
 
 const ajv = new Ajv2020({
@@ -44,4 +52,44 @@ export function parseValue(contract: string, value: Buffer | null): unknown {
   } catch (cause) {
     throw new ContractViolated(`A message of ${contract} is not JSON.`, { contract }, { cause });
   }
+}
+
+/** Only definitions must not have keys such as `__proto__`: the data of an event may. */
+function parseCommand({ exactNumbers }: RequestContract<unknown, unknown>, value: Buffer): unknown {
+  if (exactNumbers) return parseJsonBody(value, { exactNumbers });
+  if (!isUtf8(value)) throw new BodyNotUtf8('The command is not valid UTF-8.');
+  try {
+    return JSON.parse(value.toString('utf8'));
+  } catch (cause) {
+    throw new BodyNotJson('The command is not valid JSON.', {}, { cause });
+  }
+}
+
+function commandFault({ instancePath, params, message }: ErrorObject): Error {
+  const { additionalProperty, missingProperty } = params as Record<string, string | undefined>;
+  const steps = [...instancePath.split('/').slice(1), additionalProperty ?? missingProperty];
+  const path = steps.filter((step) => step !== undefined).join('.');
+  if (additionalProperty !== undefined) return new UnknownField([path]);
+  const text = `${path || 'The command'} ${missingProperty === undefined ? message : 'is missing'}`;
+  return new RequestInvalid(text, [{ path, message: text }]);
+}
+
+/**
+ * Reads and checks the payload of a request. A public command has the errors of a REST request.
+ * @throws ContractViolated for an internal request
+ * @throws BodyNotUtf8, BodyNotJson, ForbiddenKey, UnknownField, RequestInvalid for a command
+ */
+export function payloadOf(
+  contract: RequestContract<unknown, unknown>,
+  value: Buffer | null,
+): unknown {
+  if (contract.access === 'internal') {
+    const payload = parseValue(contract.name, value);
+    assertFits(contract.name, contract.schema, payload);
+    return payload;
+  }
+  const payload = value === null ? undefined : parseCommand(contract, value);
+  const validate = validatorOf(contract.checkedSchema ?? contract.schema);
+  if (!validate(payload)) throw commandFault(validate.errors![0]!);
+  return payload;
 }

@@ -39,7 +39,7 @@ export const headerNames = {
   contract: 'millrace-contract',
   /** `Bearer mr_…`, for public commands. */
   authorization: 'authorization',
-  /** HMAC of an internal request, a report or an authenticated state record. */
+  /** HMAC of a module's request, a report or an authenticated state record. */
   signature: 'millrace-signature',
   /** Unique id of an event. The inbox drops duplicates. */
   messageId: 'millrace-message-id',

@@ -35,7 +35,7 @@ export class MessageSigner {
   }
 }
 
-/** The signed parts of an internal request, which prevent its repetition with other content. */
+/** The signed parts of a module's request, which prevent its repetition with other content. */
 export const signedRequestParts = (
   contract: string,
   headers: Readonly<Record<string, string | undefined>>,

@@ -45,4 +45,21 @@ export class TopicNames {
   replies(module: ModuleName): string {
     return `${this.prefix}${module}.replies`;
   }
+
+  /** Whether a topic has the name of a module's reply topic. */
+  isForModuleReplies(topic: string): boolean {
+    return (
+      topic.startsWith(this.prefix) && /^[a-z-]+\.replies$/.test(topic.slice(this.prefix.length))
+    );
+  }
+
+  /** The start of the reply topics that callers name themselves. */
+  get callerReplies(): string {
+    return `${this.prefix}reply.`;
+  }
+
+  /** Whether another program may get replies to a request there: its own topic, or Nest's. */
+  isForCallerReplies(topic: string, contract: Contract): boolean {
+    return topic.startsWith(this.callerReplies) || topic === `${this.of(contract)}.reply`;
+  }
 }

@@ -1,14 +1,10 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
-import { parseJsonEvent } from '#common/events/codec/json-format.js';
-import { mapBatch } from '#common/events/event.errors.js';
+import { parseJsonBatchBytes } from '#common/events/codec/json-format.js';
+import { memberRange } from '#common/events/codec/json-scan.js';
 import { withTrace } from '#common/events/trace-context.js';
-import {
-  publishEvents,
-  type JsonCloudEvent,
-  type PublishedEvent,
-} from '#kafka/contracts/ingest.contracts.js';
+import { publishEvents, type PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
@@ -24,12 +20,13 @@ export class PublishHandlers {
   @RequireScope('publish')
   @HandlesRequest(publishEvents)
   async handle(
-    @Payload() command: { readonly topic: string; readonly events: readonly JsonCloudEvent[] },
+    @Payload('topic') topic: string,
     @CurrentPrincipal() principal: Principal,
-    @Ctx() { headers }: MessageContext,
+    @Ctx() { headers, value }: MessageContext,
   ): Promise<{ readonly events: readonly PublishedEvent[] }> {
-    const { topic } = command;
-    const parsed = mapBatch(command.events, parseJsonEvent);
+    // From the bytes, as over REST: parsed JSON has lost the digits of long numbers.
+    const { start, end } = memberRange(value!, 'events')!;
+    const parsed = parseJsonBatchBytes(value!.subarray(start, end));
     const events = parsed.map((event) => withTrace(event, headers));
     return { events: await this.publish.execute({ topic, events, batch: true, principal }) };
   }

@@ -1,4 +1,11 @@
-import { Kafka, Partitioners, logLevel, type IHeaders, type KafkaMessage } from 'kafkajs';
+import {
+  Kafka,
+  Partitioners,
+  logLevel,
+  type EachMessagePayload,
+  type IHeaders,
+  type KafkaMessage,
+} from 'kafkajs';
 
 /** A message of a program that knows nothing about Millrace. */
 export interface PlainMessage {
@@ -69,13 +76,19 @@ export class PlainKafka {
 
   /** The first `count` records of a topic, in the order of each partition. */
   async read(topic: string, count: number): Promise<readonly PlainRecord[]> {
+    const records = await this.readMessages(topic, count);
+    return records.map(({ partition, message }) => toPlain(partition, message));
+  }
+
+  /** Like `read`, with the bytes. */
+  async readMessages(topic: string, count: number): Promise<readonly EachMessagePayload[]> {
     const consumer = this.kafka.consumer({ groupId: `${topic}.reader`, maxWaitTimeInMs: 100 });
-    const records: PlainRecord[] = [];
+    const records: EachMessagePayload[] = [];
     await consumer.connect();
     await consumer.subscribe({ topics: [topic], fromBeginning: true });
     await new Promise<void>((resolve) => {
-      const take = async ({ partition, message }: { partition: number; message: KafkaMessage }) => {
-        records.push(toPlain(partition, message));
+      const take = async (record: EachMessagePayload) => {
+        records.push(record);
         if (records.length === count) resolve();
       };
       void consumer.run({ autoCommit: false, eachMessage: take });

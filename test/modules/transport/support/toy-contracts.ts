@@ -83,6 +83,17 @@ export const count = defineRequest<Question, { readonly text: string }>({
   name: 'alpha.question.count.v1',
 });
 
+export const change = defineRequest<Question, { readonly text: string }>({
+  name: 'alpha.thing.change.v1',
+  owner: alpha,
+  access: 'public',
+  description,
+  schema: question,
+  replySchema: answer,
+  once: true,
+  needsReply: true,
+});
+
 export const tell = defineRequest<Question, { readonly text: string }>({
   name: 'alpha.question.tell.v1',
   owner: alpha,

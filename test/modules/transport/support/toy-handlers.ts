@@ -5,6 +5,7 @@ import { MessageContext } from '#kafka/transport/server/message-context.js';
 import {
   ask,
   beta,
+  change,
   count,
   tell,
   widgetLost,
@@ -38,6 +39,11 @@ export class AlphaController {
   @HandlesRequest(count)
   count(@Payload() { text }: Question): Question {
     return { text: String(text.length) };
+  }
+
+  @HandlesRequest(change)
+  change(@Payload() payload: Question, @Ctx() context: MessageContext): Promise<unknown> {
+    return this.script.onTell(payload, context);
   }
 
   @HandlesRequest(tell)
