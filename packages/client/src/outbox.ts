@@ -23,6 +23,19 @@ export interface Outbox {
   relay(options?: RelayOptions): Promise<void>;
 }
 
+/**
+ * Completes an event that Millrace sees only later, checks it by Millrace's rules, and writes it in
+ * the JSON format of CloudEvents.
+ * @throws MillraceError CLIENT.EVENT_INVALID, CLIENT.ARGUMENT_INVALID
+ */
+export function encodeCheckedEvent(topic: string, event: NewEvent): { id: string; json: string } {
+  const id = event.id ?? crypto.randomUUID();
+  const traced = withCallersTrace({ ...event, time: event.time ?? new Date() });
+  const json = encodeEvent(topic, traced, id);
+  checkEvent(topic, json, event.extensions);
+  return { id, json };
+}
+
 /** Returns the outbox of a `Pool` of pg or a `DataSource` of TypeORM. */
 export function outbox(database: Queryable, millrace: Pick<Millrace, 'publish'>): Outbox {
   return {
@@ -32,10 +45,7 @@ export function outbox(database: Queryable, millrace: Pick<Millrace, 'publish'>)
         transaction !== database && transaction !== (database as { manager?: unknown }).manager,
         'Pass the pool to outbox(), and the client or manager of your transaction to add().',
       );
-      const id = event.id ?? crypto.randomUUID();
-      const traced = withCallersTrace({ ...event, time: event.time ?? new Date() });
-      const json = encodeEvent(topic, traced, id);
-      checkEvent(topic, json, event.extensions);
+      const { id, json } = encodeCheckedEvent(topic, event);
       await transaction.query(ADD, [topic, event.key ?? null, json]);
       return id;
     },

@@ -1,2 +1,12 @@
-/** `@millrace/nest/kafka`: Millrace over Nest's Kafka transport. */
-export { MillraceError } from '@millrace/client';
+/** `@millrace/nest/kafka`: Millrace through Nest's Kafka transport. */
+export { MillraceKafka, millraceKafkaClient } from './kafka/client.js';
+export type {
+  CommandName,
+  MillraceKafkaClientOptions,
+  ReplyOf,
+  RequestOf,
+} from './kafka/client.js';
+export { CloudEventDeserializer } from './kafka/cloud-event-deserializer.js';
+export { CloudEventSerializer, KafkaEvent } from './kafka/cloud-event-serializer.js';
+export { millraceKafkaServer } from './kafka/server.js';
+export type { DomainEvent, DomainEventName, MillraceKafkaServerOptions } from './kafka/server.js';

@@ -1,0 +1,59 @@
+import { KafkaParser } from '@nestjs/microservices';
+
+import { CloudEventDeserializer } from './cloud-event-deserializer.js';
+
+/** Reads a record as a server does that has only this deserializer. */
+function read(value: string | Buffer, headers = {}, { topic = 'orders', keepBinary = true } = {}) {
+  const position = { topic, partition: 2, offset: '7', timestamp: '0' };
+  const record = { ...position, key: null, value: Buffer.from(value), headers };
+  return new CloudEventDeserializer().deserialize(new KafkaParser({ keepBinary }).parse(record))
+    .data;
+}
+
+describe('CloudEventDeserializer', () => {
+  it('completes a record that is no event', () => {
+    expect(read('{"a":1}')).toEqual({
+      specversion: '1.0',
+      id: '2-7',
+      source: '/topics/orders',
+      type: 'orders',
+      time: '1970-01-01T00:00:00.000Z',
+      data: { a: 1 },
+    });
+  });
+
+  it('gives a domain event its name and its message id, which a repetition keeps', () => {
+    const topic = 'millrace.catalog.topic.deleted.v1';
+    expect(read('{}', { 'millrace-message-id': 'm1' }, { topic })).toMatchObject({
+      id: 'm1',
+      type: 'catalog.topic.deleted.v1',
+    });
+  });
+
+  const whole = { specversion: '1.0', id: '1', source: '/s', type: 't', tenant: 'a' };
+
+  it('reads structured mode, where headers win', () => {
+    const headers = { 'content-type': 'application/cloudevents+json', ce_tenant: 'b' };
+    expect(read(JSON.stringify({ ...whole, data_base64: '/w==' }), headers)).toMatchObject({
+      ...whole,
+      tenant: 'b',
+      data: Buffer.from([0xff]),
+    });
+  });
+
+  it('takes no attribute from data that looks like an event', () => {
+    const event = read(JSON.stringify(whole), { ce_id: '2', 'content-type': 'application/json' });
+    expect(event).toMatchObject({ id: '2', data: whole });
+    expect(event.tenant).toBeUndefined();
+  });
+
+  it('passes on data that does not fit its type', () => {
+    const json = { 'content-type': 'application/json' };
+    expect(read('{"a"', json).data).toBe('{"a"');
+    expect(read(Buffer.from([0xff]), json).data).toEqual(Buffer.from([0xff]));
+  });
+
+  it('refuses a value that Nest has decoded', () => {
+    expect(() => read('text', {}, { keepBinary: false })).toThrow('keepBinary');
+  });
+});

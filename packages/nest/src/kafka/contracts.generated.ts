@@ -1,0 +1,1541 @@
+/**
+ * Long because `npm run nest:types` generates it from the public contracts. Do not edit it.
+ */
+export const commandNames = [
+    "access.key.revoke.v1",
+    "catalog.topic.delete.v1",
+    "catalog.topic.get.v1",
+    "catalog.topic.list.v1",
+    "catalog.topic.put.v1",
+    "ingest.events.publish.v1",
+    "queues.messages.count.v1",
+    "queues.messages.receive.v1",
+    "queues.messages.settle.v1",
+    "streams.cursor.commit.v1",
+    "subscriptions.subscription.create.v1",
+    "subscriptions.subscription.delete.v1",
+    "subscriptions.subscription.enable.v1",
+    "subscriptions.subscription.get.v1",
+    "subscriptions.subscription.list.v1",
+    "subscriptions.subscription.pause.v1",
+    "subscriptions.subscription.put.v1",
+    "subscriptions.subscription.resume.v1",
+    "subscriptions.subscription.update.v1",
+] as const;
+export const domainEventNames = [
+    "batches.file.written.v1",
+    "batches.health.reported.v1",
+    "catalog.topic.deleted.v1",
+    "queues.dead-letters.added.v1",
+    "queues.health.reported.v1",
+    "streams.health.reported.v1",
+    "subscriptions.subscription.broken.v1",
+    "subscriptions.subscription.created.v1",
+    "subscriptions.subscription.deleted.v1",
+    "subscriptions.subscription.disabled.v1",
+    "subscriptions.subscription.paused.v1",
+    "subscriptions.subscription.resumed.v1",
+    "subscriptions.subscription.updated.v1",
+    "webhooks.dead-letters.added.v1",
+    "webhooks.endpoint.disabled.v1",
+    "webhooks.health.reported.v1",
+] as const;
+export type Commands = components["schemas"]["Commands"];
+export type DomainEvents = components["schemas"]["DomainEvents"];
+export type paths = Record<string, never>;
+export type webhooks = Record<string, never>;
+export interface components {
+    schemas: {
+        readonly Commands: {
+            /** @description Revokes an API key. */
+            readonly "access.key.revoke.v1": {
+                readonly request: {
+                    /** @description The key's id. */
+                    readonly id: string;
+                };
+                readonly reply: {
+                    readonly revoked: boolean;
+                };
+            };
+            /** @description Deletes a managed topic with its events. An adopted topic stays in Kafka. */
+            readonly "catalog.topic.delete.v1": {
+                readonly request: {
+                    /** @description The topic's name. */
+                    readonly name: string;
+                    /**
+                     * @description Confirms that a managed topic's events are deleted.
+                     * @enum {string}
+                     */
+                    readonly data?: "delete";
+                    /** @description An ETag from REST. It must be the current one. */
+                    readonly ifMatch?: string;
+                };
+                readonly reply: Record<string, unknown>;
+            };
+            /** @description Returns a topic's settings, with partitions and retention as Kafka has them now. */
+            readonly "catalog.topic.get.v1": {
+                readonly request: {
+                    /** @description The topic's name. */
+                    readonly name: string;
+                };
+                /** TopicView */
+                readonly reply: {
+                    /** Format: uuid */
+                    readonly uid: string;
+                    /**
+                     * @description The same name in Kafka.
+                     * @example orders
+                     */
+                    readonly name: string;
+                    /**
+                     * @description `missing`: deleted in Kafka.
+                     * @enum {string}
+                     */
+                    readonly status: "active" | "missing";
+                    /** @description False if it was adopted: Millrace does not change it in Kafka. */
+                    readonly managed: boolean;
+                    /** @description Kafka's id, which changes if the topic is created again. */
+                    readonly kafkaTopicId: string;
+                    readonly partitions: number;
+                    readonly replicationFactor: number;
+                    /** @description -1: forever. */
+                    readonly retentionSeconds: number;
+                    /** @description Per partition; -1: unlimited. */
+                    readonly retentionBytes: number;
+                    readonly checkSchemas: boolean;
+                    readonly enforceSchemas: boolean;
+                    readonly requireSchemas: boolean;
+                    readonly maxEventBytes: number;
+                    /** Format: date-time */
+                    readonly createdAt: string;
+                };
+            };
+            /** @description Returns a page of the topics within the key's limits, sorted by name. */
+            readonly "catalog.topic.list.v1": {
+                readonly request: {
+                    /**
+                     * @description A page has fewer items if they do not fit a record. Follow `nextCursor`.
+                     * @default 50
+                     */
+                    readonly limit?: number;
+                    /** @description `nextCursor` of the previous page. */
+                    readonly cursor?: string;
+                    /** @description Only topics with this text in their name, in any case. */
+                    readonly q?: string;
+                };
+                /** TopicPageView */
+                readonly reply: {
+                    readonly data: readonly {
+                        /** Format: uuid */
+                        readonly uid: string;
+                        /**
+                         * @description The same name in Kafka.
+                         * @example orders
+                         */
+                        readonly name: string;
+                        /**
+                         * @description `missing`: deleted in Kafka.
+                         * @enum {string}
+                         */
+                        readonly status: "active" | "missing";
+                        /** @description False if it was adopted: Millrace does not change it in Kafka. */
+                        readonly managed: boolean;
+                        /** @description Kafka's id, which changes if the topic is created again. */
+                        readonly kafkaTopicId: string;
+                        readonly partitions: number;
+                        readonly replicationFactor: number;
+                        /** @description -1: forever. */
+                        readonly retentionSeconds: number;
+                        /** @description Per partition; -1: unlimited. */
+                        readonly retentionBytes: number;
+                        readonly checkSchemas: boolean;
+                        readonly enforceSchemas: boolean;
+                        readonly requireSchemas: boolean;
+                        readonly maxEventBytes: number;
+                        /** Format: date-time */
+                        readonly createdAt: string;
+                    }[];
+                    readonly nextCursor: string | null;
+                };
+            };
+            /** @description Creates, adopts or changes a topic. Omitted fields keep their values. */
+            readonly "catalog.topic.put.v1": {
+                readonly request: {
+                    /** @description The topic's name. */
+                    readonly name: string;
+                    readonly topic: {
+                        /**
+                         * @description Can only grow.
+                         * @default 4
+                         */
+                        readonly partitions?: number;
+                        /** @description Cannot change after the topic is created. Default: the broker's. */
+                        readonly replicationFactor?: number;
+                        /** @description How long Kafka keeps events; -1: forever. Default: the broker's. */
+                        readonly retentionSeconds?: number;
+                        /** @description How much Kafka keeps per partition; -1: unlimited. */
+                        readonly retentionBytes?: number;
+                        /** @description Count the schema faults of stored events. Off in a new topic. */
+                        readonly checkSchemas?: boolean;
+                        /** @description Reject events that do not match their schema. Includes `checkSchemas`. */
+                        readonly enforceSchemas?: boolean;
+                        /** @description Reject events whose type has no schema. Includes `enforceSchemas`. */
+                        readonly requireSchemas?: boolean;
+                        /**
+                         * @description Maximum size of an event's key, headers and data together.
+                         * @default 1000000
+                         */
+                        readonly maxEventBytes?: number;
+                        /** @description Allows more partitions, which breaks the order by key between old and new events. */
+                        readonly allowReorder?: boolean;
+                    };
+                    /** @description An ETag from REST. It must be the current one. */
+                    readonly ifMatch?: string;
+                };
+                readonly reply: components["schemas"]["Commands"]["catalog.topic.get.v1"]["reply"];
+            };
+            /** @description Validates events and stores them in a topic. Replies when Kafka has them. */
+            readonly "ingest.events.publish.v1": {
+                readonly request: {
+                    /** @description The topic's name. */
+                    readonly topic: string;
+                    readonly events: readonly {
+                        readonly [key: string]: unknown;
+                    }[];
+                };
+                readonly reply: {
+                    readonly events: readonly {
+                        /** @description The event's CloudEvents id. */
+                        readonly id: string;
+                        /** @description Every delivery has this id. An event that is published again keeps it. */
+                        readonly messageId: string;
+                        readonly topic: string;
+                        readonly partition: number;
+                        readonly offset: number;
+                    }[];
+                };
+            };
+            /** @description Returns the number of a queue's messages in each state. */
+            readonly "queues.messages.count.v1": {
+                readonly request: {
+                    /** @description The queue's id. */
+                    readonly id: string;
+                };
+                readonly reply: {
+                    /** @description Messages that wait for a worker. */
+                    readonly ready: number;
+                    /** @description Offsets of the topic that the filter has not seen yet. */
+                    readonly unread: number;
+                    /** @description Messages that workers have. */
+                    readonly leased: number;
+                    /** @description Messages that wait for a time. */
+                    readonly delayed: number;
+                    /** @description Messages that wait for an earlier one of their key. */
+                    readonly blocked: number;
+                    /** @description Messages that workers have or can get: the figure to scale workers by. */
+                    readonly backlog: number;
+                    /** @description Messages that were rejected, or have used up their deliveries. */
+                    readonly deadLetters: number;
+                    /** @description How long the oldest unfinished message has been due; 0 if none is due. */
+                    readonly oldestAgeSeconds: number;
+                };
+            };
+            /** @description Leases messages of a queue to the sender. Waits for the first one. */
+            readonly "queues.messages.receive.v1": {
+                readonly request: {
+                    /** @description The queue's id. */
+                    readonly id: string;
+                    /**
+                     * @description The most messages to lease.
+                     * @default 1
+                     */
+                    readonly max?: number;
+                    /**
+                     * @description How long to wait for the first message.
+                     * @default 1
+                     */
+                    readonly waitSeconds?: number;
+                    /** @description How long the worker has the messages. Default: the queue's setting. */
+                    readonly leaseSeconds?: number;
+                };
+                readonly reply: {
+                    readonly messages: readonly {
+                        /** @description Names this delivery in `ack`, `nack` and the others. */
+                        readonly receipt: string;
+                        /** @description With this one. After a crash, it may be lower. */
+                        readonly deliveryCount: number;
+                        /** Format: date-time */
+                        readonly leaseExpiresAt: string;
+                        /** @description The length of the lease, for a worker whose clock may differ. */
+                        readonly leaseSeconds: number;
+                        /**
+                         * @description Its lease has expired twice, so it may crash workers. The response has no other message. Run nothing beside it.
+                         * @enum {boolean}
+                         */
+                        readonly alone?: true;
+                        /** @description The same for every delivery of the event. */
+                        readonly messageId: string;
+                        readonly topic: string;
+                        readonly partition: number;
+                        readonly offset: number;
+                        /** @description CloudEvents 1.0, JSON format. */
+                        readonly event: {
+                            readonly [key: string]: unknown;
+                        };
+                    }[];
+                    /**
+                     * @description Why there are none.
+                     * @enum {string}
+                     */
+                    readonly status?: "paused" | "disabled" | "stalled";
+                    /**
+                     * @description Why there are none although messages wait.
+                     * @enum {string}
+                     */
+                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit";
+                    /** @description The reason in words, and how to end it. */
+                    readonly message?: string;
+                };
+            };
+            /** @description Ends or extends leases. Replies when that is saved. */
+            readonly "queues.messages.settle.v1": {
+                readonly request: {
+                    /** @description The queue's id. */
+                    readonly id: string;
+                    /** @enum {string} */
+                    readonly verb: "ack" | "nack" | "release" | "extend" | "reject";
+                    readonly receipts: readonly string[];
+                    /** @description For `nack`: how long the messages wait. Default: the queue's `backoffSeconds`. */
+                    readonly delaySeconds?: number;
+                    /** @description For `extend`: how long the leases last from now on. Default: the queue's setting. */
+                    readonly leaseSeconds?: number;
+                    /** @description For `nack` and `reject`: why the messages failed. Attempts, fate and dead letters show it. */
+                    readonly reason?: string;
+                };
+                readonly reply: {
+                    readonly results: readonly {
+                        readonly index: number;
+                        /** @enum {boolean} */
+                        readonly ok?: true;
+                        readonly problem?: {
+                            readonly [key: string]: unknown;
+                        };
+                    }[];
+                };
+            };
+            /** @description Commits a stream cursor. Fails if another reader has taken over one of its leases. */
+            readonly "streams.cursor.commit.v1": {
+                readonly request: {
+                    /** @description The stream's id. */
+                    readonly subscription: string;
+                    readonly cursor: string;
+                };
+                readonly reply: {
+                    /** @enum {boolean} */
+                    readonly committed: true;
+                };
+            };
+            /** @description Creates a subscription. Without `id`, Millrace generates one. */
+            readonly "subscriptions.subscription.create.v1": {
+                readonly request: {
+                    readonly subscription: {
+                        /** @description Default at creation: generated. A tenant's key cannot choose it. */
+                        readonly id?: string;
+                        readonly topic: string;
+                        /** @enum {string} */
+                        readonly kind: "stream" | "queue" | "webhook" | "batch";
+                        /** @description For people. Several subscriptions can have the same name. */
+                        readonly name?: string | null;
+                        /**
+                         * @description A CloudEvents filter expression. Default: all events.
+                         * @example {
+                         *       "prefix": {
+                         *         "type": "order."
+                         *       }
+                         *     }
+                         */
+                        readonly filter?: {
+                            readonly [key: string]: unknown;
+                        } | null;
+                        /**
+                         * @description Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream, a queue or a file.
+                         * @example [
+                         *       "x-request-id"
+                         *     ]
+                         */
+                        readonly recordHeaders?: readonly string[] | null;
+                        /** @description Immutable. */
+                        readonly tenant?: string | null;
+                        /**
+                         * @description Where the subscription starts. Converted to offsets at creation. Immutable.
+                         * @default latest
+                         */
+                        readonly start?: ("earliest" | "latest") | {
+                            /** Format: date-time */
+                            readonly time: string;
+                        } | {
+                            readonly offsets: {
+                                readonly [key: string]: number;
+                            };
+                        };
+                        /** @description For kind `queue`. */
+                        readonly queue?: {
+                            /** @description How long a worker has a message, unless it asks for another time. */
+                            readonly leaseSeconds?: number | null;
+                            /** @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch. */
+                            readonly maxDeliveries?: number | null;
+                            /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
+                            readonly delaySeconds?: number | null;
+                            /** @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random. */
+                            readonly backoffSeconds?: readonly number[] | null;
+                            /** @enum {string|null} */
+                            readonly ordering?: "none" | "key" | null;
+                            /** @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due. */
+                            readonly maxOutstanding?: number | null;
+                            /** @description Messages that workers receive per second. Null: no limit. */
+                            readonly maxPerSecond?: number | null;
+                        } | null;
+                        /** @description For kind `webhook`. */
+                        readonly webhook?: {
+                            /**
+                             * Format: uri
+                             * @description Required, except in a patch.
+                             */
+                            readonly url?: string;
+                            /** @enum {string|null} */
+                            readonly ordering?: "none" | "key" | null;
+                            /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
+                            readonly maxInFlight?: number | null;
+                            /** @description The maximum number of requests per second, retries included. Null: no limit. */
+                            readonly maxPerSecond?: number | null;
+                            readonly timeoutSeconds?: number | null;
+                            /** @enum {string|null} */
+                            readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
+                            readonly retry?: {
+                                /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
+                                readonly scheduleSeconds?: readonly number[] | null;
+                                /** @description Share of a pause that is added at random. */
+                                readonly jitter?: number | null;
+                            } | null;
+                            /** @description Null: one by one. */
+                            readonly batch?: {
+                                /** @description Events in one request. */
+                                readonly maxEvents?: number | null;
+                                /** @description Bytes of the body. A larger event is sent alone. */
+                                readonly maxBytes?: number | null;
+                                /** @description How long the first event waits for others. */
+                                readonly maxSeconds?: number | null;
+                            } | null;
+                            /** @description Extra request headers, stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                            readonly headers?: {
+                                readonly [key: string]: string;
+                            } | null;
+                            /**
+                             * @description Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.
+                             * @example whsec_…
+                             */
+                            readonly secret?: string;
+                        } | null;
+                        /** @description For kind `batch`. */
+                        readonly batch?: {
+                            /** @description A batch closes when it has this many events. */
+                            readonly maxEvents?: number | null;
+                            /** @description A batch closes before its file, as it is written, exceeds this size. */
+                            readonly maxBytes?: number | null;
+                            /** @description A batch closes this long after it got its first event. */
+                            readonly maxSeconds?: number | null;
+                            /** @description Required, except in a patch. */
+                            readonly files?: {
+                                /**
+                                 * @description `s3://bucket/prefix`, or `file:folder` below MILLRACE_FILES_DIR. Required, except in a patch.
+                                 * @example s3://lake/events
+                                 */
+                                readonly url?: string | null;
+                                /** @enum {string|null} */
+                                readonly format?: "ndjson" | "parquet" | null;
+                                /**
+                                 * @description NDJSON: `gzip`. Parquet: `snappy` (default), or `zstd` from Node 22.15 on.
+                                 * @enum {string|null}
+                                 */
+                                readonly compression?: "gzip" | "snappy" | "zstd" | null;
+                                /**
+                                 * @description The period that each folder holds, in UTC.
+                                 * @enum {string|null}
+                                 */
+                                readonly partitionBy?: "hour" | "day" | "none" | null;
+                                /** @description Whether a complete folder gets an empty file `_SUCCESS`. */
+                                readonly successMarker?: boolean | null;
+                                readonly s3?: {
+                                    /** @description Null: Amazon's endpoint of the region. */
+                                    readonly endpoint?: string | null;
+                                    readonly region?: string | null;
+                                    /** @description Whether the bucket is part of the path instead of the host name. Default: true with an `endpoint`, or if the bucket has `.` or `_` in its name. */
+                                    readonly pathStyle?: boolean | null;
+                                    /** @description Required, except in an update that keeps the URL and the endpoint. */
+                                    readonly accessKeyId?: string | null;
+                                    /** @description Required with `accessKeyId`. */
+                                    readonly secretAccessKey?: string | null;
+                                    /** @description For temporary credentials. */
+                                    readonly sessionToken?: string | null;
+                                } | null;
+                            } | null;
+                        } | null;
+                    };
+                    /** @description Checks the command and returns its result, but stores nothing. */
+                    readonly dryRun?: boolean;
+                };
+                /** SubscriptionView */
+                readonly reply: {
+                    readonly uid: string;
+                    readonly id: string;
+                    readonly name: string | null;
+                    readonly topic: string;
+                    /** @enum {string} */
+                    readonly kind: "stream" | "queue" | "webhook" | "batch";
+                    readonly filter: {
+                        readonly [key: string]: unknown;
+                    } | null;
+                    readonly tenant: string | null;
+                    /** @description As requested. */
+                    readonly start: ("earliest" | "latest") | {
+                        /** Format: date-time */
+                        readonly time: string;
+                    } | {
+                        readonly offsets: {
+                            readonly [key: string]: number;
+                        };
+                    };
+                    /** @description The start as offsets by partition. */
+                    readonly startOffsets: {
+                        readonly [key: string]: number;
+                    };
+                    /** @description Kafka headers that events are delivered with. */
+                    readonly recordHeaders: readonly string[];
+                    /**
+                     * QueueView
+                     * @description Only for kind `queue`.
+                     */
+                    readonly queue: {
+                        /** @description How long a worker has a message, unless it asks for another time. */
+                        readonly leaseSeconds: number;
+                        /** @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch. */
+                        readonly maxDeliveries: number | null;
+                        /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
+                        readonly delaySeconds: number;
+                        /** @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random. */
+                        readonly backoffSeconds: readonly number[];
+                        /** @enum {string} */
+                        readonly ordering: "none" | "key";
+                        /** @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due. */
+                        readonly maxOutstanding: number;
+                        /** @description Messages that workers receive per second. Null: no limit. */
+                        readonly maxPerSecond: number | null;
+                    } | null;
+                    /**
+                     * WebhookView
+                     * @description Only for kind `webhook`.
+                     */
+                    readonly webhook: {
+                        readonly url: string;
+                        /** @enum {string} */
+                        readonly ordering: "none" | "key";
+                        /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
+                        readonly maxInFlight: number | null;
+                        /** @description The maximum number of requests per second, retries included. Null: no limit. */
+                        readonly maxPerSecond: number | null;
+                        readonly timeoutSeconds: number;
+                        /** @enum {string} */
+                        readonly payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
+                        /** RetryView */
+                        readonly retry: {
+                            /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
+                            readonly scheduleSeconds: readonly number[];
+                            /** @description Share of a pause that is added at random. */
+                            readonly jitter: number;
+                        };
+                        /**
+                         * WebhookBatchView
+                         * @description Null: one by one.
+                         */
+                        readonly batch: {
+                            /** @description Events in one request. */
+                            readonly maxEvents: number;
+                            /** @description Bytes of the body. A larger event is sent alone. */
+                            readonly maxBytes: number;
+                            /** @description How long the first event waits for others. */
+                            readonly maxSeconds: number;
+                        } | null;
+                        /** @description Extra request headers by lower-case name. Each value is `[hidden]`. */
+                        readonly headers: {
+                            readonly [key: string]: string;
+                        };
+                    } | null;
+                    /**
+                     * BatchView
+                     * @description Only for kind `batch`.
+                     */
+                    readonly batch: {
+                        /** @description A batch closes when it has this many events. */
+                        readonly maxEvents: number;
+                        /** @description A batch closes before its file, as it is written, exceeds this size. */
+                        readonly maxBytes: number;
+                        /** @description A batch closes this long after it got its first event. */
+                        readonly maxSeconds: number;
+                        /** FilesView */
+                        readonly files: {
+                            /** @description `s3://bucket/prefix`, or `file:folder` below MILLRACE_FILES_DIR. */
+                            readonly url: string;
+                            /** @enum {string} */
+                            readonly format: "ndjson" | "parquet";
+                            /**
+                             * @description NDJSON: `gzip`. Parquet: `snappy` (default), or `zstd` from Node 22.15 on.
+                             * @enum {string}
+                             */
+                            readonly compression: "gzip" | "snappy" | "zstd";
+                            /**
+                             * @description The period that each folder holds, in UTC.
+                             * @enum {string}
+                             */
+                            readonly partitionBy: "hour" | "day" | "none";
+                            /** @description Whether a complete folder gets an empty file `_SUCCESS`. */
+                            readonly successMarker: boolean;
+                            /**
+                             * S3View
+                             * @description Null for a directory.
+                             */
+                            readonly s3: {
+                                /** @description Null: Amazon's endpoint of the region. */
+                                readonly endpoint: string | null;
+                                readonly region: string;
+                                /** @description Whether the bucket is part of the path instead of the host name. */
+                                readonly pathStyle: boolean;
+                            } | null;
+                        };
+                    } | null;
+                    /** @enum {string} */
+                    readonly status: "active" | "paused" | "disabled" | "broken";
+                    readonly reason: string | null;
+                    /** Format: date-time */
+                    readonly since: string;
+                    /** Format: date-time */
+                    readonly createdAt: string;
+                    /** HealthView */
+                    readonly health: {
+                        /** @enum {string} */
+                        readonly state: "healthy" | "behind" | "failing" | "stalled" | "paused" | "disabled";
+                        /**
+                         * @description Null: it is healthy.
+                         * @enum {string|null}
+                         */
+                        readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                        /** @description The reason in words. */
+                        readonly message: string | null;
+                        /**
+                         * Format: date-time
+                         * @description When this state began.
+                         */
+                        readonly since: string;
+                        /**
+                         * Format: date-time
+                         * @description From this time, the topic's retention may delete events that still wait. An estimate.
+                         */
+                        readonly losesAt: string | null;
+                        /** @description Its latest loss of events. */
+                        readonly lastGap: {
+                            /** Format: date-time */
+                            readonly at: string;
+                            readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                            /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                            readonly events: number;
+                        } | null;
+                    };
+                };
+            };
+            /** @description Deletes a subscription with its positions, gaps and dead letters. */
+            readonly "subscriptions.subscription.delete.v1": {
+                readonly request: {
+                    /** @description The subscription's id. */
+                    readonly id: string;
+                    /** @description An ETag from REST. It must be the current one. */
+                    readonly ifMatch?: string;
+                };
+                readonly reply: components["schemas"]["Commands"]["catalog.topic.delete.v1"]["reply"];
+            };
+            /** @description Enables a disabled subscription. */
+            readonly "subscriptions.subscription.enable.v1": {
+                readonly request: {
+                    /** @description The subscription's id. */
+                    readonly id: string;
+                };
+                readonly reply: components["schemas"]["Commands"]["subscriptions.subscription.create.v1"]["reply"];
+            };
+            /** @description Returns a subscription's definition, status and health, without its secrets. */
+            readonly "subscriptions.subscription.get.v1": {
+                readonly request: {
+                    /** @description The subscription's id. */
+                    readonly id: string;
+                };
+                readonly reply: components["schemas"]["Commands"]["subscriptions.subscription.create.v1"]["reply"];
+            };
+            /** @description Returns a page of the subscriptions that the key may see, sorted by id. */
+            readonly "subscriptions.subscription.list.v1": {
+                readonly request: {
+                    /**
+                     * @description A page has fewer items if they do not fit a record. Follow `nextCursor`.
+                     * @default 50
+                     */
+                    readonly limit?: number;
+                    /** @description `nextCursor` of the previous page. */
+                    readonly cursor?: string;
+                    /** @description Only subscriptions of this topic. */
+                    readonly topic?: string;
+                    /** @description Only those whose id, name, topic, tenant or URL contains this text, in any case. */
+                    readonly q?: string;
+                    /** @description Only those with this name. */
+                    readonly name?: string;
+                    /** @description Only those of this tenant. */
+                    readonly tenant?: string;
+                    /**
+                     * @description Only those of this kind.
+                     * @enum {string}
+                     */
+                    readonly kind?: "stream" | "queue" | "webhook" | "batch";
+                    /**
+                     * @description Only those with this status.
+                     * @enum {string}
+                     */
+                    readonly status?: "active" | "paused" | "disabled" | "broken";
+                    /**
+                     * @description Only those whose health has this state.
+                     * @enum {string}
+                     */
+                    readonly health?: "healthy" | "behind" | "failing" | "stalled" | "paused" | "disabled";
+                };
+                /** SubscriptionPageView */
+                readonly reply: {
+                    readonly data: readonly {
+                        readonly uid: string;
+                        readonly id: string;
+                        readonly name: string | null;
+                        readonly topic: string;
+                        /** @enum {string} */
+                        readonly kind: "stream" | "queue" | "webhook" | "batch";
+                        readonly filter: {
+                            readonly [key: string]: unknown;
+                        } | null;
+                        readonly tenant: string | null;
+                        /** @description As requested. */
+                        readonly start: ("earliest" | "latest") | {
+                            /** Format: date-time */
+                            readonly time: string;
+                        } | {
+                            readonly offsets: {
+                                readonly [key: string]: number;
+                            };
+                        };
+                        /** @description The start as offsets by partition. */
+                        readonly startOffsets: {
+                            readonly [key: string]: number;
+                        };
+                        /** @description Kafka headers that events are delivered with. */
+                        readonly recordHeaders: readonly string[];
+                        /**
+                         * QueueView
+                         * @description Only for kind `queue`.
+                         */
+                        readonly queue: {
+                            /** @description How long a worker has a message, unless it asks for another time. */
+                            readonly leaseSeconds: number;
+                            /** @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch. */
+                            readonly maxDeliveries: number | null;
+                            /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
+                            readonly delaySeconds: number;
+                            /** @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random. */
+                            readonly backoffSeconds: readonly number[];
+                            /** @enum {string} */
+                            readonly ordering: "none" | "key";
+                            /** @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due. */
+                            readonly maxOutstanding: number;
+                            /** @description Messages that workers receive per second. Null: no limit. */
+                            readonly maxPerSecond: number | null;
+                        } | null;
+                        /**
+                         * WebhookView
+                         * @description Only for kind `webhook`.
+                         */
+                        readonly webhook: {
+                            readonly url: string;
+                            /** @enum {string} */
+                            readonly ordering: "none" | "key";
+                            /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
+                            readonly maxInFlight: number | null;
+                            /** @description The maximum number of requests per second, retries included. Null: no limit. */
+                            readonly maxPerSecond: number | null;
+                            readonly timeoutSeconds: number;
+                            /** @enum {string} */
+                            readonly payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
+                            /** RetryView */
+                            readonly retry: {
+                                /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
+                                readonly scheduleSeconds: readonly number[];
+                                /** @description Share of a pause that is added at random. */
+                                readonly jitter: number;
+                            };
+                            /**
+                             * WebhookBatchView
+                             * @description Null: one by one.
+                             */
+                            readonly batch: {
+                                /** @description Events in one request. */
+                                readonly maxEvents: number;
+                                /** @description Bytes of the body. A larger event is sent alone. */
+                                readonly maxBytes: number;
+                                /** @description How long the first event waits for others. */
+                                readonly maxSeconds: number;
+                            } | null;
+                            /** @description Extra request headers by lower-case name. Each value is `[hidden]`. */
+                            readonly headers: {
+                                readonly [key: string]: string;
+                            };
+                        } | null;
+                        /**
+                         * BatchView
+                         * @description Only for kind `batch`.
+                         */
+                        readonly batch: {
+                            /** @description A batch closes when it has this many events. */
+                            readonly maxEvents: number;
+                            /** @description A batch closes before its file, as it is written, exceeds this size. */
+                            readonly maxBytes: number;
+                            /** @description A batch closes this long after it got its first event. */
+                            readonly maxSeconds: number;
+                            /** FilesView */
+                            readonly files: {
+                                /** @description `s3://bucket/prefix`, or `file:folder` below MILLRACE_FILES_DIR. */
+                                readonly url: string;
+                                /** @enum {string} */
+                                readonly format: "ndjson" | "parquet";
+                                /**
+                                 * @description NDJSON: `gzip`. Parquet: `snappy` (default), or `zstd` from Node 22.15 on.
+                                 * @enum {string}
+                                 */
+                                readonly compression: "gzip" | "snappy" | "zstd";
+                                /**
+                                 * @description The period that each folder holds, in UTC.
+                                 * @enum {string}
+                                 */
+                                readonly partitionBy: "hour" | "day" | "none";
+                                /** @description Whether a complete folder gets an empty file `_SUCCESS`. */
+                                readonly successMarker: boolean;
+                                /**
+                                 * S3View
+                                 * @description Null for a directory.
+                                 */
+                                readonly s3: {
+                                    /** @description Null: Amazon's endpoint of the region. */
+                                    readonly endpoint: string | null;
+                                    readonly region: string;
+                                    /** @description Whether the bucket is part of the path instead of the host name. */
+                                    readonly pathStyle: boolean;
+                                } | null;
+                            };
+                        } | null;
+                        /** @enum {string} */
+                        readonly status: "active" | "paused" | "disabled" | "broken";
+                        readonly reason: string | null;
+                        /** Format: date-time */
+                        readonly since: string;
+                        /** Format: date-time */
+                        readonly createdAt: string;
+                        /** HealthView */
+                        readonly health: {
+                            /** @enum {string} */
+                            readonly state: "healthy" | "behind" | "failing" | "stalled" | "paused" | "disabled";
+                            /**
+                             * @description Null: it is healthy.
+                             * @enum {string|null}
+                             */
+                            readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                            /** @description The reason in words. */
+                            readonly message: string | null;
+                            /**
+                             * Format: date-time
+                             * @description When this state began.
+                             */
+                            readonly since: string;
+                            /**
+                             * Format: date-time
+                             * @description From this time, the topic's retention may delete events that still wait. An estimate.
+                             */
+                            readonly losesAt: string | null;
+                            /** @description Its latest loss of events. */
+                            readonly lastGap: {
+                                /** Format: date-time */
+                                readonly at: string;
+                                readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                                /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                                readonly events: number;
+                            } | null;
+                        };
+                    }[];
+                    readonly nextCursor: string | null;
+                };
+            };
+            /** @description Pauses a subscription. */
+            readonly "subscriptions.subscription.pause.v1": {
+                readonly request: {
+                    /** @description The subscription's id. */
+                    readonly id: string;
+                };
+                readonly reply: components["schemas"]["Commands"]["subscriptions.subscription.create.v1"]["reply"];
+            };
+            /** @description Creates or replaces a subscription. It never moves a position, rotates a secret or ends a pause. */
+            readonly "subscriptions.subscription.put.v1": {
+                readonly request: {
+                    /** @description The subscription's id. */
+                    readonly id: string;
+                    readonly subscription: {
+                        /** @description Default at creation: generated. A tenant's key cannot choose it. */
+                        readonly id?: string;
+                        readonly topic: string;
+                        /** @enum {string} */
+                        readonly kind: "stream" | "queue" | "webhook" | "batch";
+                        /** @description For people. Several subscriptions can have the same name. */
+                        readonly name?: string | null;
+                        /**
+                         * @description A CloudEvents filter expression. Default: all events.
+                         * @example {
+                         *       "prefix": {
+                         *         "type": "order."
+                         *       }
+                         *     }
+                         */
+                        readonly filter?: {
+                            readonly [key: string]: unknown;
+                        } | null;
+                        /**
+                         * @description Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream, a queue or a file.
+                         * @example [
+                         *       "x-request-id"
+                         *     ]
+                         */
+                        readonly recordHeaders?: readonly string[] | null;
+                        /** @description Immutable. */
+                        readonly tenant?: string | null;
+                        /**
+                         * @description Where the subscription starts. Converted to offsets at creation. Immutable.
+                         * @default latest
+                         */
+                        readonly start?: ("earliest" | "latest") | {
+                            /** Format: date-time */
+                            readonly time: string;
+                        } | {
+                            readonly offsets: {
+                                readonly [key: string]: number;
+                            };
+                        };
+                        /** @description For kind `queue`. */
+                        readonly queue?: {
+                            /** @description How long a worker has a message, unless it asks for another time. */
+                            readonly leaseSeconds?: number | null;
+                            /** @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch. */
+                            readonly maxDeliveries?: number | null;
+                            /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
+                            readonly delaySeconds?: number | null;
+                            /** @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random. */
+                            readonly backoffSeconds?: readonly number[] | null;
+                            /** @enum {string|null} */
+                            readonly ordering?: "none" | "key" | null;
+                            /** @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due. */
+                            readonly maxOutstanding?: number | null;
+                            /** @description Messages that workers receive per second. Null: no limit. */
+                            readonly maxPerSecond?: number | null;
+                        } | null;
+                        /** @description For kind `webhook`. */
+                        readonly webhook?: {
+                            /**
+                             * Format: uri
+                             * @description Required, except in a patch.
+                             */
+                            readonly url?: string;
+                            /** @enum {string|null} */
+                            readonly ordering?: "none" | "key" | null;
+                            /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
+                            readonly maxInFlight?: number | null;
+                            /** @description The maximum number of requests per second, retries included. Null: no limit. */
+                            readonly maxPerSecond?: number | null;
+                            readonly timeoutSeconds?: number | null;
+                            /** @enum {string|null} */
+                            readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
+                            readonly retry?: {
+                                /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
+                                readonly scheduleSeconds?: readonly number[] | null;
+                                /** @description Share of a pause that is added at random. */
+                                readonly jitter?: number | null;
+                            } | null;
+                            /** @description Null: one by one. */
+                            readonly batch?: {
+                                /** @description Events in one request. */
+                                readonly maxEvents?: number | null;
+                                /** @description Bytes of the body. A larger event is sent alone. */
+                                readonly maxBytes?: number | null;
+                                /** @description How long the first event waits for others. */
+                                readonly maxSeconds?: number | null;
+                            } | null;
+                            /** @description Extra request headers, stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                            readonly headers?: {
+                                readonly [key: string]: string;
+                            } | null;
+                            /**
+                             * @description Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.
+                             * @example whsec_…
+                             */
+                            readonly secret?: string;
+                        } | null;
+                        /** @description For kind `batch`. */
+                        readonly batch?: {
+                            /** @description A batch closes when it has this many events. */
+                            readonly maxEvents?: number | null;
+                            /** @description A batch closes before its file, as it is written, exceeds this size. */
+                            readonly maxBytes?: number | null;
+                            /** @description A batch closes this long after it got its first event. */
+                            readonly maxSeconds?: number | null;
+                            /** @description Required, except in a patch. */
+                            readonly files?: {
+                                /**
+                                 * @description `s3://bucket/prefix`, or `file:folder` below MILLRACE_FILES_DIR. Required, except in a patch.
+                                 * @example s3://lake/events
+                                 */
+                                readonly url?: string | null;
+                                /** @enum {string|null} */
+                                readonly format?: "ndjson" | "parquet" | null;
+                                /**
+                                 * @description NDJSON: `gzip`. Parquet: `snappy` (default), or `zstd` from Node 22.15 on.
+                                 * @enum {string|null}
+                                 */
+                                readonly compression?: "gzip" | "snappy" | "zstd" | null;
+                                /**
+                                 * @description The period that each folder holds, in UTC.
+                                 * @enum {string|null}
+                                 */
+                                readonly partitionBy?: "hour" | "day" | "none" | null;
+                                /** @description Whether a complete folder gets an empty file `_SUCCESS`. */
+                                readonly successMarker?: boolean | null;
+                                readonly s3?: {
+                                    /** @description Null: Amazon's endpoint of the region. */
+                                    readonly endpoint?: string | null;
+                                    readonly region?: string | null;
+                                    /** @description Whether the bucket is part of the path instead of the host name. Default: true with an `endpoint`, or if the bucket has `.` or `_` in its name. */
+                                    readonly pathStyle?: boolean | null;
+                                    /** @description Required, except in an update that keeps the URL and the endpoint. */
+                                    readonly accessKeyId?: string | null;
+                                    /** @description Required with `accessKeyId`. */
+                                    readonly secretAccessKey?: string | null;
+                                    /** @description For temporary credentials. */
+                                    readonly sessionToken?: string | null;
+                                } | null;
+                            } | null;
+                        } | null;
+                    };
+                    /** @description Checks the command and returns its result, but stores nothing. */
+                    readonly dryRun?: boolean;
+                    /** @description An ETag from REST. It must be the current one. */
+                    readonly ifMatch?: string;
+                };
+                readonly reply: components["schemas"]["Commands"]["subscriptions.subscription.create.v1"]["reply"];
+            };
+            /** @description Resumes a paused subscription. */
+            readonly "subscriptions.subscription.resume.v1": {
+                readonly request: {
+                    /** @description The subscription's id. */
+                    readonly id: string;
+                };
+                readonly reply: components["schemas"]["Commands"]["subscriptions.subscription.create.v1"]["reply"];
+            };
+            /** @description Applies a JSON merge patch to a subscription. Omitted fields keep their values. */
+            readonly "subscriptions.subscription.update.v1": {
+                readonly request: {
+                    /** @description The subscription's id. */
+                    readonly id: string;
+                    readonly patch: {
+                        /** @description Immutable. */
+                        readonly id?: string;
+                        /** @description Immutable. */
+                        readonly topic?: string;
+                        /**
+                         * @description Immutable.
+                         * @enum {string}
+                         */
+                        readonly kind?: "stream" | "queue" | "webhook" | "batch";
+                        /** @description For people. Several subscriptions can have the same name. */
+                        readonly name?: string | null;
+                        /**
+                         * @description A CloudEvents filter expression. Default: all events.
+                         * @example {
+                         *       "prefix": {
+                         *         "type": "order."
+                         *       }
+                         *     }
+                         */
+                        readonly filter?: {
+                            readonly [key: string]: unknown;
+                        } | null;
+                        /**
+                         * @description Headers of Kafka records to deliver with events: as request headers of a webhook, or as `headers` beside an event in a stream, a queue or a file.
+                         * @example [
+                         *       "x-request-id"
+                         *     ]
+                         */
+                        readonly recordHeaders?: readonly string[] | null;
+                        /** @description Immutable. */
+                        readonly tenant?: string | null;
+                        /**
+                         * @description Where the subscription starts. Converted to offsets at creation. Immutable.
+                         * @default latest
+                         */
+                        readonly start?: ("earliest" | "latest") | {
+                            /** Format: date-time */
+                            readonly time: string;
+                        } | {
+                            readonly offsets: {
+                                readonly [key: string]: number;
+                            };
+                        };
+                        /** @description For kind `queue`. */
+                        readonly queue?: {
+                            /** @description How long a worker has a message, unless it asks for another time. */
+                            readonly leaseSeconds?: number | null;
+                            /** @description After this many deliveries without an ack, a message is a dead letter. Null: no limit, also in a patch. */
+                            readonly maxDeliveries?: number | null;
+                            /** @description How long a message is held back after its event's timestamp, at most the topic's retention. The event's extension `delayseconds` overrides it. */
+                            readonly delaySeconds?: number | null;
+                            /** @description The pause after the first, second, … delivery without an ack. The last one is repeated. Millrace adds up to a fifth at random. */
+                            readonly backoffSeconds?: readonly number[] | null;
+                            /** @enum {string|null} */
+                            readonly ordering?: "none" | "key" | null;
+                            /** @description Messages that are leased or returned, and delayed ones that hold a key. Beyond it, workers get only those that become due. */
+                            readonly maxOutstanding?: number | null;
+                            /** @description Messages that workers receive per second. Null: no limit. */
+                            readonly maxPerSecond?: number | null;
+                        } | null;
+                        /** @description For kind `webhook`. */
+                        readonly webhook?: {
+                            /**
+                             * Format: uri
+                             * @description Required, except in a patch.
+                             */
+                            readonly url?: string;
+                            /** @enum {string|null} */
+                            readonly ordering?: "none" | "key" | null;
+                            /** @description The maximum number of concurrent requests. Null: Millrace finds the limit. */
+                            readonly maxInFlight?: number | null;
+                            /** @description The maximum number of requests per second, retries included. Null: no limit. */
+                            readonly maxPerSecond?: number | null;
+                            readonly timeoutSeconds?: number | null;
+                            /** @enum {string|null} */
+                            readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
+                            readonly retry?: {
+                                /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
+                                readonly scheduleSeconds?: readonly number[] | null;
+                                /** @description Share of a pause that is added at random. */
+                                readonly jitter?: number | null;
+                            } | null;
+                            /** @description Null: one by one. */
+                            readonly batch?: {
+                                /** @description Events in one request. */
+                                readonly maxEvents?: number | null;
+                                /** @description Bytes of the body. A larger event is sent alone. */
+                                readonly maxBytes?: number | null;
+                                /** @description How long the first event waits for others. */
+                                readonly maxSeconds?: number | null;
+                            } | null;
+                            /** @description Extra request headers, stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                            readonly headers?: {
+                                readonly [key: string]: string;
+                            } | null;
+                            /**
+                             * @description Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.
+                             * @example whsec_…
+                             */
+                            readonly secret?: string;
+                        } | null;
+                        /** @description For kind `batch`. */
+                        readonly batch?: {
+                            /** @description A batch closes when it has this many events. */
+                            readonly maxEvents?: number | null;
+                            /** @description A batch closes before its file, as it is written, exceeds this size. */
+                            readonly maxBytes?: number | null;
+                            /** @description A batch closes this long after it got its first event. */
+                            readonly maxSeconds?: number | null;
+                            /** @description Required, except in a patch. */
+                            readonly files?: {
+                                /**
+                                 * @description `s3://bucket/prefix`, or `file:folder` below MILLRACE_FILES_DIR. Required, except in a patch.
+                                 * @example s3://lake/events
+                                 */
+                                readonly url?: string | null;
+                                /** @enum {string|null} */
+                                readonly format?: "ndjson" | "parquet" | null;
+                                /**
+                                 * @description NDJSON: `gzip`. Parquet: `snappy` (default), or `zstd` from Node 22.15 on.
+                                 * @enum {string|null}
+                                 */
+                                readonly compression?: "gzip" | "snappy" | "zstd" | null;
+                                /**
+                                 * @description The period that each folder holds, in UTC.
+                                 * @enum {string|null}
+                                 */
+                                readonly partitionBy?: "hour" | "day" | "none" | null;
+                                /** @description Whether a complete folder gets an empty file `_SUCCESS`. */
+                                readonly successMarker?: boolean | null;
+                                readonly s3?: {
+                                    /** @description Null: Amazon's endpoint of the region. */
+                                    readonly endpoint?: string | null;
+                                    readonly region?: string | null;
+                                    /** @description Whether the bucket is part of the path instead of the host name. Default: true with an `endpoint`, or if the bucket has `.` or `_` in its name. */
+                                    readonly pathStyle?: boolean | null;
+                                    /** @description Required, except in an update that keeps the URL and the endpoint. */
+                                    readonly accessKeyId?: string | null;
+                                    /** @description Required with `accessKeyId`. */
+                                    readonly secretAccessKey?: string | null;
+                                    /** @description For temporary credentials. */
+                                    readonly sessionToken?: string | null;
+                                } | null;
+                            } | null;
+                        } | null;
+                    };
+                    /** @description Checks the command and returns its result, but stores nothing. */
+                    readonly dryRun?: boolean;
+                    /** @description An ETag from REST. It must be the current one. */
+                    readonly ifMatch?: string;
+                };
+                readonly reply: components["schemas"]["Commands"]["subscriptions.subscription.create.v1"]["reply"];
+            };
+        };
+        readonly DomainEvents: {
+            /** @description A batch subscription has written a file. */
+            readonly "batches.file.written.v1": {
+                readonly subscriptionUid: string;
+                readonly subscriptionId: string;
+                readonly tenant: string | null;
+                readonly url: string;
+                readonly partition: number;
+                readonly fromOffset: number;
+                /** @description The first offset after the file. */
+                readonly toOffset: number;
+                readonly events: number;
+                readonly sizeBytes: number;
+                /** Format: date-time */
+                readonly writtenAt: string;
+            };
+            /** @description The health of a subscription has changed, or it has new gaps. */
+            readonly "batches.health.reported.v1": {
+                readonly subscriptionUid: string;
+                /**
+                 * Format: date-time
+                 * @description Rises with each report about the subscription.
+                 */
+                readonly at: string;
+                readonly health: {
+                    /** @enum {string} */
+                    readonly state: "healthy" | "behind" | "failing" | "stalled";
+                    /**
+                     * @description Null: it is healthy.
+                     * @enum {string|null}
+                     */
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                    /** @description The reason in words. */
+                    readonly message: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When this state began.
+                     */
+                    readonly since: string;
+                    /**
+                     * Format: date-time
+                     * @description From this time, the topic's retention may delete events that still wait. An estimate.
+                     */
+                    readonly losesAt: string | null;
+                    /** @description Its latest loss of events. */
+                    readonly lastGap: {
+                        /** Format: date-time */
+                        readonly at: string;
+                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                        readonly events: number;
+                    } | null;
+                };
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap")[];
+                /** @description The cause of `failing`. */
+                readonly error?: {
+                    readonly code: string;
+                    readonly status?: number;
+                };
+            };
+            /** @description A topic was removed from the catalog. */
+            readonly "catalog.topic.deleted.v1": {
+                readonly uid: string;
+                readonly name: string;
+                readonly dataDeleted: boolean;
+            };
+            /** @description A subscription has new dead letters. At most one event a minute for each. */
+            readonly "queues.dead-letters.added.v1": {
+                readonly subscriptionUid: string;
+                readonly count: number;
+                /**
+                 * Format: date-time
+                 * @description When the last one was stored.
+                 */
+                readonly at: string;
+            };
+            /** @description The health of a subscription has changed, or it has new gaps. */
+            readonly "queues.health.reported.v1": {
+                readonly subscriptionUid: string;
+                /**
+                 * Format: date-time
+                 * @description Rises with each report about the subscription.
+                 */
+                readonly at: string;
+                readonly health: {
+                    /** @enum {string} */
+                    readonly state: "healthy" | "behind" | "failing" | "stalled";
+                    /**
+                     * @description Null: it is healthy.
+                     * @enum {string|null}
+                     */
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                    /** @description The reason in words. */
+                    readonly message: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When this state began.
+                     */
+                    readonly since: string;
+                    /**
+                     * Format: date-time
+                     * @description From this time, the topic's retention may delete events that still wait. An estimate.
+                     */
+                    readonly losesAt: string | null;
+                    /** @description Its latest loss of events. */
+                    readonly lastGap: {
+                        /** Format: date-time */
+                        readonly at: string;
+                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                        readonly events: number;
+                    } | null;
+                };
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap")[];
+                /** @description The cause of `failing`. */
+                readonly error?: {
+                    readonly code: string;
+                    readonly status?: number;
+                };
+            };
+            /** @description The health of a subscription has changed, or it has new gaps. */
+            readonly "streams.health.reported.v1": {
+                readonly subscriptionUid: string;
+                /**
+                 * Format: date-time
+                 * @description Rises with each report about the subscription.
+                 */
+                readonly at: string;
+                readonly health: {
+                    /** @enum {string} */
+                    readonly state: "healthy" | "behind" | "failing" | "stalled";
+                    /**
+                     * @description Null: it is healthy.
+                     * @enum {string|null}
+                     */
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                    /** @description The reason in words. */
+                    readonly message: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When this state began.
+                     */
+                    readonly since: string;
+                    /**
+                     * Format: date-time
+                     * @description From this time, the topic's retention may delete events that still wait. An estimate.
+                     */
+                    readonly losesAt: string | null;
+                    /** @description Its latest loss of events. */
+                    readonly lastGap: {
+                        /** Format: date-time */
+                        readonly at: string;
+                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                        readonly events: number;
+                    } | null;
+                };
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap")[];
+                /** @description The cause of `failing`. */
+                readonly error?: {
+                    readonly code: string;
+                    readonly status?: number;
+                };
+            };
+            /** @description A subscription lost its topic. */
+            readonly "subscriptions.subscription.broken.v1": {
+                readonly uid: string;
+                readonly id: string;
+                readonly topic: string;
+                /** @enum {string} */
+                readonly kind: "stream" | "queue" | "webhook" | "batch";
+                readonly tenant: string | null;
+                /** @enum {string} */
+                readonly status: "active" | "paused" | "disabled" | "broken";
+                /** Format: date-time */
+                readonly at: string;
+            };
+            /** @description A subscription was created. */
+            readonly "subscriptions.subscription.created.v1": {
+                readonly uid: string;
+                readonly id: string;
+                readonly topic: string;
+                /** @enum {string} */
+                readonly kind: "stream" | "queue" | "webhook" | "batch";
+                readonly tenant: string | null;
+                /** @enum {string} */
+                readonly status: "active" | "paused" | "disabled" | "broken";
+                /** Format: date-time */
+                readonly at: string;
+            };
+            /** @description A subscription was deleted. */
+            readonly "subscriptions.subscription.deleted.v1": {
+                readonly uid: string;
+                readonly id: string;
+                readonly topic: string;
+                /** @enum {string} */
+                readonly kind: "stream" | "queue" | "webhook" | "batch";
+                readonly tenant: string | null;
+                /** @enum {string} */
+                readonly status: "active" | "paused" | "disabled" | "broken";
+                /** Format: date-time */
+                readonly at: string;
+            };
+            /** @description A subscription was disabled. */
+            readonly "subscriptions.subscription.disabled.v1": {
+                readonly uid: string;
+                readonly id: string;
+                readonly topic: string;
+                /** @enum {string} */
+                readonly kind: "stream" | "queue" | "webhook" | "batch";
+                readonly tenant: string | null;
+                /** @enum {string} */
+                readonly status: "active" | "paused" | "disabled" | "broken";
+                /** Format: date-time */
+                readonly at: string;
+            };
+            /** @description A subscription was paused. */
+            readonly "subscriptions.subscription.paused.v1": {
+                readonly uid: string;
+                readonly id: string;
+                readonly topic: string;
+                /** @enum {string} */
+                readonly kind: "stream" | "queue" | "webhook" | "batch";
+                readonly tenant: string | null;
+                /** @enum {string} */
+                readonly status: "active" | "paused" | "disabled" | "broken";
+                /** Format: date-time */
+                readonly at: string;
+            };
+            /** @description A subscription was resumed. */
+            readonly "subscriptions.subscription.resumed.v1": {
+                readonly uid: string;
+                readonly id: string;
+                readonly topic: string;
+                /** @enum {string} */
+                readonly kind: "stream" | "queue" | "webhook" | "batch";
+                readonly tenant: string | null;
+                /** @enum {string} */
+                readonly status: "active" | "paused" | "disabled" | "broken";
+                /** Format: date-time */
+                readonly at: string;
+            };
+            /** @description A subscription was changed. */
+            readonly "subscriptions.subscription.updated.v1": {
+                readonly uid: string;
+                readonly id: string;
+                readonly topic: string;
+                /** @enum {string} */
+                readonly kind: "stream" | "queue" | "webhook" | "batch";
+                readonly tenant: string | null;
+                /** @enum {string} */
+                readonly status: "active" | "paused" | "disabled" | "broken";
+                /** Format: date-time */
+                readonly at: string;
+            };
+            /** @description A subscription has new dead letters. At most one event a minute for each. */
+            readonly "webhooks.dead-letters.added.v1": {
+                readonly subscriptionUid: string;
+                readonly count: number;
+                /**
+                 * Format: date-time
+                 * @description When the last one was stored.
+                 */
+                readonly at: string;
+            };
+            /** @description An endpoint returned 410, so its subscription must be disabled. */
+            readonly "webhooks.endpoint.disabled.v1": {
+                readonly subscriptionUid: string;
+                /** @enum {string} */
+                readonly reason: "gone";
+                /** Format: date-time */
+                readonly at: string;
+            };
+            /** @description The health of a subscription has changed, or it has new gaps. */
+            readonly "webhooks.health.reported.v1": {
+                readonly subscriptionUid: string;
+                /**
+                 * Format: date-time
+                 * @description Rises with each report about the subscription.
+                 */
+                readonly at: string;
+                readonly health: {
+                    /** @enum {string} */
+                    readonly state: "healthy" | "behind" | "failing" | "stalled";
+                    /**
+                     * @description Null: it is healthy.
+                     * @enum {string|null}
+                     */
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                    /** @description The reason in words. */
+                    readonly message: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When this state began.
+                     */
+                    readonly since: string;
+                    /**
+                     * Format: date-time
+                     * @description From this time, the topic's retention may delete events that still wait. An estimate.
+                     */
+                    readonly losesAt: string | null;
+                    /** @description Its latest loss of events. */
+                    readonly lastGap: {
+                        /** Format: date-time */
+                        readonly at: string;
+                        readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
+                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                        readonly events: number;
+                    } | null;
+                };
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap")[];
+                /** @description The cause of `failing`. */
+                readonly error?: {
+                    readonly code: string;
+                    readonly status?: number;
+                };
+            };
+        };
+    };
+    responses: never;
+    parameters: never;
+    requestBodies: never;
+    headers: never;
+    pathItems: never;
+}
+export type $defs = Record<string, never>;
+export type operations = Record<string, never>;

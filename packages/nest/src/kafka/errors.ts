@@ -1,0 +1,48 @@
+import { MillraceError } from '@millrace/client';
+
+/** The header `kafka_nest-err` of a reply. */
+interface ErrorReply {
+  readonly code: string;
+  readonly kind: string;
+  readonly message: string;
+  readonly details?: Readonly<Record<string, unknown>>;
+}
+
+/** After these kinds of errors, a command may have had its effect. */
+const UNCERTAIN = ['timeout', 'unavailable', 'internal'];
+/** These errors take the place of a reply to a command that was begun. */
+const BEGUN = ['TRANSPORT.COMMAND_REPEATED', 'TRANSPORT.REPLY_TOO_LARGE'];
+
+const isErrorReply = (error: unknown): error is ErrorReply =>
+  !(error instanceof Error) && typeof (error as ErrorReply | null)?.code === 'string';
+
+/** The error for a reply with an error, or for a failure of kafkajs. */
+export function errorOf(topic: string, failure: unknown): MillraceError {
+  if (failure instanceof MillraceError) return failure;
+  if (!isErrorReply(failure)) return kafkaFailed(`Sending to ${topic}`, failure, true);
+  const { code, kind, message, details } = failure;
+  const isUncertain = UNCERTAIN.includes(kind) && code !== 'INGEST.SCHEMA_UNUSABLE';
+  return new MillraceError(code, message, {
+    problem: { ...details, code, kind, detail: message },
+    transient: isUncertain || kind === 'overloaded',
+    mayBeStored: isUncertain || BEGUN.includes(code),
+  });
+}
+
+/** The error for a failure of kafkajs. */
+export function kafkaFailed(action: string, cause: unknown, mayBeStored: boolean): MillraceError {
+  if (cause instanceof MillraceError) return cause;
+  const { name, message, retriable } = cause as Error & { retriable?: boolean };
+  // After its own retries, kafkajs marks even a broken connection as not retriable.
+  const transient = retriable !== false || name === 'KafkaJSNumberOfRetriesExceeded';
+  const facts = { transient, mayBeStored, cause };
+  return new MillraceError('CLIENT.CONNECTION_FAILED', `${action} failed: ${message}`, facts);
+}
+
+/** The error for a command without a reply in time. */
+export const timedOut = (topic: string, timeoutMs: number): MillraceError =>
+  new MillraceError(
+    'TRANSPORT.REQUEST_TIMED_OUT',
+    `${topic} got no reply within ${timeoutMs} ms. It may have been executed.`,
+    { transient: true, mayBeStored: true },
+  );
