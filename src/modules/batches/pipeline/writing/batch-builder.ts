@@ -18,6 +18,8 @@ interface OpenBatch extends Batch {
   readonly firstTimestamp: number;
   /** Size of the records from its first event on, whether they match or not. Only with `retentionBytes`. */
   logBytes: number;
+  /** An estimate of that size with the records that are not read yet. */
+  laterBytes: number;
   /** On the monotonic clock; -Infinity: it is due at once. */
   waitsSince: number;
 }
@@ -53,7 +55,7 @@ export class BatchBuilder {
     const { clock } = owned.services;
     const now = clock.now().getTime();
     // The file would lack the events that the retention removes meanwhile (ADR 137).
-    const riskInMs = atRiskInMs(owned.retention, now - batch.firstTimestamp, batch.logBytes);
+    const riskInMs = atRiskInMs(owned.retention, now - batch.firstTimestamp, batch.laterBytes);
     return Math.min(
       batch.waitsSince + owned.batchWaitMs - clock.monotonicMs(),
       Math.max(riskInMs, batch.openedAt + AT_RISK_WAIT_MS - now),
@@ -75,7 +77,8 @@ export class BatchBuilder {
   }
 
   /** Adds the slice that starts at `position`. @throws like `close` */
-  async add({ records, nextOffset, leaderEpoch, currentEpoch }: LogSlice): Promise<void> {
+  async add(slice: LogSlice): Promise<void> {
+    const { records, nextOffset, leaderEpoch, currentEpoch } = slice;
     const { subscription, clock } = this.owned.services;
     const { maxEvents } = subscription.settings;
     let left = matchingEvents(records, this.matcher);
@@ -90,7 +93,7 @@ export class BatchBuilder {
       left = left.slice(taken);
       if (left.length > 0 || batch.offsets.count === maxEvents) await this.close();
     }
-    this.countBytes(records);
+    this.countBytes(slice);
     if (nextOffset > this.read.offset)
       this.moveTo(nextOffset, leaderEpoch < 0 ? (currentEpoch ?? -1) : leaderEpoch);
   }
@@ -108,11 +111,14 @@ export class BatchBuilder {
     await batch?.draft.discard();
   }
 
-  private countBytes(records: readonly LogRecord[]): void {
+  private countBytes({ records, nextOffset, endOffset }: LogSlice): void {
     const { batch } = this;
     if (batch === undefined || (this.owned.retention.retentionBytes ?? -1) < 0) return;
     for (const { offset, bytes } of records)
       if (offset >= batch.firstOffset) batch.logBytes += bytes + RECORD_OVERHEAD_BYTES;
+    // In a backlog, most of what pushes the first event out of the log is still unread.
+    const bytesPerOffset = batch.logBytes / (nextOffset - batch.firstOffset);
+    batch.laterBytes = batch.logBytes + bytesPerOffset * Math.max(0, endOffset - nextOffset);
   }
 
   private moveTo(offset: number, leaderEpoch: number): void {
@@ -142,6 +148,7 @@ export class BatchBuilder {
       firstOffset: offset,
       firstTimestamp: timestamp,
       logBytes: 0,
+      laterBytes: 0,
       period: new FilePeriod(partitionBy, now, progress.hour),
       offsets: new FileOffsets(),
       waitsSince: clock.monotonicMs(),

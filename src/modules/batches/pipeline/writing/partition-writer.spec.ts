@@ -89,6 +89,17 @@ describe('a partition writer', () => {
     expect([simulation.contents, simulation.gaps]).toEqual([[['a0']], []]);
   });
 
+  it('counts a backlog that it has not read yet towards retentionBytes', async () => {
+    start();
+    const { log, now } = simulation;
+    simulation.retentionBytes = 7_000;
+    // Each read takes 8 s, and returns three events.
+    Object.defineProperty(simulation, 'now', { get: () => now + log.reads * 8_000 });
+    log.append(`a${'b'.repeat(89)}`, at('12:29'));
+    await until(() => simulation.files.length === 1);
+    expect([simulation.contents, simulation.progress.rangeFrom]).toEqual([[['a0']], 9]);
+  });
+
   it('logs a failed and a successful attempt of a file, without internal details', async () => {
     start({ maxEvents: 2 });
     let failures = 1;
