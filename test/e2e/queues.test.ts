@@ -226,6 +226,22 @@ describe('a delay that cannot be obeyed', () => {
     expect(await nack(3_600)).toMatchObject(problem(400, 'QUEUES.DELAY_INVALID'));
     expect((await nack(3_000)).body).toEqual({ results: [{ index: 0, ok: true }] });
   });
+
+  it('is not refused for the age of a redriven event, because its row keeps it', async () => {
+    const topic = await createTopic();
+    const id = await millrace().createQueue(topic, { queue: { leaseSeconds: 600 } });
+    await publishLabels(millrace(), topic, 'k1');
+    const worker = new QueueWorker(millrace(), id);
+    const settle = async (verb: string, fields: object) => {
+      const [message] = await worker.lease(1);
+      const json = { receipts: [message!.receipt], ...fields };
+      return (await millrace().call('POST', `/v1/queues/${id}/${verb}`, { json })).body;
+    };
+    const done = { results: [{ index: 0, ok: true }] };
+    expect(await settle('reject', { reason: 'no' })).toEqual(done);
+    await manage(worker, 'dead-letters/redrive');
+    expect(await settle('nack', { delaySeconds: 3_600 })).toEqual(done);
+  });
 });
 
 // The field `queue` of a subscription.

@@ -45,7 +45,7 @@ describe('topics', () => {
     await admin.disconnect();
   });
 
-  it('that are compacted tell a publisher that each event needs a key', async () => {
+  it('that are compacted have no retention, and tell a publisher that each event needs a key', async () => {
     const name = uniqueName('compacted');
     const admin = inKafka(millrace());
     await admin.connect();
@@ -53,6 +53,10 @@ describe('topics', () => {
     await createKafkaTopic(admin, { topic: name, numPartitions: 1, configEntries });
     await admin.disconnect();
     await millrace().createTopic({}, name);
+    // Kafka reports its default of 7 days, by which queues would refuse pauses of older events.
+    expect(await millrace().must('GET', `/v1/topics/${name}`)).toMatchObject({
+      retentionSeconds: -1,
+    });
     const event = { specversion: '1.0', source: '/s', type: 't' };
     const publish = async (...keys: (string | undefined)[]) => {
       const json = keys.map((partitionkey, at) => ({ ...event, id: `${at}`, partitionkey }));

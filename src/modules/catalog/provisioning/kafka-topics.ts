@@ -30,12 +30,14 @@ export class KafkaTopics {
     if (topic === undefined) return undefined;
     const configs = await this.configs(name);
     if (configs === undefined) return undefined;
+    // Kafka reports a retention also for a topic that it only compacts, but does not apply it.
+    const expires = configs['cleanup.policy']?.includes('delete') ?? true;
     return {
       kafkaTopicId: topic.id,
       partitions: topic.partitions.length,
       replicationFactor: topic.partitions[0]?.replicas.length ?? 1,
-      retentionSeconds: retention(Number(configs['retention.ms'] ?? -1)),
-      retentionBytes: Number(configs['retention.bytes'] ?? -1),
+      retentionSeconds: expires ? retention(Number(configs['retention.ms'] ?? -1)) : -1,
+      retentionBytes: expires ? Number(configs['retention.bytes'] ?? -1) : -1,
       maxMessageBytes: Number(configs['max.message.bytes'] ?? Infinity),
       segmentMs: Number(configs['segment.ms']),
       segmentBytes: Number(configs['segment.bytes']),

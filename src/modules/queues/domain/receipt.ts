@@ -9,7 +9,7 @@ const FORMAT = /^[!-~]{30,512}$/;
 /** The contents of a receipt. */
 export interface Receipt {
   readonly lease: LeaseName;
-  /** Kafka timestamp of the event, Unix milliseconds; undefined: a former version wrote the receipt. */
+  /** Kafka timestamp of the event, Unix milliseconds; undefined: unknown, or its age does not matter. */
   readonly timestamp: number | undefined;
 }
 
@@ -25,7 +25,7 @@ export class Receipts {
     this.key = createHmac('sha256', installationKey).update('millrace.receipt.v1').digest('hex');
   }
 
-  /** @param timestamp of the event's Kafka record */
+  /** @param timestamp of the event's Kafka record; -1, as in Kafka: none */
   write(queueUid: string, name: LeaseName, timestamp: number): string {
     const { incarnation, partition, offset, seek, ownerEpoch, number, mark } = name;
     const topicId = name.topicId === incarnation ? '' : name.topicId;
@@ -40,7 +40,7 @@ export class Receipts {
     const signature = Buffer.from(receipt.slice(-SIGNATURE_LENGTH));
     if (!timingSafeEqual(signature, Buffer.from(this.sign(queueUid, text)))) return undefined;
     const [incarnation = '', topicId, mark = '', ...numbers] = text.slice(0, -1).split('~');
-    const [partition = 0, offset = 0, seek = 0, ownerEpoch = 0, number = 0, timestamp] =
+    const [partition = 0, offset = 0, seek = 0, ownerEpoch = 0, number = 0, timestamp = -1] =
       numbers.map(Number);
     const lease = {
       incarnation,
@@ -52,7 +52,7 @@ export class Receipts {
       number,
       mark,
     };
-    return { lease, timestamp };
+    return { lease, timestamp: timestamp < 0 ? undefined : timestamp };
   }
 
   /**

@@ -31,7 +31,11 @@ export class LocalOwner implements QueueOwner {
     const messages: LeasedMessage[] = [];
     let bytes = 0;
     for (const each of leased) {
-      const receipt = this.receipts.write(state.uid, each.name, each.event.timestamp);
+      const receipt = this.receipts.write(
+        state.uid,
+        each.name,
+        each.isKept ? -1 : each.event.timestamp,
+      );
       const text = messageText(state, each, receipt);
       bytes += Buffer.byteLength(text);
       if (bytes > demand.maxBytes && messages.length > 0) break;

@@ -27,6 +27,8 @@ export interface LeasedEvent {
   readonly leaseMs: number;
   /** Whether it may end its worker, which should then run nothing beside it. */
   readonly alone: boolean;
+  /** Whether its row has the event, as after a redrive. It then outlives the topic's retention. */
+  readonly isKept: boolean;
 }
 
 /** The result of a settlement before it is saved. `settled`: the event was finished, or is a dead letter. */
@@ -94,7 +96,7 @@ export class LaneLeases {
     const endsAt = now + leaseMs;
     const { ownerEpoch, topicId: incarnation } = this.owned.owner;
     const { partition } = this.owned.owner.name;
-    const { topicId, offset, attempts } = delivery;
+    const { topicId, offset, attempts, rowHasRecord: isKept } = delivery;
     const { seek } = this.lane;
     const number = (this.lastNumber += 1);
     const event = this.owned.eventOf(delivery);
@@ -102,7 +104,7 @@ export class LaneLeases {
     const mark = markOf(event);
     const name = { incarnation, topicId, partition, offset, seek, ownerEpoch, number, mark };
     const alone = comesAlone(delivery, this.policy());
-    return { name, event, deliveryCount: attempts + 1, endsAt, leaseMs, alone };
+    return { name, event, deliveryCount: attempts + 1, endsAt, leaseMs, alone, isKept };
   }
 
   /**
