@@ -12,11 +12,12 @@ const running: { application?: () => Promise<void>; platform?: Promise<Platform>
 async function start(
   requested: RequestedSettings,
   logger: Logger,
+  stopping: AbortSignal,
   envFile?: EnvFile,
 ): Promise<void> {
   // The application's code loads while Postgres and the broker start.
   const spawned = new Promise<void>((resolve) => {
-    running.platform = startPlatform(requested, logger, resolve);
+    running.platform = startPlatform(requested, logger, stopping, resolve);
   });
   const [platform, { startApp, stopApp, urlOf }] = await Promise.all([
     running.platform!,

@@ -7,7 +7,6 @@ import { defaultReserveOf, diskSpaceOf, inMegabytes } from '#common/health/disk-
 import { lockDataDir, type DataDirLock } from './data-dir-lock.js';
 import { requireDirectoryFormat } from './data-format.js';
 import { EncryptionKeyRefused } from './database/encryption-key.js';
-import { prepareDatabase } from './database/prepare-database.js';
 import { startEmbeddedBroker, type EmbeddedBroker } from './embedded-broker.js';
 import { startEmbeddedPostgres, type EmbeddedPostgres } from './postgres/embedded-postgres.js';
 import type { PlatformLog } from './supervised-process.js';
@@ -120,13 +119,15 @@ async function explained(dataDir: string, error: unknown): Promise<unknown> {
 
 /**
  * Provides everything that the settings do not name: keys, an embedded Postgres and an embedded
- * broker. With an embedded server, it locks the data directory. Then it prepares the database.
+ * broker. With an embedded server, it locks the data directory. Then it claims the database.
+ * @param stopping ends the waiting for Kafka; the start then rejects with its reason
  * @param onSpawned called when both servers are starting: only then is there time for other work
  * @throws StartRefused if something fails; no server is running then
  */
 export async function startPlatform(
   requested: RequestedSettings,
   log: PlatformLog,
+  stopping: AbortSignal,
   onSpawned: () => void = () => {},
 ): Promise<Platform> {
   const started: Started = {};
@@ -151,7 +152,9 @@ export async function startPlatform(
       database: { ...chosen.database, url },
       kafka: { ...kafka, brokers },
     };
-    const poolSizes = await prepareDatabase(settings, log).catch(async (error: unknown) => {
+    // The Kafka client loads only now, so that it does not delay the servers.
+    const { claimDatabase } = await import('./database/claim-database.js');
+    const poolSizes = await claimDatabase(settings, log, stopping).catch(async (error: unknown) => {
       // The operator could take the new file for the original one.
       if (encryptionKeyCreated && error instanceof EncryptionKeyRefused)
         await removeEncryptionKey(dataDir);

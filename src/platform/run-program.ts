@@ -11,7 +11,12 @@ import { drainOnSignals, endOnUncaughtErrors } from './shutdown-signals.js';
 /** A program that `runProgram` starts and stops. */
 export interface Program {
   /** Resolves when it is ready. */
-  start(requested: RequestedSettings, logger: Logger, envFile?: EnvFile): Promise<void>;
+  start(
+    requested: RequestedSettings,
+    logger: Logger,
+    stopping: AbortSignal,
+    envFile?: EnvFile,
+  ): Promise<void>;
   /** Stops everything, even if `start` has not finished. */
   stop(): Promise<void>;
 }
@@ -36,6 +41,7 @@ async function fail(
  */
 export async function runProgram(program: Program): Promise<void> {
   const logger = new Logger('Millrace');
+  const stopping = new AbortController();
   let envFile: EnvFile | undefined;
   try {
     envFile = await loadEnvFile();
@@ -45,6 +51,7 @@ export async function runProgram(program: Program): Promise<void> {
     drainOnSignals({
       drain: async (reason) => {
         logger.log(`Draining after ${reason}`);
+        stopping.abort();
         await program.stop();
       },
       onForced: (reason) => logger.error(`Ended without draining: ${reason}`),
@@ -53,8 +60,10 @@ export async function runProgram(program: Program): Promise<void> {
     if (envFile !== undefined) logger.log(describeEnvFile(envFile));
     for (const warning of [...(envFile?.warnings ?? []), ...warnings]) logger.warn(warning);
     if (settings.database.url !== undefined) await checkDatabase(settings.database.url, logger);
-    await program.start(settings, logger, envFile);
+    await program.start(settings, logger, stopping.signal, envFile);
   } catch (error) {
+    // A start that a signal has ended is no failure. The drain ends the process.
+    if (stopping.signal.aborted && error === stopping.signal.reason) await new Promise(() => {});
     await fail(error, program, logger, envFile);
   }
 }

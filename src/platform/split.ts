@@ -43,9 +43,10 @@ async function startModules(settings: Settings, logger: Logger): Promise<void> {
 async function start(
   requested: RequestedSettings,
   logger: Logger,
+  stopping: AbortSignal,
   envFile?: EnvFile,
 ): Promise<void> {
-  running.platform = startPlatform(requested, logger);
+  running.platform = startPlatform(requested, logger, stopping);
   const { settings } = await running.platform;
   await startModules(settings, logger);
   const modules = running.modules.toSorted((one, other) => one.module.localeCompare(other.module));

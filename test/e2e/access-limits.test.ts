@@ -133,7 +133,9 @@ describe('the access table', () => {
   it('denies access while the database is too busy to check it', async () => {
     const key = await millrace().createKey({ scopes: SCOPES, topics: [targets.own.topic] });
     const limited = entries.filter(({ limit }) => limit === 'subscription');
-    const database = new Client({ connectionString: millrace().installation.databaseUrl });
+    const database = new Client({
+      connectionString: millrace().installation.databaseUrlOf('subscriptions'),
+    });
     await database.connect();
     await database.query('BEGIN; LOCK TABLE subscriptions.subscriptions');
     const answers = answersOf(limited, ({ ask }) => ask(key, targets.away));

@@ -1,5 +1,6 @@
 import { Client } from 'pg';
 
+import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { MillraceClient, uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { expire } from '../support/expire.js';
@@ -20,8 +21,11 @@ describe("the states of an event's fate", () => {
   const post = (path: string, json?: object) => millrace.must('POST', path, { json });
   const retry = { scheduleSeconds: [3_600], jitter: 0 };
 
-  async function withDatabase(work: (database: Client) => Promise<unknown>): Promise<void> {
-    const database = new Client({ connectionString: millrace.installation.databaseUrl });
+  async function withDatabase(
+    module: ModuleName,
+    work: (database: Client) => Promise<unknown>,
+  ): Promise<void> {
+    const database = new Client({ connectionString: millrace.installation.databaseUrlOf(module) });
     await database.connect();
     await work(database).finally(() => database.end());
   }
@@ -128,7 +132,7 @@ describe("the states of an event's fate", () => {
       await reaches(0, id, { state: 'pending', next: { step: 'file', at: expect.any(String) } });
       await post(`/v1/subscriptions/${id}/flush`);
       await reaches(0, id, { state: 'written', deliveredAt: expect.any(String) });
-      await withDatabase((database) =>
+      await withDatabase('batches', (database) =>
         database.query(
           `INSERT INTO batches.gaps (subscription_uid, topic, partition, topic_id, reason, from_offset, to_offset)
            SELECT $1, $2, 0, progress->'position'->>'topicId', 'truncated', 0, 1
@@ -146,7 +150,7 @@ describe("the states of an event's fate", () => {
     await millrace.createQueue(topic);
     await millrace.createStream(topic);
     const [event] = await publish('k1');
-    await withDatabase(async (database) => {
+    await withDatabase('streams', async (database) => {
       await database.query('BEGIN; LOCK TABLE streams.positions');
       const { data } = await eventually(
         () => fateOf(millrace, event!),

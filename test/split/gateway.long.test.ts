@@ -1,4 +1,7 @@
+import { withSession } from '#common/database/session.js';
 import { problemOf } from '#common/http/problem.js';
+import { moduleNames } from '#kafka/contracts/module-names.js';
+import { modulesWithSchema } from '#platform/database/pool-sizes.js';
 import { ModuleAway } from '#platform/gateway/forward.js';
 import { startGateway, type Gateway } from '#platform/gateway/gateway.js';
 import { routerFor, routesOfProcess } from '#platform/gateway/upstreams.js';
@@ -27,6 +30,23 @@ describe('A process per module', () => {
   afterAll(async () => {
     for (const gateway of gateways.values()) await gateway.stop();
     await installation.stop();
+  });
+
+  it("has its tables in a database of its own, which no other module's role can connect to", async () => {
+    const schemasAt = (url: URL) =>
+      withSession(url.href, (session) =>
+        session.query<unknown[]>('SELECT DISTINCT schemaname AS name FROM pg_stat_user_tables'),
+      );
+    for (const module of moduleNames) {
+      const url = new URL(installation.databaseUrlOf(module));
+      expect(await schemasAt(url)).toEqual(
+        modulesWithSchema.includes(module) ? [{ name: module }] : [],
+      );
+      for (const other of moduleNames.filter((name) => name !== module)) {
+        url.pathname = new URL(installation.databaseUrlOf(other)).pathname;
+        await expect(schemasAt(url)).rejects.toThrow('permission denied for database');
+      }
+    }
   });
 
   it('has all its routes in deploy/gateway.conf, whatever a topic or subscription is named', async () => {

@@ -9,19 +9,21 @@ export interface TestDatabase {
   drop(): Promise<void>;
 }
 
-async function administer(sql: string): Promise<void> {
+async function administer(...statements: readonly string[]): Promise<void> {
   const client = new Client({ connectionString: process.env['MILLRACE_TEST_DATABASE_URL']! });
   await client.connect();
   try {
-    await client.query(sql);
+    for (const sql of statements) await client.query(sql);
   } finally {
     await client.end();
   }
 }
 
+/** A name that no other test uses for a database. */
+export const newDatabaseName = (): string => `t${randomBytes(6).toString('hex')}`;
+
 /** Makes an empty database on the test server (MILLRACE_TEST_DATABASE_URL). */
-export async function freshDatabase(): Promise<TestDatabase> {
-  const name = `t${randomBytes(6).toString('hex')}`;
+export async function freshDatabase(name = newDatabaseName()): Promise<TestDatabase> {
   await administer(`CREATE DATABASE ${name}`);
   const url = new URL(process.env['MILLRACE_TEST_DATABASE_URL']!);
   url.pathname = `/${name}`;
@@ -29,5 +31,24 @@ export async function freshDatabase(): Promise<TestDatabase> {
     name,
     url: url.href,
     drop: () => administer(`DROP DATABASE IF EXISTS ${name} WITH (FORCE)`),
+  };
+}
+
+/**
+ * Makes an empty database that only its owner may connect to: a new role without other rights.
+ * @param name of both
+ */
+export async function privateDatabase(name: string): Promise<TestDatabase> {
+  const password = randomBytes(12).toString('hex');
+  await administer(
+    `CREATE ROLE ${name} LOGIN PASSWORD '${password}'`,
+    `CREATE DATABASE ${name} OWNER ${name}`,
+    `REVOKE ALL ON DATABASE ${name} FROM PUBLIC`,
+  );
+  const server = new URL(process.env['MILLRACE_TEST_DATABASE_URL']!);
+  return {
+    name,
+    url: Object.assign(server, { username: name, password, pathname: `/${name}` }).href,
+    drop: () => administer(`DROP DATABASE ${name} WITH (FORCE)`, `DROP ROLE ${name}`),
   };
 }

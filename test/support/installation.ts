@@ -3,10 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { moduleNames } from '#kafka/contracts/module-names.js';
+import { moduleNames, type ModuleName } from '#kafka/contracts/module-names.js';
 import type { Upstream } from '#platform/gateway/upstreams.js';
 import { eventually } from './eventually.js';
-import { freshDatabase } from './fresh-database.js';
+import { freshDatabase, newDatabaseName, privateDatabase } from './fresh-database.js';
 import { notificationsTopicOf } from './notifications.js';
 import { OpenApiContract, type Exchange } from './openapi-contract.js';
 import { openApiOf, routesOf, type Route } from './routes-of.js';
@@ -15,7 +15,7 @@ const main = join(import.meta.dirname, 'run-millrace.mjs');
 const ADMIN_KEY = `mr_${'test-admin-key-of-an-installation'.padEnd(43, '0')}`;
 const ENCRYPTION_KEY = Buffer.alloc(32, 7).toString('base64');
 
-/** `together`: all modules in one process; `split`: a process per module. */
+/** `together`: all modules in one process; `split`: a process, database and role per module. */
 export type Layout = 'together' | 'split';
 
 /** What differs from one installation to another. */
@@ -34,7 +34,8 @@ export interface Installation {
   readonly adminKey: string;
   /** Settings under which other programs find its messages in Kafka. */
   readonly kafka: { readonly brokers: readonly string[]; readonly prefix: string };
-  readonly databaseUrl: string;
+  /** The database that has the module's schema, as the module's own user. */
+  databaseUrlOf(module: ModuleName): string;
   /** Address of a path (`/v1/…`) in the process whose module owns the route. */
   url(method: string, path: string): string;
   /** What an exchange does that OpenAPI does not say; only where there is a document. */
@@ -93,22 +94,25 @@ async function stopProcess({ child }: Process): Promise<void> {
 }
 
 /**
- * Starts the built Millrace on the shared test servers, with a database and a topic prefix of
+ * Starts the built Millrace on the shared test servers, with databases and a topic prefix of
  * its own.
  */
 export async function startInstallation(
   layout: Layout,
   { webhookAllowCidrs = '127.0.0.0/8', allowOrigins = '', kafka }: InstallationOptions = {},
 ): Promise<StartedInstallation> {
-  const database = await freshDatabase();
+  const name = newDatabaseName();
   const dataDir = await mkdtemp(join(tmpdir(), 'millrace-test-'));
-  const prefix = `millrace.${database.name}.`;
+  const prefix = `millrace.${name}.`;
   const broker = kafka ?? process.env['MILLRACE_TEST_KAFKA']!;
   const sets: readonly string[] = layout === 'together' ? ['all'] : moduleNames;
+  const databases = await Promise.all(
+    sets.map((set) => (set === 'all' ? freshDatabase(name) : privateDatabase(`${name}_${set}`))),
+  );
   const processes = await Promise.all(
-    sets.map((modules) =>
+    sets.map((modules, index) =>
       startProcess({
-        DATABASE_URL: database.url,
+        DATABASE_URL: databases[index]!.url,
         // Where Millrace has a way in of its own, with fewer rights than the tests' programs.
         KAFKA_BROKERS: kafka ?? process.env['MILLRACE_TEST_KAFKA_BROKERS'] ?? broker,
         MILLRACE_KAFKA_PREFIX: prefix,
@@ -132,14 +136,17 @@ export async function startInstallation(
     layout,
     adminKey: ADMIN_KEY,
     kafka: { brokers: [broker], prefix },
-    databaseUrl: database.url,
+    databaseUrlOf: (module) => databases[layout === 'split' ? sets.indexOf(module) : 0]!.url,
     url: (method, path) => ownerOf(method, path).url + path,
     faults: (exchange) => ownerOf(exchange.method, exchange.path).contract.faults(exchange),
     upstreams: processes.map(({ url }, index) => ({ module: sets[index]!, url })),
     stopModule: (module) => stopProcess(processes[sets.indexOf(module)]!),
     stop: async () => {
       await Promise.all(processes.map(stopProcess));
-      await Promise.all([database.drop(), rm(dataDir, { recursive: true, force: true })]);
+      await Promise.all([
+        ...databases.map((database) => database.drop()),
+        rm(dataDir, { recursive: true, force: true }),
+      ]);
     },
   };
 }

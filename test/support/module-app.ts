@@ -91,7 +91,7 @@ export class ModuleApp {
       layout: 'together',
       adminKey,
       kafka: { brokers: [broker], prefix },
-      databaseUrl: database.url,
+      databaseUrlOf: () => database.url,
       url: (_, path) => urlOf(this.app) + path,
       stop: () => this.stop(),
     });

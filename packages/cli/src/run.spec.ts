@@ -170,4 +170,14 @@ describe('millrace', () => {
       { name: 'clock', detail: expect.stringContaining('ahead of') },
     ]);
   });
+
+  it.each([
+    ['a gateway', /readyz|metrics/, 0],
+    ['the process of one module', /topics/, 0],
+    ['another program', /./, 1],
+  ])('at the address of %s, which lacks %s, ends with %i', async (_, missing, code) => {
+    const fetch: Host['fetch'] = async (url) =>
+      missing.test(url) ? new Response('', { status: 404 }) : Response.json({ checks: [] });
+    expect(await millrace('doctor', { fetch })).toMatchObject({ code });
+  });
 });

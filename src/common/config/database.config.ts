@@ -3,13 +3,15 @@ import { SettingInvalid } from './start-refused.js';
 import { required, Variables, type Environment } from './variables.js';
 
 /** One for each module that has a schema, and two spare ones. */
-export const MIN_DATABASE_CONNECTIONS = 11;
+const MIN_DATABASE_CONNECTIONS = 11;
 
 /** How to reach Postgres. */
 export interface DatabaseSettings {
   readonly url: string;
   /** The connections that all modules together may open; undefined: the platform chooses. */
   readonly connections?: number;
+  /** The codes of refused starts, with which modules give up the rows of another database. */
+  readonly abandoned?: readonly string[];
   /** The connections of each module, which the platform derives; undefined: 5. */
   readonly poolSizes?: Readonly<Record<string, number>>;
 }
@@ -31,6 +33,7 @@ export function requestedDatabase(env: Environment): Partial<DatabaseSettings> {
   return {
     url: loadDatabaseUrl(variables),
     connections: variables.integer('MILLRACE_DATABASE_CONNECTIONS', MIN_DATABASE_CONNECTIONS),
+    abandoned: variables.list('MILLRACE_ABANDON_DATABASE'),
   };
 }
 

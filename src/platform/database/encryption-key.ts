@@ -12,11 +12,11 @@ const KEY_MARK = 'Millrace uses the encryption key with the fingerprint ';
 const UNKNOWN = 'unknown';
 const SAMPLE_SIZE = 20;
 
-/** The database belongs to another encryption key. */
+/** The database or the installation belongs to another encryption key. */
 export class EncryptionKeyRefused extends StartRefused {}
 
 /** Names a key without revealing it. */
-const fingerprintOf = (key: Buffer): string =>
+export const fingerprintOf = (key: Buffer): string =>
   createHmac('sha256', key).update('millrace.fingerprint.v1').digest('hex').slice(0, 16);
 
 /** The schemas of the modules, each with its comment as `note`. */
@@ -83,6 +83,21 @@ export async function checkEncryptionKey(
       `The encryption key is not the one of this database. Set MILLRACE_ENCRYPTION_KEY to the original key, or restore encryption.key in the data directory. If that key is lost, MILLRACE_ABANDON_ENCRYPTION_KEY=${other} gives up the stored secrets.`,
     );
   return stored.some((each) => each !== own);
+}
+
+/**
+ * Compares the encryption key with that of the other processes, whose databases may be out of reach.
+ * @param shared the fingerprint in Kafka; undefined: none yet
+ * @throws EncryptionKeyRefused if they have another key
+ */
+export function checkSharedFingerprint(
+  shared: string | undefined,
+  { encryptionKey, abandonedEncryptionKey }: KeySettings,
+): void {
+  if ([undefined, fingerprintOf(encryptionKey), abandonedEncryptionKey].includes(shared)) return;
+  throw new EncryptionKeyRefused(
+    `The encryption key is not the one of the installation on this Kafka. Give all processes the same MILLRACE_ENCRYPTION_KEY, or another installation its own MILLRACE_KAFKA_PREFIX. If that key is lost, MILLRACE_ABANDON_ENCRYPTION_KEY=${shared} gives up the stored secrets.`,
+  );
 }
 
 /**

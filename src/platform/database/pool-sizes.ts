@@ -1,9 +1,10 @@
-import { MIN_DATABASE_CONNECTIONS } from '#common/config/database.config.js';
 import { StartRefused } from '#common/config/start-refused.js';
-import type { ModuleName } from '#kafka/contracts/module-names.js';
+import { moduleNames, type ModuleName } from '#kafka/contracts/module-names.js';
 
-/** The modules that have a schema and a pool. The first ones get the connections that are left. */
-export const modulesWithSchema: readonly ModuleName[] = [
+/** The modules that store nothing. */
+const WITHOUT_SCHEMA: readonly ModuleName[] = ['cluster'];
+/** They get the connections that are left, in this order. */
+const BUSIEST: readonly ModuleName[] = [
   'queues',
   'webhooks',
   'batches',
@@ -11,12 +12,16 @@ export const modulesWithSchema: readonly ModuleName[] = [
   'activity',
   'subscriptions',
   'catalog',
-  'access',
-  'ingest',
 ];
+
+/** The modules that have a schema and a pool, the busiest first. */
+export const modulesWithSchema: readonly ModuleName[] = [
+  ...new Set([...BUSIEST, ...moduleNames]),
+].filter((module) => !WITHOUT_SCHEMA.includes(module));
 
 /** For the checks of a process that starts, and for an operator. */
 const SPARE_CONNECTIONS = 2;
+const LEAST_FOR_ALL = modulesWithSchema.length + SPARE_CONNECTIONS;
 const DEFAULT_CONNECTIONS = modulesWithSchema.length * 5 + SPARE_CONNECTIONS;
 /** PgBouncer's `default_pool_size`. Further clients would wait, and no query reveals the size. */
 const DEFAULT_BEHIND_POOLER = 20;
@@ -50,20 +55,23 @@ function divide(connections: number, modules: readonly string[]): Readonly<Recor
 /**
  * Divides the connections among all modules, also among those of other processes. So the sum is the
  * same in every layout, and a module that waits for another one never holds that one's connections.
- * A user whose limit is too low for all modules can only be this process's own, so that limit is
- * divided among the modules of the process.
+ * A server, database or user whose limit is too low for all modules can only be this process's own,
+ * so that limit is divided among the modules of the process.
  * @returns the size of each module's pool
  * @throws StartRefused if a module would get no connection
  */
 export function poolSizesOf(limits: ConnectionLimits): Readonly<Record<string, number>> {
   const { wanted, allowed, allowedToUser, modules, isPooled } = limits;
   const limit = wanted ?? (isPooled ? DEFAULT_BEHIND_POOLER : DEFAULT_CONNECTIONS);
-  if (allowedToUser === null || allowedToUser >= MIN_DATABASE_CONNECTIONS)
-    return divide(Math.min(limit, allowed, allowedToUser ?? Infinity), modulesWithSchema);
-  const shares = divide(Math.min(limit, allowed), modulesWithSchema);
+  if (limit < LEAST_FOR_ALL)
+    throw new StartRefused(`MILLRACE_DATABASE_CONNECTIONS must be at least ${LEAST_FOR_ALL}.`);
+  const ofPostgres = [allowed, allowedToUser ?? Infinity];
+  const shared = ofPostgres.filter((each) => each >= LEAST_FOR_ALL);
+  const shares = divide(Math.min(limit, ...shared), modulesWithSchema);
+  if (shared.length === ofPostgres.length) return shares;
   const own = modulesWithSchema.filter((module) => modules.includes(module));
   return Object.fromEntries(
-    Object.entries(divide(allowedToUser, own)).map(([module, size]) => [
+    Object.entries(divide(Math.min(...ofPostgres), own)).map(([module, size]) => [
       module,
       Math.min(size, shares[module]!),
     ]),

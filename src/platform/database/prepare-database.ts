@@ -11,7 +11,8 @@ import { requireSessionMode } from './pooling-mode.js';
 
 type DatabaseUse = Pick<Settings, 'modules' | 'database' | 'keys'>;
 
-function whenAvailable<T>(
+/** Runs `work` on a session of its own, and repeats it while Postgres is unavailable. */
+export function whenAvailable<T>(
   databaseUrl: string,
   log: PlatformLog,
   work: (session: StartupSession) => Promise<T>,

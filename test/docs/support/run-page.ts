@@ -27,8 +27,10 @@ async function runCommand(session: Session, { code, notes }: Block, next?: Block
 }
 
 async function runBlock(session: Session, block: Block, next?: Block): Promise<void> {
-  const { file } = block.notes;
+  const { file, edit } = block.notes;
   if (isCommand(block)) await runCommand(session, block, next);
+  else if (edit !== undefined)
+    await succeed(session, `node "$DOCS/support/edit.mjs" ${edit} ${session.save(block.code)}`);
   else if (file !== undefined)
     await succeed(session, `mkdir -p "$(dirname ${file})"; cp ${session.save(block.code)} ${file}`);
 }

@@ -4,7 +4,7 @@ import { parseAllDocuments } from 'yaml';
 
 import { isCommand, type Block } from './blocks.js';
 
-const WITH_ARGUMENT = ['file', 'background', 'prints', 'needs', 'not-run'];
+const WITH_ARGUMENT = ['file', 'edit', 'background', 'prints', 'needs', 'not-run'];
 const WITHOUT_ARGUMENT = ['output', 'retry', 'fails', 'diagram'];
 
 const PARSERS: Readonly<Record<string, (code: string) => boolean>> = {
@@ -20,6 +20,7 @@ function faultOf(block: Block, index: number, page: readonly Block[]): string | 
   );
   if (invalid !== undefined) return `invalid annotation ${invalid}`;
   if ('diagram' in notes) return /^(?:text|mermaid)$/.test(language) ? undefined : 'is no diagram';
+  if ('edit' in notes) return language === 'diff' ? undefined : 'is no diff';
   if ('not-run' in notes) return PARSERS[language]?.(code) ? undefined : 'cannot be parsed';
   if ('output' in notes)
     return index > 0 && isCommand(page[index - 1]!) ? undefined : 'follows no command';

@@ -193,10 +193,12 @@ describe('the encryption key', () => {
       const env = {
         MILLRACE_DATA_DIR: dataDir,
         DATABASE_URL: database.url,
-        KAFKA_BROKERS: 'unused',
+        KAFKA_BROKERS: process.env['MILLRACE_TEST_KAFKA'],
+        MILLRACE_KAFKA_PREFIX: `millrace.${database.name}.`,
       };
       const { settings } = loadSettings(env, ['catalog']);
-      const startWith = (keys = {}) => startPlatform({ ...settings, keys }, keptLog());
+      const startWith = (keys = {}) =>
+        startPlatform({ ...settings, keys }, keptLog(), new AbortController().signal);
       await prepare();
       const message = await startWith().then(() => '', String);
       expect(await readdir(dataDir)).toEqual(['admin.key']);

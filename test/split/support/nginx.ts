@@ -37,7 +37,7 @@ export async function startNginx(upstreams: readonly Upstream[]): Promise<Gatewa
     http {
       ${temporary.map((name) => `${name}_temp_path temp;`).join(' ')}
       map $module $process { ${upstreams.map(({ module, url }) => `${module} ${url};`).join(' ')} }
-      ${config.replace('listen 8080', `listen ${address}`).replace('http://$module:8080', '$process')}
+      ${config.replace('listen 8080', `listen ${address}`).replace('http://$address', '$process')}
     }`,
   );
   const child = spawn('nginx', ['-p', folder, '-c', 'nginx.conf'], { stdio: 'inherit' });

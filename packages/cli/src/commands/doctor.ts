@@ -14,6 +14,9 @@ interface Check {
   readonly detail?: string;
 }
 
+const hasStatus = (error: unknown, status: number): boolean =>
+  error instanceof MillraceError && error.status === status;
+
 /** Adds `millrace doctor`. */
 export function addDoctor(program: Command, session: () => Session): void {
   program
@@ -48,6 +51,11 @@ async function readiness(session: Session): Promise<readonly Check[]> {
   } catch (error) {
     if (codeOf(error) === 'HEALTH.NOT_READY')
       return (error as MillraceError).problem['checks'] as Check[];
+    if (hasStatus(error, 404)) {
+      const detail =
+        'Not checked: this address has no /readyz. Behind a gateway, ask each process.';
+      return [{ name: 'readiness', ok: true, detail }];
+    }
     session.note('Start Millrace with `npm start`, or set MILLRACE_URL to its address.');
     throw error;
   }
@@ -70,10 +78,16 @@ async function checkClock({ host, url, signal, patience }: Session): Promise<Che
 
 async function refusalOfKey(session: Session): Promise<Failure | undefined> {
   try {
-    await session.request('GET', '/v1/topics', { query: { limit: 1 }, retry: false });
+    await session
+      .request('GET', '/v1/topics', { query: { limit: 1 }, retry: false })
+      .catch((error: unknown) => {
+        if (!hasStatus(error, 404)) throw error;
+        // A process without `catalog`. Each has this route, but a gateway does not.
+        return session.request('GET', '/metrics', { retry: false });
+      });
     return undefined;
   } catch (error) {
     // A key that may not list topics is still a valid key.
-    return error instanceof MillraceError && error.status === 403 ? undefined : failureOf(error);
+    return hasStatus(error, 403) ? undefined : failureOf(error);
   }
 }

@@ -34,6 +34,11 @@ export class TopicNames {
     return topic.startsWith(`${this.prefix}state.`) ? 'state' : 'events';
   }
 
+  /** Says which database each module has, and which encryption key all of them have. */
+  installation(): string {
+    return `${this.prefix}installation`;
+  }
+
   group(module: ModuleName): string {
     return `${this.prefix}${module}`;
   }

@@ -1,0 +1,120 @@
+import { escapeIdentifier } from 'pg';
+import type { Settings } from '#common/config/settings.js';
+import { describeDatabase, type Session } from '#common/database/session.js';
+import type { PlatformLog } from '../supervised-process.js';
+import { checkEncryptionKey, checkSharedFingerprint, fingerprintOf } from './encryption-key.js';
+import { InstallationTopic, type InstallationFacts } from './installation-topic.js';
+import { checkHomes, nextHome, type Home, type ModuleFacts } from './module-homes.js';
+import { modulesWithSchema } from './pool-sizes.js';
+import { prepareDatabase, whenAvailable } from './prepare-database.js';
+
+interface Schema {
+  readonly module: string;
+  readonly place: string;
+  readonly database: string;
+  readonly hasMigrations: boolean;
+}
+
+const schemasAmong = ({ modules }: Settings): readonly string[] =>
+  modulesWithSchema.filter((module) => modules.includes(module));
+
+/** Object ids repeat on other servers. A host may withhold the server's own id. */
+async function serverIdOf(session: Session): Promise<string> {
+  const rows = await session.query<unknown[]>(
+    `SELECT WHERE has_function_privilege('pg_control_system()', 'EXECUTE')`,
+  );
+  if (rows.length === 0) return '';
+  const [{ id }] = await session.query<[{ id: string }]>(
+    'SELECT system_identifier::text AS id FROM pg_control_system()',
+  );
+  return id;
+}
+
+/** The existing schemas of the process's modules. `prepareDatabase` refuses those of other users. */
+async function schemasIn(session: Session, settings: Settings): Promise<readonly Schema[]> {
+  return session.query(
+    `SELECT nspname AS module, concat_ws('/', $2::text, d.oid, n.oid) AS place, datname AS database,
+       EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid AND relname = 'migrations'
+               AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(oid, 'SELECT'))
+         AS "hasMigrations"
+     FROM pg_namespace n, pg_database d WHERE nspname = ANY ($1) AND datname = current_database()`,
+    [schemasAmong(settings), await serverIdOf(session)],
+  );
+}
+
+/** A dump without data has the table, but no row in it. */
+async function isMigrated(session: Session, schema: Schema | undefined): Promise<boolean> {
+  if (!schema?.hasMigrations) return false;
+  const first = `SELECT FROM ${escapeIdentifier(schema.module)}.migrations LIMIT 1`;
+  return (await session.query<unknown[]>(first)).length > 0;
+}
+
+/** Only reads, so a dump can still be restored into a refused database. */
+async function check(topic: InstallationTopic, settings: Settings, log: PlatformLog) {
+  const { url: databaseUrl, abandoned } = settings.database;
+  const modules = schemasAmong(settings);
+  // Kafka first: a replica that starts now writes to the database before it writes there.
+  const known = await topic.read();
+  const publishers = await topic.publishersAmong(modules.filter((each) => !known.homes.has(each)));
+  const facts = await whenAvailable(databaseUrl, log, async (session) => {
+    await checkEncryptionKey(session, settings.keys);
+    const schemas = await schemasIn(session, settings);
+    const found: ModuleFacts[] = [];
+    for (const module of modules) {
+      const schema = schemas.find((each) => each.module === module);
+      found.push({
+        module,
+        home: known.homes.get(module),
+        hasPublished: publishers.includes(module),
+        place: schema?.place,
+        isMigrated: await isMigrated(session, schema),
+      });
+    }
+    return found;
+  });
+  checkSharedFingerprint(known.fingerprint, settings.keys);
+  const abandoning = checkHomes(facts, describeDatabase(databaseUrl), abandoned);
+  return { known, abandoning };
+}
+
+function changedHomes(known: InstallationFacts, schemas: readonly Schema[]): Map<string, Home> {
+  return new Map(
+    schemas.flatMap(({ module, place, database }) => {
+      const home = nextHome(known.homes.get(module), place, database);
+      return home === undefined ? [] : [[module, home] as const];
+    }),
+  );
+}
+
+/**
+ * Compares the database and the encryption key with what Kafka knows of the installation, prepares
+ * the database, and makes it the home of the process's modules (ADR 149).
+ * @param stopping ends the waiting for Kafka
+ * @returns the size of each module's pool
+ * @throws StartRefused if a module's rows are in another database, and as `prepareDatabase` does
+ */
+export async function claimDatabase(
+  settings: Settings,
+  log: PlatformLog,
+  stopping: AbortSignal,
+): Promise<Readonly<Record<string, number>>> {
+  const topic = new InstallationTopic(settings.kafka, log, stopping);
+  try {
+    const { known, abandoning } = await check(topic, settings, log);
+    const poolSizes = await prepareDatabase(settings, log);
+    const schemas = await whenAvailable(settings.database.url, log, (session) =>
+      schemasIn(session, settings),
+    );
+    const own = fingerprintOf(settings.keys.encryptionKey);
+    const fingerprint = known.fingerprint === own ? undefined : own;
+    await topic.write({ fingerprint, homes: changedHomes(known, schemas) });
+    // Processes with different keys may have found the topic empty at the same time.
+    if (fingerprint !== undefined)
+      checkSharedFingerprint((await topic.read()).fingerprint, settings.keys);
+    if (abandoning.length > 0)
+      log.warn(`The former rows of ${abandoning.join(', ')} are abandoned.`);
+    return poolSizes;
+  } finally {
+    await topic.close();
+  }
+}

@@ -1,0 +1,102 @@
+import { Logger } from '@nestjs/common';
+import { loadSettings } from '#common/config/load-settings.js';
+import { migrateSchema } from '#common/database/migrate-schema.js';
+import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { moduleNames } from '#kafka/contracts/module-names.js';
+import { TopicNames } from '#kafka/transport/wire/topic-names.js';
+import { startPlatform } from '#platform/platform.js';
+import { keptLog, withScratchDirectory } from '../platform/scratch-directory.js';
+import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
+import { CreateNotes1700000000000 } from './toy-schema.js';
+
+const broker = process.env['MILLRACE_TEST_KAFKA']!;
+let first: ScratchDatabase;
+let second: ScratchDatabase;
+let prefix: string;
+
+beforeAll(() => Logger.overrideLogger(false));
+beforeEach(async () => {
+  [first, second] = await Promise.all([createScratchDatabase(), createScratchDatabase()]);
+  prefix = `millrace.${first.name}.`;
+});
+afterEach(() => Promise.all([first.drop(), second.drop()]));
+
+/** The platform's part of a start. @returns its refusal, or `started` */
+async function start({ url }: ScratchDatabase, more: Record<string, string> = {}): Promise<string> {
+  const starting = withScratchDirectory(async (dataDir) => {
+    const env = {
+      MILLRACE_DATA_DIR: dataDir,
+      MILLRACE_MODULES: 'catalog',
+      MILLRACE_ENCRYPTION_KEY: '1'.repeat(64),
+      MILLRACE_KAFKA_PREFIX: prefix,
+      KAFKA_BROKERS: broker,
+      DATABASE_URL: url,
+      ...more,
+    };
+    const { settings } = loadSettings(env, moduleNames);
+    await startPlatform(settings, keptLog(), new AbortController().signal);
+  });
+  return starting.then(() => 'started', String);
+}
+
+/** Stands for a module that has run, or for a restored dump. */
+const fill = ({ url }: ScratchDatabase) =>
+  migrateSchema(url, { module: 'catalog', entities: [], migrations: [CreateNotes1700000000000] });
+
+function adviceOf(refusal: string): Record<string, string> {
+  const [, name, value] = /(MILLRACE_ABANDON_\w+)=(\w+)/.exec(refusal)!;
+  return { [name!]: value! };
+}
+
+describe('a module that has run', () => {
+  beforeEach(async () => {
+    await start(first);
+    await fill(first);
+  });
+
+  it('leaves an empty database unchanged, starts on a restored one, and then not on the former', async () => {
+    expect(await start(second)).toContain(
+      `has no rows of catalog, which last ran on this Kafka with a database named ${first.name}`,
+    );
+    expect(await second.query(`SELECT FROM pg_namespace WHERE nspname = 'catalog'`)).toEqual([]);
+    expect(await start(first)).toBe('started');
+    await fill(second);
+    expect(await start(second)).toBe('started');
+    const refusal = await start(first);
+    expect(refusal).toContain('has only outdated rows of catalog');
+    expect(await start(first, { MILLRACE_MODULES: 'access' })).toBe('started');
+    expect(await start(first, adviceOf(refusal))).toBe('started');
+    expect(await start(first)).toBe('started');
+  });
+
+  it('does not start on a dump without data, nor after its schema was dropped', async () => {
+    await fill(second);
+    await second.query('TRUNCATE catalog.migrations');
+    expect(await start(second)).toContain('has no rows of catalog');
+    await first.query('DROP SCHEMA catalog CASCADE; CREATE SCHEMA catalog');
+    expect(await start(first)).toContain('has no rows of catalog');
+  });
+
+  it('makes the encryption key binding for processes with other databases', async () => {
+    const other = { MILLRACE_MODULES: 'webhooks', MILLRACE_ENCRYPTION_KEY: '2'.repeat(64) };
+    const refusal = await start(second, other);
+    expect(refusal).toContain('The encryption key is not the one of the installation');
+    expect(await start(second, { ...other, ...adviceOf(refusal) })).toBe('started');
+    expect(await start(first)).toContain('The encryption key is not the one of the installation');
+  });
+});
+
+describe('a module whose last start was with an earlier version', () => {
+  it('starts with its rows, but not on an empty database that would wipe its states', async () => {
+    const log = new KafkaEventLog({ brokers: [broker], ssl: false });
+    const name = new TopicNames(prefix).of(topicsState);
+    const key = Buffer.from('a topic');
+    await log.admin.createTopic({ name, partitions: 1 });
+    await log.publisher.publish(name, [{ key, value: key, headers: [], partitionBy: key }]);
+    await log.close();
+    await fill(first);
+    expect(await start(second)).toContain('has no rows of catalog');
+    expect(await start(first)).toBe('started');
+  });
+});
