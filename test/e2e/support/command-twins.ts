@@ -21,7 +21,7 @@ type Command = CommandContract<unknown, unknown>;
 
 interface Documented {
   readonly properties?: Readonly<Record<string, Documented>>;
-  readonly oneOf?: readonly Documented[];
+  readonly anyOf?: readonly Documented[];
   readonly $ref?: string;
 }
 
@@ -164,8 +164,8 @@ export function describeCommandTwins(
       const { components } = await millrace().must<{
         components: { schemas: Record<string, Documented> };
       }>('GET', '/openapi.json');
-      const fieldsOf = ({ $ref, oneOf, properties = {} }: Documented): object => {
-        const other = $ref === undefined ? oneOf?.[0] : components.schemas[$ref.split('/').at(-1)!];
+      const fieldsOf = ({ $ref, anyOf, properties = {} }: Documented): object => {
+        const other = $ref === undefined ? anyOf?.[0] : components.schemas[$ref.split('/').at(-1)!];
         if (other !== undefined) return fieldsOf(other);
         return Object.fromEntries(
           Object.entries(properties).map(([name, each]) => [name, fieldsOf(each)]),

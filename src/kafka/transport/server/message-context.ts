@@ -17,7 +17,7 @@ export interface MessageInfo {
   readonly transaction?: UnitOfWorkTransaction;
   /** The bytes of a request. */
   readonly value?: Buffer;
-  /** Notes that a request has begun. @throws CommandRepeated, DatabaseUnavailable */
+  /** See `MessageContext.claim`. */
   readonly claim?: () => Promise<void>;
 }
 
