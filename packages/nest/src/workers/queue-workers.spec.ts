@@ -111,13 +111,14 @@ describe('@QueueWorker', () => {
     ]);
   });
 
-  it('runs once for an alias, and is inherited unless the subclass names a queue', async () => {
+  it('runs once despite an alias or a second hook, and is inherited unless the subclass names a queue', async () => {
     class Heir extends Payments {}
     class Refunds extends Payments {
       @QueueWorker('refunds')
       override pay(): void {}
     }
-    await start([Heir, Refunds, { provide: 'alias', useExisting: Heir }]);
+    const started = await start([Heir, Refunds, { provide: 'alias', useExisting: Heir }]);
+    await started.get(QueueWorkers).onApplicationBootstrap();
     const checks = server.requests.filter((request) => request.endsWith('peek'));
     expect(checks.sort()).toEqual(['payments peek', 'refunds peek']);
   });

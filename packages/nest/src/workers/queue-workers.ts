@@ -57,6 +57,8 @@ export class QueueWorkers implements OnApplicationBootstrap, OnModuleDestroy {
 
   /** @throws MillraceError if any worker cannot work. Then none starts. */
   async onApplicationBootstrap(): Promise<void> {
+    // Nest can call the hook twice for a microservice.
+    if (this.running.length > 0) return;
     const { workers: enabled = true, startCheckSeconds = 5 } = this.options;
     // The text "false" of an environment variable would count as true.
     if (typeof enabled !== 'boolean') throw misconfigured('Set workers to true or false.');
