@@ -52,7 +52,7 @@ export class ModuleServer extends Server<never, never> {
   constructor(private readonly parts: ServerParts) {
     super();
     this.transportId = transportIdOf(parts.module);
-    this.shared = new SharedRequests(parts.module, parts.requests);
+    this.shared = new SharedRequests(parts.module, parts.requests, parts.core.signer);
     this.sharedTopic = parts.core.names.requests(parts.module);
   }
 

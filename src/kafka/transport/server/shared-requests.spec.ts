@@ -1,19 +1,30 @@
 import type { MessageHandler } from '@nestjs/microservices';
 
 import { queueRequests } from '#kafka/contracts/queues.contracts.js';
+import { MessageSigner } from '../wire/message-signer.js';
 import { withoutContent } from './consumed-record.js';
 import { SharedRequests } from './shared-requests.js';
 
 describe('a request in a shared topic', () => {
   const contract = { ...queueRequests.stats, concurrency: 2 };
-  const shared = new SharedRequests('queues', { process: async () => undefined });
+  const processed: string[] = [];
+  const shared = new SharedRequests(
+    'queues',
+    { process: async (route) => void processed.push(route.contract.name) },
+    new MessageSigner(Buffer.alloc(32)),
+  );
   shared.add({ contract, handler: (async () => undefined) as MessageHandler });
 
-  const queueOf = (name: string, deadline: number) =>
-    shared.contractOf({
-      ...withoutContent({ topic: 't', partition: 0 }, 0),
-      headers: { 'millrace-contract': name, 'millrace-deadline': String(deadline) },
-    });
+  const recordOf = (name: string, deadline: number) => ({
+    ...withoutContent({ topic: 't', partition: 0 }, 0),
+    headers: { 'millrace-contract': name, 'millrace-deadline': String(deadline) },
+  });
+  const queueOf = (name: string, deadline: number) => shared.contractOf(recordOf(name, deadline));
+
+  it('brings no invented name into logs and metrics', async () => {
+    await shared.handle(recordOf('invented', Number.MAX_SAFE_INTEGER));
+    expect(processed).toEqual(['queues.requests']);
+  });
 
   it('waits in the queue of its contract', () => {
     expect(queueOf(contract.name, Number.MAX_SAFE_INTEGER)).toEqual({

@@ -2,6 +2,7 @@ import type { RequestContract } from '#kafka/contracts/contract.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { ContractUnknown, ModuleOverloaded } from '../transport.errors.js';
 import { headerNames } from '../wire/headers.js';
+import { signedRequestParts, type MessageSigner } from '../wire/message-signer.js';
 import type { ConsumedRecord } from './consumed-record.js';
 import type { LaneRules, Sharing } from './partition-lane.js';
 import { replyUntil, type RequestProcessor, type RequestRoute } from './request-processor.js';
@@ -9,8 +10,6 @@ import { replyUntil, type RequestProcessor, type RequestRoute } from './request-
 const REQUESTS_AT_ONCE = 16;
 /** An error costs only its reply, so a flood is refused as fast as Kafka takes the replies. */
 const ERRORS_AT_ONCE = 256;
-/** Anybody who can write to the topic chooses the name, and the reply repeats it. */
-const LONGEST_NAME = 200;
 const ANYTHING = {};
 
 /** How many requests of a contract are handled at once in a partition. */
@@ -28,6 +27,7 @@ export class SharedRequests implements Sharing {
   constructor(
     private readonly module: ModuleName,
     private readonly processor: Pick<RequestProcessor, 'process'>,
+    private readonly signer: MessageSigner,
   ) {}
 
   get contracts(): readonly RequestContract<unknown, unknown>[] {
@@ -58,10 +58,19 @@ export class SharedRequests implements Sharing {
     return this.fail(record, new ModuleOverloaded(this.module, nameIn(record)));
   }
 
+  /** Logs and metrics repeat the name, so a stranger must not choose it. */
+  private trustedNameIn(record: ConsumedRecord): string {
+    const name = nameIn(record);
+    if (this.routes.has(name)) return name;
+    const parts = signedRequestParts(name, record.headers, record.value?.toString('utf8') ?? null);
+    const isSigned = this.signer.isValid(parts, record.headers[headerNames.signature]);
+    return isSigned ? name : `${this.module}.requests`;
+  }
+
   private fail(record: ConsumedRecord, error: Error): Promise<void> {
     const contract: RequestContract<unknown, unknown> = {
       kind: 'request',
-      name: nameIn(record),
+      name: this.trustedNameIn(record),
       owner: this.module,
       access: 'internal',
       description: 'A request that is not executed.',
@@ -72,5 +81,4 @@ export class SharedRequests implements Sharing {
   }
 }
 
-const nameIn = ({ headers }: ConsumedRecord): string =>
-  (headers[headerNames.contract] ?? '').slice(0, LONGEST_NAME);
+const nameIn = ({ headers }: ConsumedRecord): string => headers[headerNames.contract] ?? '';
