@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 import { fileReaders, hasPython } from '../kafka/cached-tools.mjs';
-import { readPages, ROOT, type Block } from './support/blocks.js';
+import { KAFKA_PAGE, readPages, ROOT, type Block } from './support/blocks.js';
 import { runPage } from './support/run-page.js';
 
 const PAGE_MS = 600_000;
@@ -27,7 +27,7 @@ beforeAll(() => {
   execSync(scripts.start.replace('start.mjs', 'bundle.mjs'), { cwd: ROOT });
 }, PAGE_MS);
 
-describe.each(readPages())('$path', ({ blocks }) => {
+describe.each(readPages().filter(({ path }) => path !== KAFKA_PAGE))('$path', ({ blocks }) => {
   const runnable = blocks.filter(canRun);
 
   it(

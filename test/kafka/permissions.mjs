@@ -10,13 +10,12 @@ const DOCUMENT = join(import.meta.dirname, '../../docs/deployment.md');
 const ROW = /^\| (topic|group|cluster) +\| `(.+?)` +\| \w+ +\| (.+?) +\|/gm;
 /**
  * How the names of the tests' topics begin, for each name of the document. `topic` is Millrace's
- * own choice of a name, `foreign-replies` that of another program.
+ * own choice of a name.
  */
 const NAMES = {
   'millrace.': ['millrace.'],
   orders: ['adopted-', '..Orders_V2-'],
   'shop.': ['topic-', 'again-', 'commanded-', 'closed-'],
-  'shop.replies': ['foreign-replies-'],
 };
 
 const toConstant = (operation) => operation.replace(/(?!^)[A-Z]/g, '_$&').toUpperCase();

@@ -18,7 +18,7 @@ import * as subscriptions from './subscriptions.contracts.js';
 import * as webhookEndpoints from './webhook-endpoints.contracts.js';
 import * as webhooks from './webhooks.contracts.js';
 
-/** All messages between modules, sorted by name. /asyncapi.json shows them. */
+/** All messages between modules, sorted by name. */
 export const allContracts: readonly Contract[] = [
   access,
   activity,

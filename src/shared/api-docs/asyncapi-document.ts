@@ -1,91 +1,158 @@
-import type { Contract, JsonSchema } from '#kafka/contracts/contract.js';
+import {
+  commandErrors,
+  type CommandContract,
+  type EventContract,
+  type JsonSchema,
+} from '#kafka/contracts/contract.js';
+import { domainEvents, publicCommands } from '#kafka/contracts/index.js';
+import { headerNames } from '#kafka/transport/wire/headers.js';
+import { TopicNames } from '#kafka/transport/wire/topic-names.js';
+import { commandErrorSchema, headerExamples, headerSchemas } from './asyncapi-headers.js';
+import { AsyncApiModels } from './asyncapi-models.js';
+
+type Command = CommandContract<unknown, unknown>;
+type Named<Value = object> = Readonly<Record<string, Value>>;
+
+/** A message of the document. A failure has no payload. */
+export interface AsyncApiMessage {
+  readonly name: string;
+  readonly summary: string;
+  readonly headers: JsonSchema;
+  readonly payload?: JsonSchema;
+  readonly examples: readonly { readonly headers: Named<string>; readonly payload?: unknown }[];
+}
 
 /** An AsyncAPI 3.0 document as plain JSON. */
 export interface AsyncApiDocument {
   readonly asyncapi: '3.0.0';
-  readonly info: Readonly<Record<string, unknown>>;
+  readonly info: object;
   readonly defaultContentType: string;
-  readonly channels: Readonly<Record<string, unknown>>;
-  readonly operations: Readonly<Record<string, unknown>>;
-  readonly components: { readonly messages: Readonly<Record<string, unknown>> };
+  readonly channels: Named<{ readonly address: string | null }>;
+  readonly operations: Named<{ readonly action: 'receive' | 'send' }>;
+  readonly components: {
+    readonly messages: Named<AsyncApiMessage>;
+    readonly schemas: Named<JsonSchema>;
+  };
 }
 
-const PREFIX = {
-  prefix: { description: "Prefix of the installation's internal topics.", default: 'millrace.' },
-};
-
-function addressOf(contract: Contract): string {
-  if (contract.kind === 'report') return `{prefix}${contract.topic}`;
-  return contract.kind === 'state' ? `{prefix}state.${contract.name}` : `{prefix}${contract.name}`;
-}
+const FAILURE = 'failure';
+const INTRODUCTION = [
+  'The commands that a program can send to Millrace, and the domain events that Millrace announces.',
+  'Operations are named from the side of Millrace: it receives commands, and sends events.',
+  'Replies and events may gain fields, and an `enum` in them may gain values.',
+  'docs/kafka.md shows the first steps.',
+].join(' ');
 
 const ref = (path: string) => ({ $ref: `#/${path}` });
+const replyOf = ({ name }: Command): string => `${name}.reply`;
+const quoted = (words: readonly string[]) => words.map((word) => `\`${word}\``);
 
-const message = (contract: Contract, name: string, payload: JsonSchema) => ({
-  name,
-  title: name,
-  summary: contract.description,
-  tags: [{ name: contract.owner }, { name: contract.kind }],
-  contentType: 'application/json',
-  payload,
-});
+function messagesOf(replyTopic: string, models: AsyncApiModels): readonly AsyncApiMessage[] {
+  const examples = headerExamples(replyTopic);
+  const message = (
+    name: string,
+    summary: string,
+    headers: keyof typeof headerSchemas,
+    value?: { readonly schema: JsonSchema; readonly example?: unknown },
+  ) => ({
+    name,
+    summary,
+    headers: models.add({ ...headerSchemas[headers], title: headers }, headers),
+    ...(headers === 'EventHeaders'
+      ? { bindings: { kafka: { key: { type: 'string', description: "The entity's uid." } } } }
+      : { correlationId: { location: `$message.header#/${headerNames.correlationId}` } }),
+    ...(value && { payload: models.add(value.schema, name) }),
+    examples: [{ headers: examples[headers], ...(value && { payload: value.example }) }],
+  });
+  return [
+    ...publicCommands.flatMap((command) => [
+      message(command.name, command.description, 'CommandHeaders', {
+        schema: command.schema,
+        example: command.example.request,
+      }),
+      message(replyOf(command), `The result of ${command.name}.`, 'ReplyHeaders', {
+        schema: command.replySchema,
+        example: command.example.reply,
+      }),
+    ]),
+    message(FAILURE, 'The reply to a command that failed. It has no value.', 'FailureHeaders'),
+    ...domainEvents.map((event) => message(event.name, event.description, 'EventHeaders', event)),
+  ];
+}
 
-const channel = (address: string, description: string, messageName: string) => ({
+const channel = (address: string | null, description: string, messages: readonly string[]) => ({
   address,
   description,
-  parameters: PREFIX,
-  messages: { [messageName]: ref(`components/messages/${messageName}`) },
+  messages: Object.fromEntries(messages.map((name) => [name, ref(`components/messages/${name}`)])),
 });
 
-const replyChannelOf = (contract: Contract): string => `${contract.name}.reply`;
+const route = (name: string, ...more: readonly string[]) => ({
+  channel: ref(`channels/${name}`),
+  messages: [name, ...more].map((message) => ref(`channels/${name}/messages/${message}`)),
+});
 
-function messagesOf(contract: Contract): readonly (readonly [string, unknown])[] {
-  const own = [contract.name, message(contract, contract.name, contract.schema)] as const;
-  if (contract.kind !== 'request') return [own];
-  const name = replyChannelOf(contract);
-  return [own, [name, message(contract, name, contract.replySchema)]];
-}
+const announcement = ({ name, description, owner }: EventContract<unknown>) => ({
+  action: 'send' as const,
+  summary: description,
+  tags: [{ name: owner }],
+  ...route(name),
+});
 
-function channelsOf(contract: Contract): readonly (readonly [string, unknown])[] {
-  const { name, description } = contract;
-  const own = [name, channel(addressOf(contract), description, name)] as const;
-  if (contract.kind !== 'request') return [own];
-  const reply = replyChannelOf(contract);
-  const address = { address: null, description: 'The topic that the request names for its reply.' };
-  return [own, [reply, { ...address, messages: { [reply]: ref(`components/messages/${reply}`) } }]];
-}
-
-/** From Millrace's side: it sends states, events and reports, and receives requests. */
-function operationOf(contract: Contract): readonly [string, unknown] {
-  const base = {
-    action: contract.kind === 'request' ? 'receive' : 'send',
-    channel: ref(`channels/${contract.name}`),
-    summary: contract.description,
-    messages: [ref(`channels/${contract.name}/messages/${contract.name}`)],
+function execution(command: Command) {
+  const scopes = [...new Set([...command.scopes, 'admin'])];
+  const errors = [...new Set([...command.errors, ...commandErrors])].sort();
+  return {
+    action: 'receive' as const,
+    summary: command.description,
+    description: [
+      `Over REST: ${quoted(command.twin).join(', ')}.`,
+      `The key needs the scope ${quoted(scopes).join(' or ')}.`,
+      ...(command.needsReply ? ['Without an address for the reply, it is not executed.'] : []),
+      `After a crash, Millrace may read the same record again. ${command.repeat}`,
+      `Errors: ${quoted(errors).join(', ')}.`,
+    ].join('\n\n'),
+    tags: [{ name: command.owner }],
+    ...route(command.name),
+    reply: {
+      address: { location: `$message.header#/${headerNames.replyTopic}` },
+      ...route(replyOf(command), FAILURE),
+    },
+    'x-scopes': scopes,
+    'x-error-codes': errors,
   };
-  if (contract.kind !== 'request') return [contract.name, base];
-  const replyName = replyChannelOf(contract);
-  const reply = {
-    address: { location: '$message.header#/kafka_replyTopic' },
-    channel: ref(`channels/${replyName}`),
-    messages: [ref(`channels/${replyName}/messages/${replyName}`)],
-  };
-  return [contract.name, { ...base, reply }];
 }
 
-/** Describes Millrace's Kafka interface (AsyncAPI 3.0) from the contracts. */
-export function asyncApiDocument(contracts: readonly Contract[]): AsyncApiDocument {
+/**
+ * Describes the public commands and the domain events in AsyncAPI 3.0. It names no broker, because
+ * anybody may read it.
+ * @param prefix of the installation's topics
+ */
+export function asyncApiDocument(prefix: string): AsyncApiDocument {
+  const names = new TopicNames(prefix);
+  const replyTopic = `The topic that the command names in \`${headerNames.replyTopic}\`.`;
+  const models = new AsyncApiModels();
+  models.add(commandErrorSchema, 'CommandError');
+  const messages = messagesOf(`${prefix}reply.shop`, models);
   return {
     asyncapi: '3.0.0',
-    info: {
-      title: 'Millrace over Kafka',
-      version: '1',
-      description:
-        'State topics, domain events, reports and commands. Commands marked public take an API key in the header `authorization`.',
-    },
+    info: { title: 'Millrace over Kafka', version: '1', description: INTRODUCTION },
     defaultContentType: 'application/json',
-    channels: Object.fromEntries(contracts.flatMap(channelsOf)),
-    operations: Object.fromEntries(contracts.map(operationOf)),
-    components: { messages: Object.fromEntries(contracts.flatMap(messagesOf)) },
+    channels: Object.fromEntries([
+      ...[...publicCommands, ...domainEvents].map((contract) => [
+        contract.name,
+        channel(names.of(contract), contract.description, [contract.name]),
+      ]),
+      ...publicCommands
+        .map(replyOf)
+        .map((name) => [name, channel(null, replyTopic, [name, FAILURE])]),
+    ]),
+    operations: Object.fromEntries([
+      ...publicCommands.map((command) => [command.name, execution(command)]),
+      ...domainEvents.map((event) => [event.name, announcement(event)]),
+    ]),
+    components: {
+      messages: Object.fromEntries(messages.map((each) => [each.name, each])),
+      schemas: models.shared,
+    },
   };
 }

@@ -1,11 +1,12 @@
-import { Controller, Get, Module } from '@nestjs/common';
+import { Controller, Get, Inject, Module } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import { ApiOkResponse, ApiTags, type OpenAPIObject } from '@nestjs/swagger';
 
+import { kafkaConfig } from '#common/config/kafka.config.js';
 import { PublicRoute } from '#common/http/route-access.js';
 import * as s from '#common/json/schema.js';
 import { Explain } from '#common/openapi/explain.decorator.js';
 import { OpenApiDocument } from '#common/openapi/openapi-document.js';
-import { allContracts } from '#kafka/contracts/index.js';
 import { asyncApiDocument, type AsyncApiDocument } from './asyncapi-document.js';
 
 /** The response to `GET /`. Its links are relative, so they also work behind a proxy. */
@@ -23,11 +24,16 @@ const welcomeSchema = s.object({
   links: s.record(s.string()),
 });
 
-/** The API documents. They contain no data of the installation, so they need no key. */
+/** The API documents. They show nothing of an installation but its prefix, so they need no key. */
 @ApiTags('operations')
 @Controller()
 export class DocumentsController {
-  constructor(private readonly openApi: OpenApiDocument) {}
+  private asyncApi?: AsyncApiDocument;
+
+  constructor(
+    private readonly openApi: OpenApiDocument,
+    @Inject(kafkaConfig.KEY) private readonly settings: ConfigType<typeof kafkaConfig>,
+  ) {}
 
   @Get()
   @PublicRoute()
@@ -59,16 +65,16 @@ export class DocumentsController {
   @PublicRoute()
   @Explain({
     summary: 'Read the AsyncAPI document',
-    description: 'Describes the states, events and commands that Millrace exchanges over Kafka.',
+    description: 'Describes the public commands and the domain events, with their Kafka topics.',
     response: { asyncapi: '3.0.0', info: { title: 'Millrace', version: '1' }, channels: {} },
     security: [],
   })
   @ApiOkResponse({ schema: { type: 'object', additionalProperties: true } })
   kafka(): AsyncApiDocument {
-    return asyncApiDocument(allContracts);
+    return (this.asyncApi ??= asyncApiDocument(this.settings.prefix));
   }
 }
 
-/** Adds the API documents to an application that has the CommonModule. */
+/** Adds the API documents to an application that has the CommonModule and its settings. */
 @Module({ controllers: [DocumentsController] })
 export class DocumentsModule {}

@@ -4,6 +4,9 @@ import { join, resolve } from 'node:path';
 
 export const ROOT = resolve(import.meta.dirname, '../../..');
 
+/** This page needs librdkafka, so it runs with the foreign clients, in test/clients. */
+export const KAFKA_PAGE = 'docs/kafka.md';
+
 /** A fenced block, or the commands of a `test-only` comment. */
 export interface Block {
   /** `docs/page.md:12` */

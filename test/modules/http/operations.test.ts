@@ -53,8 +53,10 @@ describe('the routes of operators', () => {
     };
     expect(document.paths['/v1/things']?.['post']?.responses).toHaveProperty('default');
     expect(document.components.schemas).toHaveProperty('Problem');
-    const messages = (await (await get('/asyncapi.json')).json()) as { asyncapi: string };
-    expect(messages.asyncapi).toBe('3.0.0');
+    expect(await (await get('/asyncapi.json')).json()).toMatchObject({
+      asyncapi: '3.0.0',
+      channels: { 'access.key.revoke.v1': { address: 'edge.access.key.revoke.v1' } },
+    });
   });
 
   it('reject new requests on open connections while the process drains', async () => {

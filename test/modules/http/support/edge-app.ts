@@ -1,4 +1,5 @@
 import { Body, Controller, Get, Module, Post, Query, type LoggerService } from '@nestjs/common';
+import { ConfigModule, registerAs } from '@nestjs/config';
 import { NestFactory } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Type } from 'class-transformer';
@@ -48,7 +49,13 @@ class ThingsController {
   }
 }
 
-@Module({ imports: [CommonModule, DocumentsModule], controllers: [ThingsController] })
+const settings = ConfigModule.forRoot({
+  isGlobal: true,
+  ignoreEnvFile: true,
+  load: [registerAs('kafka', () => ({ prefix: 'edge.' }))],
+});
+
+@Module({ imports: [settings, CommonModule, DocumentsModule], controllers: [ThingsController] })
 class EdgeModule {}
 
 /** Collects the server's log. */
