@@ -46,6 +46,16 @@ describe('the Kafka client', () => {
     expect(errorOf('topic', reply)).toMatchObject({ transient: false, mayBeStored: true });
   });
 
+  it.each([
+    [{ retriable: true }, true],
+    [{ retriable: false }, false],
+    [{ retriable: true, type: 'UNKNOWN_TOPIC_OR_PARTITION' }, false],
+  ])('judges a failure of kafkajs by its first cause, %j', (facts, transient) => {
+    const cause = Object.assign(new Error('First'), facts);
+    const wrapped = Object.assign(new Error('Gave up', { cause }), { retriable: false });
+    expect(errorOf('topic', wrapped)).toMatchObject({ code: 'CLIENT.CONNECTION_FAILED', transient });
+  });
+
   it.each([{ tenant: '' }, { extensions: { traceId: 'x' } }, { data: 1n }])(
     'writes no event that would arrive changed (%#)',
     (event) => {

@@ -35,9 +35,6 @@ const DEFAULT_TIMEOUT_SECONDS = 30;
 /** Millrace gives no command more time. */
 const MAX_TIMEOUT_SECONDS = 300;
 
-const replyTopicOf = ({ prefix = DEFAULT_PREFIX, service }: ServiceOptions) =>
-  `${prefix}reply.${service}`;
-
 /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
 function nestOptionsOf(options: MillraceKafkaClientOptions): NestKafkaOptions {
   checkOptions(options, ['apiKey', 'timeoutSeconds', 'producerOnlyMode']);
@@ -61,7 +58,8 @@ function nestOptionsOf(options: MillraceKafkaClientOptions): NestKafkaOptions {
       // `close` waits for the open fetch.
       maxWaitTimeInMs: 500,
       ...consumer,
-      groupId: `${replyTopicOf(options)}.${randomUUID()}`,
+      // `connect` chooses it.
+      groupId: '',
       retry: { ...consumer.retry, restartOnFailure: () => Promise.resolve(false) },
     },
     // The default partitioner hashes a key as Millrace does.
@@ -96,7 +94,7 @@ export class MillraceKafka extends ClientKafka {
   constructor(options: MillraceKafkaClientOptions) {
     super(nestOptionsOf(options));
     this.prefix = options.prefix ?? DEFAULT_PREFIX;
-    this.replyTopic = replyTopicOf(options);
+    this.replyTopic = `${this.prefix}reply.${options.service}`;
     this.timeoutSeconds = options.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
     this.events = new CloudEventSerializer(`/${options.service}`);
     this.#apiKey = options.apiKey ?? process.env['MILLRACE_API_KEY'];
@@ -150,7 +148,10 @@ export class MillraceKafka extends ClientKafka {
   /** Connects once. After a failure the next call tries again, which Nest 11 does not do. */
   override async connect(): ReturnType<ClientKafka['connect']> {
     if (this.closing) await this.closing;
-    this.connecting ??= super.connect().catch(async (error: unknown) => {
+    if (this.connecting) return this.connecting;
+    // In its former group, it would wait for the session of a member that could not leave.
+    this.groupId = `${this.replyTopic}.${randomUUID()}`;
+    this.connecting = super.connect().catch(async (error: unknown) => {
       await super.close();
       this.connecting = undefined;
       throw kafkaFailed('Connecting to Kafka', error, false);

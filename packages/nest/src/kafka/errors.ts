@@ -16,6 +16,12 @@ const BEGUN = ['TRANSPORT.COMMAND_REPEATED', 'TRANSPORT.REPLY_TOO_LARGE'];
 const isErrorReply = (error: unknown): error is ErrorReply =>
   !(error instanceof Error) && typeof (error as ErrorReply | null)?.code === 'string';
 
+type KafkaFailure = Error & { readonly retriable?: boolean; readonly type?: string };
+
+/** After its own retries, kafkajs wraps even a refused connection in an error that is not retriable. */
+const firstCauseOf = (error: KafkaFailure): KafkaFailure =>
+  error.cause ? firstCauseOf(error.cause as KafkaFailure) : error;
+
 /** The error for a reply with an error, or for a failure of kafkajs. */
 export function errorOf(topic: string, failure: unknown): MillraceError {
   if (failure instanceof MillraceError) return failure;
@@ -32,11 +38,11 @@ export function errorOf(topic: string, failure: unknown): MillraceError {
 /** The error for a failure of kafkajs. */
 export function kafkaFailed(action: string, cause: unknown, mayBeStored: boolean): MillraceError {
   if (cause instanceof MillraceError) return cause;
-  const { name, message, retriable } = cause as Error & { retriable?: boolean };
-  // After its own retries, kafkajs marks even a broken connection as not retriable.
-  const transient = retriable !== false || name === 'KafkaJSNumberOfRetriesExceeded';
-  const facts = { transient, mayBeStored, cause };
-  return new MillraceError('CLIENT.CONNECTION_FAILED', `${action} failed: ${message}`, facts);
+  const { message, retriable, type } = firstCauseOf(cause as KafkaFailure);
+  const isMissing = type === 'UNKNOWN_TOPIC_OR_PARTITION';
+  const reason = isMissing ? 'Kafka has no such topic. Create it first.' : message;
+  const facts = { transient: retriable !== false && !isMissing, mayBeStored, cause };
+  return new MillraceError('CLIENT.CONNECTION_FAILED', `${action} failed: ${reason}`, facts);
 }
 
 /** The error for a command without a reply in time. */
