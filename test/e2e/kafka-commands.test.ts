@@ -1,5 +1,10 @@
 import { MillraceError, type CloudEvent } from '@millrace/client';
-import { KafkaEvent, type CommandName, type MillraceKafka } from '@millrace/nest/kafka';
+import {
+  KafkaEvent,
+  type CommandName,
+  type DomainEventName,
+  type MillraceKafka,
+} from '@millrace/nest/kafka';
 import { Controller } from '@nestjs/common';
 import { Ctx, EventPattern, KafkaContext, MessagePattern, Payload } from '@nestjs/microservices';
 import kafkajs from 'kafkajs';
@@ -108,18 +113,18 @@ describe('commands over Kafka', () => {
       await millrace().must('PATCH', path, { json: { filter: { exact: { type: 'x' } } } });
       await millrace().must('DELETE', path);
 
-      const told = (change: string) =>
-        eventually(
-          () =>
-            events.find(
-              ({ type, data }) =>
-                type === `subscriptions.subscription.${change}.v1` && data.id === id,
-            ),
-          Boolean,
-        );
-      expect(await told('created')).toMatchObject({ specversion: '1.0', data: { topic } });
-      expect(await told('paused')).toMatchObject({ data: { status: 'paused' } });
-      await Promise.all(['resumed', 'updated', 'deleted'].map(told));
+      const told = (name: DomainEventName) =>
+        eventually(() => events.find(({ type, data }) => type === name && data.id === id), Boolean);
+      expect(await told('subscriptions.subscription.created.v1')).toMatchObject({
+        specversion: '1.0',
+        data: { topic },
+      });
+      expect(await told('subscriptions.subscription.paused.v1')).toMatchObject({
+        data: { status: 'paused' },
+      });
+      await told('subscriptions.subscription.resumed.v1');
+      await told('subscriptions.subscription.updated.v1');
+      await told('subscriptions.subscription.deleted.v1');
     });
   });
 });

@@ -26,6 +26,8 @@ type Rule = readonly [holds: boolean, fault: string];
  */
 function sidesOf(name: string, contract: Contract, sides: Sides): readonly Rule[] {
   const { owner, others, tests } = sides;
+  // Nest's client and server name a contract by its text.
+  const isTested = mentions(tests, `\\b${name}\\b|'${contract.name}'`);
   switch (contract.kind) {
     case 'state':
       return [
@@ -36,7 +38,7 @@ function sidesOf(name: string, contract: Contract, sides: Sides): readonly Rule[
       return [
         [mentions(owner, `\\b${name}\\b`), 'its owner never publishes it'],
         [
-          mentions(others, `HandlesEvent\\(${name},`) || mentions(tests, `\\b${name}\\b`),
+          mentions(others, `HandlesEvent\\(${name},`) || isTested,
           'nobody handles it, and no test receives it',
         ],
       ];
@@ -60,7 +62,7 @@ function sidesOf(name: string, contract: Contract, sides: Sides): readonly Rule[
         ],
         contract.access === 'internal'
           ? [isSent, 'no other module or process sends it']
-          : [mentions(tests, `\\b${name}\\b`), 'no test sends it'],
+          : [isTested, 'no test sends it'],
       ];
     }
   }

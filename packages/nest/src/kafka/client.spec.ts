@@ -53,7 +53,10 @@ describe('the Kafka client', () => {
   ])('judges a failure of kafkajs by its first cause, %j', (facts, transient) => {
     const cause = Object.assign(new Error('First'), facts);
     const wrapped = Object.assign(new Error('Gave up', { cause }), { retriable: false });
-    expect(errorOf('topic', wrapped)).toMatchObject({ code: 'CLIENT.CONNECTION_FAILED', transient });
+    expect(errorOf('topic', wrapped)).toMatchObject({
+      code: 'CLIENT.CONNECTION_FAILED',
+      transient,
+    });
   });
 
   it.each([{ tenant: '' }, { extensions: { traceId: 'x' } }, { data: 1n }])(
