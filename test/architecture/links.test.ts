@@ -39,7 +39,8 @@ function brokenIn(page: string, text: string): readonly string[] {
   // A path starts at the root or beside the page. A module's path may lack its extension.
   const paths = [...prose.matchAll(PATH)].filter(([, path]) => {
     const candidates = [path!, join(dirname(page), path!)].flatMap((one) => [one, `${one}.ts`]);
-    return !GENERATED.test(path!) && !candidates.some(exists);
+    const isWrittenByReader = text.includes(`<!-- test: file ${path} -->`);
+    return !GENERATED.test(path!) && !isWrittenByReader && !candidates.some(exists);
   });
   return [...links, ...paths].map(([found]) => `${page}: ${found}`);
 }
