@@ -102,7 +102,8 @@ describe.each(subscriptionKinds)('like every kind, a %s', (kind) => {
     await publish('k2');
     await publishLabels(blue, topic, 'k3');
     expect(await takes(ofBlue, 1)).toEqual(['k3']);
-    expect(await takes(ofOperator, 3)).toEqual(labels('k', 3));
+    // A key orders the events of one tenant only.
+    expect((await takes(ofOperator, 3)).toSorted()).toEqual(labels('k', 3));
     expect((await red.call('GET', ofBlue.path)).status).toBe(404);
   });
 
