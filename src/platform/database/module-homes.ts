@@ -58,7 +58,8 @@ export function checkHomes(
   if (refused.length === 0 || abandoned.includes(codeOf(refused))) return modules;
   const content = refused.some((each) => faultOf(each) === 'empty') ? 'no' : 'only outdated';
   const databases = [...new Set(refused.flatMap(({ home }) => home?.database ?? []))];
-  const former = databases.length > 0 ? `a database named ${databases.join(' or ')}` : 'another database';
+  const former =
+    databases.length > 0 ? `a database named ${databases.join(' or ')}` : 'another database';
   throw new StartRefused(
     `${where} has ${content} rows of ${modules.join(', ')}, which last ran on this Kafka with ${former}. Check DATABASE_URL, MILLRACE_MODULES and MILLRACE_KAFKA_PREFIX, or restore a dump. If the latest rows are lost, MILLRACE_ABANDON_DATABASE=${codeOf(refused)} gives them up.`,
   );
