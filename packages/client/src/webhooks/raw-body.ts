@@ -47,7 +47,10 @@ export async function rawBody(request: IncomingMessage, maxBytes: number): Promi
   if (!request.headers['webhook-signature']) return Buffer.alloc(0);
   const copy = copies.get(request) ?? { chunks: [], bytes: 0 };
   if (!copies.has(request)) {
-    requireThat(!request.readableDidRead, 'On this server, mount the webhook before body parsers.');
+    requireThat(
+      !request.readableDidRead,
+      'On this server, mount the webhook before body parsers. With Nest, set rawBody: true.',
+    );
     request.on('data', (chunk) => append(copy, chunk));
   }
   if (!request.readableEnded) await finished(request.resume());

@@ -4,7 +4,53 @@ import { MillraceKafka } from './client.js';
 import { CloudEventSerializer, KafkaEvent } from './cloud-event-serializer.js';
 import { errorOf } from './errors.js';
 
+/** A client on a stand-in for kafkajs, which notes what happens to its connections. */
+class OnFakeKafka extends MillraceKafka {
+  readonly groups: string[] = [];
+  readonly steps: string[] = [];
+  crash = (): void => {};
+
+  override async createClient<Client>(): Promise<Client> {
+    const done = async () => {};
+    const note = (step: string) => async () => void this.steps.push(step);
+    const events = { CRASH: 'crash' };
+    const common = { connect: done, disconnect: done, events, on: done };
+    const on = (event: string, listener: (crash: object) => void) => {
+      if (event === events.CRASH) this.crash = () => listener({ payload: { error: new Error() } });
+    };
+    return {
+      admin: () => ({
+        ...common,
+        listTopics: async () => ['millrace.catalog.topic.list.v1', 'millrace.reply.shop'],
+        fetchTopicOffsets: async () => [{ partition: 0, high: '0' }],
+      }),
+      consumer: ({ groupId }: { groupId: string }) => {
+        this.groups.push(groupId);
+        return { ...common, on, subscribe: done, run: done };
+      },
+      producer: () => ({ ...common, send: note('send'), disconnect: note('disconnect') }),
+    } as Client;
+  }
+}
+
 describe('the Kafka client', () => {
+  it('joins a new group after an outage, where no former member holds it up', async () => {
+    const client = new OnFakeKafka({ service: 'shop' });
+    await client.connect();
+    client.crash();
+    await client.connect();
+    expect(new Set(client.groups).size).toBe(2);
+  });
+
+  it('sends its events and disconnects at a stop just after an outage', async () => {
+    const client = new OnFakeKafka({ service: 'shop' });
+    await client.connect();
+    client.crash();
+    client.emit('orders', 1);
+    await client.close();
+    expect(client.steps).toEqual(['disconnect', 'send', 'disconnect']);
+  });
+
   it.each([
     [{ service: 'a b' }, 'service'],
     [{ service: undefined }, 'service'],

@@ -160,7 +160,13 @@ export class MillraceKafka extends ClientKafka {
   }
 
   /** Waits for emitted events, and for a `connect` that would stay open. Then it disconnects. */
-  override close(): Promise<void> {
+  override async close(): Promise<void> {
+    // Messages that came during the disconnect after a crash connect again when it ends.
+    if (this.closing) await this.closing;
+    return this.disconnect();
+  }
+
+  private disconnect(): Promise<void> {
     this.closing ??= Promise.allSettled([this.connecting, ...this.emitting])
       .then(() => super.close())
       .finally(() => {
@@ -183,7 +189,7 @@ export class MillraceKafka extends ClientKafka {
     this.consumer.on(this.consumer.events.CRASH, ({ payload }) => {
       crash = payload.error;
       // The next message connects again, and creates a reply topic that somebody has deleted.
-      return this.close();
+      return this.disconnect();
     });
     await super.bindTopics();
     // kafkajs resolves `run` also if it could not join the group.

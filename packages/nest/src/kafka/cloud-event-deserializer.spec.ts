@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { KafkaParser } from '@nestjs/microservices';
 
 import { CloudEventDeserializer } from './cloud-event-deserializer.js';
@@ -30,6 +31,18 @@ describe('CloudEventDeserializer', () => {
     });
   });
 
+  it("takes no id from Millrace's header in another topic", () => {
+    expect(read('{}', { 'millrace-message-id': 'm1' }).id).toBe('2-7');
+  });
+
+  it('does not copy a plain record byte by byte', () => {
+    const get = jest.fn();
+    const bytes = Object.defineProperty(Buffer.from([0xff]), 'probe', { enumerable: true, get });
+    const record = { topic: 'a', partition: 0, offset: '0', timestamp: '0', key: null };
+    new CloudEventDeserializer().deserialize({ ...record, value: bytes });
+    expect(get).not.toHaveBeenCalled();
+  });
+
   const whole = { specversion: '1.0', id: '1', source: '/s', type: 't', tenant: 'a' };
 
   it('reads structured mode, where headers win', () => {
@@ -39,6 +52,10 @@ describe('CloudEventDeserializer', () => {
       tenant: 'b',
       data: Buffer.from([0xff]),
     });
+  });
+
+  it('omits a tenant that is no text', () => {
+    expect(read(JSON.stringify({ ...whole, tenant: { $ne: null } }))).not.toHaveProperty('tenant');
   });
 
   it('takes no attribute from data that looks like an event', () => {

@@ -36,11 +36,17 @@ function dataOf(value: Buffer | null, type: string | undefined): unknown {
   }
 }
 
+const TEXT_ATTRIBUTES = ['tenant', 'subject', 'time', 'partitionkey', 'datacontenttype'] as const;
+
 /** The attributes and data of a value that is a whole event (structured mode). */
 function structured(value: unknown): Partial<CloudEvent> | undefined {
-  const { data_base64: bytes, ...event } = (value ?? {}) as Partial<CloudEvent>;
+  // Copying a text or a buffer would make a property of each byte.
+  if ((value as Partial<CloudEvent> | null)?.specversion !== '1.0') return undefined;
+  const { data_base64: bytes, ...event } = value as Partial<CloudEvent>;
   const isEvent = [event.id, event.source, event.type].every((text) => typeof text === 'string');
-  if (event.specversion !== '1.0' || !isEvent) return undefined;
+  if (!isEvent) return undefined;
+  // As in Millrace, an attribute of a wrong type is omitted: `{ $ne: null }` is no tenant.
+  for (const name of TEXT_ATTRIBUTES) if (typeof event[name] !== 'string') delete event[name];
   return typeof bytes === 'string' ? { ...event, data: Buffer.from(bytes, 'base64') } : event;
 }
 
@@ -84,7 +90,7 @@ export class CloudEventDeserializer implements Deserializer<ReceivedRecord, Inco
     const time = Number(timestamp) < 0 ? null : new Date(Number(timestamp)).toJSON();
     return {
       specversion: '1.0',
-      id: messageId ?? `${partition}-${offset}`,
+      id: (name && messageId) ?? `${partition}-${offset}`,
       source: `/topics/${topic}`,
       type: name ?? topic,
       ...(time && { time }),

@@ -1,11 +1,11 @@
-import { requireSecrets } from '@millrace/client/webhooks';
+import { keepBodies, MAX_BYTES, requireSecrets } from '@millrace/client/webhooks';
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { FastifyInstance } from 'fastify';
 
 import { misconfigured } from '../errors.js';
 import { OPTIONS, type MillraceModuleOptions } from '../options.js';
-import { webhookMarks } from './webhook.guard.js';
+import { WEBHOOK_NAME, webhookMarks } from './webhook.guard.js';
 
 const CLOUD_EVENTS = ['application/cloudevents+json', 'application/cloudevents-batch+json'];
 
@@ -18,10 +18,13 @@ export class WebhookSetup implements OnModuleInit {
     @Inject(HttpAdapterHost) private readonly host: HttpAdapterHost,
   ) {}
 
-  /** @throws MillraceError CLIENT.ARGUMENT_INVALID if a route has no valid secret */
+  /** @throws MillraceError CLIENT.ARGUMENT_INVALID if a route has no valid secret, or has lost its guard */
   onModuleInit(): void {
     const routes = webhookMarks.findIn(this.modules);
-    for (const { name, mark } of routes) {
+    for (const { instance, method, name, mark } of routes) {
+      // Nest keeps guards on the function. A decorator or a subclass may have replaced it.
+      if (!Reflect.hasMetadata(WEBHOOK_NAME, Reflect.get(instance, method)))
+        throw misconfigured(`${name} has lost its guard. Put @VerifyWebhook above its decorators.`);
       try {
         requireSecrets(this.options.webhooks?.[mark]?.secret);
       } catch (error) {
@@ -29,7 +32,9 @@ export class WebhookSetup implements OnModuleInit {
         throw misconfigured(`${name} needs MillraceModule's webhooks.${mark}.secret. ${advice}`);
       }
     }
-    if (routes.length > 0 && this.host.httpAdapter?.getType() === 'fastify') this.passCloudEvents();
+    if (routes.length === 0) return;
+    keepBodies(MAX_BYTES);
+    if (this.host.httpAdapter?.getType() === 'fastify') this.passCloudEvents();
   }
 
   /** Fastify refuses a type without a parser. This one leaves the body unread, as Express does. */

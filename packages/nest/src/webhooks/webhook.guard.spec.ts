@@ -39,12 +39,10 @@ describe.each([
   ['Fastify', () => new FastifyAdapter()],
 ])('@VerifyWebhook on %s', (_, adapter) => {
   let app: INestApplication;
-  let log: LogLines;
 
-  async function start(rawBody = true, webhooks: MillraceModuleOptions['webhooks'] = WEBHOOKS) {
-    log = new LogLines();
+  async function start(rawBody = false, webhooks: MillraceModuleOptions['webhooks'] = WEBHOOKS) {
     const metadata = { imports: [MillraceModule.forRoot({ webhooks })], controllers: [Hooks] };
-    const module = await Test.createTestingModule(metadata).setLogger(log).compile();
+    const module = await Test.createTestingModule(metadata).setLogger(new LogLines()).compile();
     app = module.createNestApplication(adapter(), { rawBody });
     await app.listen(0, '127.0.0.1');
   }
@@ -104,11 +102,12 @@ describe.each([
     expect((await send('mail', 'x'.repeat(8 * 2 ** 20 + 1), change))[0]).toBe(413);
   });
 
-  it('refuses to run without the raw body, and says so to both sides', async () => {
-    await start(false);
-    const advice = expect.stringContaining('pass { rawBody: true }');
-    expect(await send('mail', STANDARD)).toEqual([500, advice]);
-    expect(log.lines).toEqual([advice]);
+  it.each([true, false])('passes JSON and text in binary mode with rawBody: %s', async (raw) => {
+    await start(raw, { ...WEBHOOKS, mail: { ...WEBHOOKS.mail, allowBinary: true } });
+    const binary = { 'content-type': 'text/plain', 'ce-specversion': '1.0' };
+    expect(await send('mail', STANDARD)).toEqual([201, '["é"]']);
+    expect(await send('mail', 'text', binary)).toEqual([201, '["text"]']);
+    expect((await send('mail', 'text', { ...binary, signed: 'other' }))[0]).toBe(401);
   });
 
   it('gives an unguarded route no messages', async () => {
@@ -121,4 +120,20 @@ describe.each([
       "Hooks.audit needs MillraceModule's webhooks.audit.secret.",
     );
   });
+});
+
+it('fails the start if another decorator has dropped the guard', async () => {
+  const Wrapped: MethodDecorator = (_prototype, _method, descriptor) => {
+    Object.assign(descriptor, { value: () => {} });
+  };
+  @Controller()
+  class Open {
+    @Post()
+    @Wrapped
+    @VerifyWebhook('mail')
+    mail(): void {}
+  }
+  const imports = [MillraceModule.forRoot({ webhooks: WEBHOOKS })];
+  const module = await Test.createTestingModule({ imports, controllers: [Open] }).compile();
+  await expect(module.init()).rejects.toThrow('Open.mail has lost its guard');
 });

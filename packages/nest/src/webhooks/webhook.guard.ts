@@ -1,5 +1,5 @@
 import { MillraceError } from '@millrace/client';
-import { verifyWebhook, type WebhookMessage } from '@millrace/client/webhooks';
+import { MAX_BYTES, rawBody, verifyWebhook, type WebhookMessage } from '@millrace/client/webhooks';
 import {
   createParamDecorator,
   HttpException,
@@ -11,13 +11,17 @@ import {
   type ExecutionContext,
 } from '@nestjs/common';
 import { Reflector } from '@nestjs/core';
+import type { IncomingMessage } from 'node:http';
 
 import { misconfigured } from '../errors.js';
 import { Marks } from '../marks.js';
 import { OPTIONS, type MillraceModuleOptions } from '../options.js';
-import { rawBodyOf, type HttpRequest } from './raw-body.js';
 
-const WEBHOOK_NAME = 'millrace:webhook';
+/** A request of Express, or one of Fastify, which has Node's request in `raw`. */
+type HttpRequest = IncomingMessage & { rawBody?: Uint8Array; raw?: IncomingMessage };
+
+/** The metadata of a guarded route. */
+export const WEBHOOK_NAME = 'millrace:webhook';
 const NOT_MARKED = "Put @VerifyWebhook('name') on this route.";
 
 const verified = new WeakMap<HttpRequest, WebhookMessage[]>();
@@ -32,15 +36,14 @@ export class WebhookGuard implements CanActivate {
     @Inject(Reflector) private readonly reflector: Reflector,
   ) {}
 
-  /** @throws HttpException 401 unless Millrace has signed the request; 400, 413, 415, 500 */
+  /** @throws HttpException 401 unless Millrace has signed the request; 400, 413, 415 */
   async canActivate(context: ExecutionContext): Promise<boolean> {
     const name = this.reflector.get<string | undefined>(WEBHOOK_NAME, context.getHandler());
     const settings = name === undefined ? undefined : this.options.webhooks?.[name];
     if (settings === undefined) throw misconfigured(NOT_MARKED);
     const request = context.switchToHttp().getRequest<HttpRequest>();
-    // An unsigned request fails whatever its body is.
-    const body = request.headers['webhook-signature'] ? await rawBodyOf(request) : '';
     try {
+      const body = request.rawBody ?? (await rawBody(request.raw ?? request, MAX_BYTES));
       verified.set(request, verifyWebhook(settings.secret, body, request.headers, settings));
       return true;
     } catch (error) {
@@ -52,8 +55,7 @@ export class WebhookGuard implements CanActivate {
 }
 
 /**
- * Lets only Millrace's signed requests reach a route, on Express and Fastify. The application needs
- * `rawBody: true`.
+ * Lets only Millrace's signed requests reach a route, on Express and Fastify.
  * @param name a key of the module's option `webhooks`
  */
 export const VerifyWebhook =
