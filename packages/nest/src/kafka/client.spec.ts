@@ -72,6 +72,27 @@ describe('the Kafka client', () => {
     await expect(list({ producerOnlyMode: true })).rejects.toThrow('producerOnlyMode');
   });
 
+  it('takes a key that reaches the environment after the client was made', async () => {
+    const before = process.env['MILLRACE_API_KEY'];
+    delete process.env['MILLRACE_API_KEY'];
+    const client = new MillraceKafka({ service: 'shop' });
+    client.connect = () => Promise.reject(new Error('No Kafka'));
+    process.env['MILLRACE_API_KEY'] = 'mr_late';
+    const reply = lastValueFrom(client.send('catalog.topic.list.v1', {}));
+    if (before === undefined) delete process.env['MILLRACE_API_KEY'];
+    else process.env['MILLRACE_API_KEY'] = before;
+    await expect(reply).rejects.toThrow('No Kafka');
+  });
+
+  it('names a misspelt command, and lets the pattern of another service pass', async () => {
+    const client = new MillraceKafka({ service: 'shop' });
+    client.connect = () => Promise.reject(new Error('No Kafka'));
+    client.subscribeToResponseOf('stock.reserve');
+    const send = (pattern: string) => lastValueFrom(client.send(pattern, {}));
+    await expect(send('catalog.topic.get')).rejects.toThrow('"catalog.topic.get" is no command');
+    await expect(send('stock.reserve')).rejects.toThrow('No Kafka');
+  });
+
   it('lets the compiler check the payload of a command', () => {
     const client = new MillraceKafka({ service: 'shop' });
     // @ts-expect-error The field is `name`.

@@ -97,13 +97,13 @@ export class MillraceKafka extends ClientKafka {
     this.replyTopic = `${this.prefix}reply.${options.service}`;
     this.timeoutSeconds = options.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
     this.events = new CloudEventSerializer(`/${options.service}`);
-    this.#apiKey = options.apiKey ?? process.env['MILLRACE_API_KEY'];
+    this.#apiKey = options.apiKey;
     this.responsePatterns.push(this.replyTopic);
   }
 
   /**
    * Sends a command of Millrace with prefix, key and deadline. The observable fails with a
-   * `MillraceError`. Any other pattern is sent as Nest always does, without the key.
+   * `MillraceError`. Any other pattern needs `subscribeToResponseOf`, and is sent without the key.
    */
   override send<Name extends CommandName>(
     command: Name,
@@ -115,7 +115,7 @@ export class MillraceKafka extends ClientKafka {
   ): Observable<Reply>;
   override send(pattern: unknown, data: unknown): Observable<unknown> {
     const topic = this.commandTopicOf(pattern);
-    if (topic === undefined) return super.send(pattern, data);
+    if (topic === undefined) return this.sendToOtherService(pattern, data);
     return defer(() => {
       requireThat(!this.producerOnlyMode, 'A client in "producerOnlyMode" cannot send commands.');
       const { waitSeconds } = (data ?? {}) as { waitSeconds?: unknown };
@@ -231,6 +231,19 @@ export class MillraceKafka extends ClientKafka {
     });
   }
 
+  /** For a misspelt command, Nest would connect, and then complain about a reply topic. */
+  private sendToOtherService(pattern: unknown, data: unknown): Observable<unknown> {
+    return defer(() => {
+      const name = this.normalizePattern(pattern as string);
+      requireThat(
+        this.responsePatterns.includes(this.getResponsePatternName(name)),
+        `"${name}" is no command of Millrace. If another service handles it, call ` +
+          `"subscribeToResponseOf" first. The commands are ${commandNames.join(', ')}.`,
+      );
+      return super.send(pattern, data);
+    });
+  }
+
   /** The topic of a command, which may be named with or without the prefix. */
   private commandTopicOf(pattern: unknown): string | undefined {
     const name = commandNames.find((known) => pattern === known || pattern === this.prefix + known);
@@ -238,7 +251,9 @@ export class MillraceKafka extends ClientKafka {
   }
 
   private authorization(): string {
-    if (this.#apiKey) return `Bearer ${this.#apiKey}`;
+    // `ClientsModule.register` makes the client at import, maybe before `ConfigModule` reads `.env`.
+    const key = this.#apiKey ?? process.env['MILLRACE_API_KEY'];
+    if (key) return `Bearer ${key}`;
     const message = 'The API key is missing. Set MILLRACE_API_KEY, or apiKey.';
     throw new MillraceError('AUTH.KEY_MISSING', message);
   }
