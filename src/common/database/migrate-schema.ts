@@ -12,12 +12,22 @@ import type { Session } from './session.js';
 const LOCK = `hashtext('millrace.schema'), hashtext($1)`;
 const LOCK_POLL_MS = 100;
 const REPORT_EVERY_MS = 5_000;
-const NO_PRIVILEGE = '42501';
+/** Postgres's code for a missing right. */
+export const NO_PRIVILEGE = '42501';
 /** Another process has created the schema, before or during the statement. */
 const createdMeanwhile: ReadonlySet<string | undefined> = new Set(['42P06', '23505']);
 /** A table, a column or another object exists already. */
 const duplicateStates: ReadonlySet<string | undefined> = new Set(['42P07', '42701', '42710']);
 const logger = new Logger('Database');
+
+/** A schema or its tables belong to another user, as after a restore by an administrator. */
+export class ForeignSchema extends StartRefused {
+  constructor(schema: string) {
+    super(
+      `The user of DATABASE_URL does not own the schema ${schema} or its tables. Make it the owner of both, or use another database.`,
+    );
+  }
+}
 
 async function reportLockHolder(session: Session, schema: string): Promise<void> {
   const [holder] = await session.query<{ pid: number }[]>(
@@ -56,10 +66,7 @@ export async function requireSchema(session: Session, schema: string): Promise<v
     [schema],
   );
   if (found?.owned) return;
-  if (found !== undefined)
-    throw new StartRefused(
-      `The user of DATABASE_URL does not own the schema ${schema}. Make it the owner of the schema and its tables, or use another database.`,
-    );
+  if (found !== undefined) throw new ForeignSchema(schema);
   await session.query(`CREATE SCHEMA ${escapeIdentifier(schema)}`).catch((cause: unknown) => {
     if (createdMeanwhile.has(errorCode(cause))) return;
     if (errorCode(cause) !== NO_PRIVILEGE) throw cause;

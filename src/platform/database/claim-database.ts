@@ -1,6 +1,8 @@
 import { escapeIdentifier } from 'pg';
 import type { Settings } from '#common/config/settings.js';
+import { ForeignSchema, NO_PRIVILEGE } from '#common/database/migrate-schema.js';
 import { describeDatabase, type Session } from '#common/database/session.js';
+import { errorCode } from '#common/errors/error-code.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { checkEncryptionKey, checkSharedFingerprint, fingerprintOf } from './encryption-key.js';
 import { InstallationTopic, type InstallationFacts } from './installation-topic.js';
@@ -30,12 +32,11 @@ async function serverIdOf(session: Session): Promise<string> {
   return id;
 }
 
-/** The existing schemas of the process's modules. `prepareDatabase` refuses those of other users. */
+/** The existing schemas of the process's modules. */
 async function schemasIn(session: Session, settings: Settings): Promise<readonly Schema[]> {
   return session.query(
     `SELECT nspname AS module, concat_ws('/', $2::text, d.oid, n.oid) AS place, datname AS database,
-       EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid AND relname = 'migrations'
-               AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(oid, 'SELECT'))
+       EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid AND relname = 'migrations')
          AS "hasMigrations"
      FROM pg_namespace n, pg_database d WHERE nspname = ANY ($1) AND datname = current_database()`,
     [schemasAmong(settings), await serverIdOf(session)],
@@ -46,7 +47,11 @@ async function schemasIn(session: Session, settings: Settings): Promise<readonly
 async function isMigrated(session: Session, schema: Schema | undefined): Promise<boolean> {
   if (!schema?.hasMigrations) return false;
   const first = `SELECT FROM ${escapeIdentifier(schema.module)}.migrations LIMIT 1`;
-  return (await session.query<unknown[]>(first)).length > 0;
+  const rows = await session.query<unknown[]>(first).catch((error: unknown) => {
+    // The rows may well be there, so the operator must not be told to give them up.
+    throw errorCode(error) === NO_PRIVILEGE ? new ForeignSchema(schema.module) : error;
+  });
+  return rows.length > 0;
 }
 
 /** Only reads, so a dump can still be restored into a refused database. */

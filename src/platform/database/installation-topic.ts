@@ -1,5 +1,5 @@
 import { retryUntilAborted } from '#common/async/back-off.js';
-import { within } from '#common/async/wait.js';
+import { unlessAborted, within } from '#common/async/wait.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
 import * as s from '#common/json/schema.js';
@@ -70,6 +70,7 @@ export class InstallationTopic {
         onRecord: (record) => take(facts, record),
         onUnreadable: (end) => this.log.warn(`${topic} is unreadable before offset ${end}.`),
       });
+      signal.throwIfAborted();
       signal.addEventListener('abort', () => follower.stop());
       follower.start();
       await follower.caughtUp().finally(() => follower.stop());
@@ -127,7 +128,8 @@ export class InstallationTopic {
           this.log.warn(`Cannot get ${this.names.installation()} yet${reason}`);
       },
     );
-    await within(RESPONSE_WITHIN_MS, attempts, () => {
+    // A silent broker can hold one attempt for longer than a process may take to stop.
+    await within(RESPONSE_WITHIN_MS, unlessAborted(attempts, this.stopping), () => {
       return new StartRefused(
         `Kafka did not serve ${this.names.installation()} within ${RESPONSE_WITHIN_MS / 1_000} s${reason}. Check KAFKA_BROKERS, KAFKA_SSL and the KAFKA_SASL_ variables.`,
       );

@@ -61,7 +61,7 @@ export function checkHomes(
   const former =
     databases.length > 0 ? `a database named ${databases.join(' or ')}` : 'another database';
   throw new StartRefused(
-    `${where} has ${content} rows of ${modules.join(', ')}, which last ran on this Kafka with ${former}. Check DATABASE_URL, MILLRACE_MODULES and MILLRACE_KAFKA_PREFIX, or restore a dump. If the latest rows are lost, MILLRACE_ABANDON_DATABASE=${codeOf(refused)} gives them up.`,
+    `${where} has ${content} rows of ${modules.join(', ')}, which last ran on this Kafka with ${former}. Check DATABASE_URL, MILLRACE_MODULES and MILLRACE_KAFKA_PREFIX, or restore a backup. If the latest rows are lost, MILLRACE_ABANDON_DATABASE=${codeOf(refused)} gives them up.`,
   );
 }
 

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Logger } from '@nestjs/common';
 import { loadSettings } from '#common/config/load-settings.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
@@ -5,6 +8,7 @@ import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
+import { InstallationTopic } from '#platform/database/installation-topic.js';
 import { startPlatform } from '#platform/platform.js';
 import { keptLog, withScratchDirectory } from '../platform/scratch-directory.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
@@ -78,6 +82,24 @@ describe('a module that has run', () => {
     expect(await start(first)).toContain('has no rows of catalog');
   });
 
+  it('names the owner of a restored dump as the fault, also on a host that withholds its id', async () => {
+    const { name } = second;
+    const url = Object.assign(new URL(second.url), { username: name, password: 'secret' }).href;
+    await fill(second);
+    await second.query(`CREATE ROLE ${name} LOGIN PASSWORD 'secret';
+      REVOKE EXECUTE ON FUNCTION pg_control_system() FROM PUBLIC`);
+    try {
+      for (const step of ['SCHEMA catalog', 'TABLE catalog.migrations']) {
+        expect(await start({ ...second, url })).toContain('does not own the schema catalog');
+        await second.query(`ALTER ${step} OWNER TO ${name}`);
+      }
+      expect(await start({ ...second, url })).toBe('started');
+      expect(await start(first)).toContain('has only outdated rows of catalog');
+    } finally {
+      await second.query(`DROP OWNED BY ${name} CASCADE; DROP ROLE ${name}`);
+    }
+  });
+
   it('makes the encryption key binding for processes with other databases', async () => {
     const other = { MILLRACE_MODULES: 'webhooks', MILLRACE_ENCRYPTION_KEY: '2'.repeat(64) };
     const refusal = await start(second, other);
@@ -98,5 +120,27 @@ describe('a module whose last start was with an earlier version', () => {
     await fill(first);
     expect(await start(second)).toContain('has no rows of catalog');
     expect(await start(first)).toBe('started');
+  });
+});
+
+describe('a start that waits for a silent Kafka', () => {
+  it('ends at a signal, before its attempt has failed', async () => {
+    const stopping = new AbortController();
+    const silent = createServer((socket) => {
+      socket.on('error', () => undefined).resume();
+      stopping.abort();
+    });
+    await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve));
+    const brokers = [`127.0.0.1:${(silent.address() as AddressInfo).port}`];
+    const topic = new InstallationTopic(
+      { brokers, ssl: false, prefix },
+      keptLog(),
+      stopping.signal,
+    );
+    const reading = topic.read().then(String, (error: unknown) => error);
+    await once(stopping.signal, 'abort');
+    expect(await Promise.race([reading, nextTurn('still waiting')])).toBe(stopping.signal.reason);
+    await topic.close();
+    silent.close();
   });
 });
