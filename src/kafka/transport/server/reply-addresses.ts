@@ -19,6 +19,8 @@ export interface ReplyAddress {
 
 /** A broker may learn of a new topic a moment after the caller. */
 const PAUSES_MS = [100, 400];
+/** An older command gets no pause: a flood with a missing topic would hold up all behind it. */
+const RECENT_MS = 2_000;
 const MAX_KNOWN_TOPICS = 10_000;
 
 /**
@@ -38,7 +40,7 @@ export class ReplyAddresses {
    */
   async of(
     contract: RequestContract<unknown, unknown>,
-    { headers, rawHeaders }: ConsumedRecord,
+    { headers, rawHeaders, timestamp }: ConsumedRecord,
     isSigned: boolean,
   ): Promise<ReplyAddress | undefined> {
     const topic = headers[headerNames.replyTopic];
@@ -60,7 +62,7 @@ export class ReplyAddresses {
     }
     const named = Number(headers[headerNames.replyPartition] ?? Number.NaN);
     const partition = Number.isSafeInteger(named) && named >= 0 ? named : undefined;
-    await this.requirePartition(topic, partition ?? 0);
+    await this.requirePartition(topic, partition ?? 0, timestamp);
     return { topic, partition, correlationId };
   }
 
@@ -69,13 +71,14 @@ export class ReplyAddresses {
     this.known.delete(topic);
   }
 
-  private async requirePartition(topic: string, partition: number): Promise<void> {
+  private async requirePartition(topic: string, partition: number, sentAt: number): Promise<void> {
+    const pauses = Date.now() - sentAt < RECENT_MS ? PAUSES_MS : [];
     for (let asked = 0; partition >= (this.known.get(topic) ?? 0); asked += 1) {
-      if (asked > PAUSES_MS.length) {
+      if (asked > pauses.length) {
         const lack = this.known.has(topic) ? `has no partition ${partition}` : 'does not exist';
         throw new ReplyAddressInvalid(`The reply topic ${topic} ${lack}.`);
       }
-      if (asked > 0) await pause(PAUSES_MS[asked - 1]);
+      if (asked > 0) await pause(pauses[asked - 1]);
       await this.learn(topic);
     }
   }
