@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 1bc5c81f281e016903b0a881f9d463d59868944a0c2ef88d2d9c845317aeb105
+ * Source: 0149386425a9c189a1ee4f91abaa4d46a0ad98f7eceb59f1d14ebc963f208fa6
  */
 export interface paths {
     "/livez": {
@@ -112,7 +112,7 @@ export interface paths {
         };
         /**
          * Read the AsyncAPI document
-         * @description Describes the states, events and commands that Millrace exchanges over Kafka.
+         * @description Describes the public commands and the domain events, with their Kafka topics.
          */
         get: operations["DocumentsController_kafka"];
         put?: never;
