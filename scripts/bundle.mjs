@@ -78,6 +78,7 @@ const ENTRY = `
   export const start = async () => (await import('./dist/main.js')).started;
   export const load = async () => {
     const { moduleNames } = await import('./dist/kafka/contracts/module-names.js');
+    await import('kafkajs');
     const { AppModule } = await import('./dist/app.module.js');
     await Promise.all([import('./dist/platform/application.js'), AppModule.compose({ modules: moduleNames })]);
   };
@@ -93,8 +94,6 @@ async function bundle(input, path) {
     cwd: root,
     input,
     platform: 'node',
-    // Nest loads it only for its own Kafka transport.
-    external: ['kafkajs'],
     plugins: [entry, readSourceMaps, keepOrigins],
     // Nest imports optional packages that are not installed.
     logLevel: 'silent',

@@ -28,7 +28,13 @@ describe('the bundle that npm start runs', () => {
         () => fetch(`${millrace.url}/console`),
         ({ ok }) => ok,
       );
+      // The first write loads kafkajs, whose timer makes Node 24 print a warning.
+      await eventually(
+        () => millrace.call('PUT', '/v1/topics/orders', {}),
+        ({ ok }) => ok,
+      );
       expect(await millrace.end()).toBe(0);
+      expect(millrace.text).not.toMatch(/TimeoutNegativeWarning|kafkajs/i);
       // A package that is loaded from node_modules too would keep its state twice.
       const modules = JSON.parse(await readFile(list, 'utf8')) as string[];
       const packages = modules.flatMap(

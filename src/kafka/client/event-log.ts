@@ -307,6 +307,8 @@ export interface EventLog {
   partitionCount(topic: string): number | undefined;
   /** Starts to join a consumer group and returns at once. It retries until you call `leave`. */
   joinGroup(options: JoinGroupOptions): PartitionGroup;
+  /** The broker that last answered a question about topics; at first, the first configured one. */
+  respondingBroker(): { readonly host: string; readonly port: number };
   /** Whether Kafka responds, and a warning for operators if there is one; for /readyz. */
   health(): Promise<{ readonly ok: boolean; readonly detail?: string }>;
   /** Leaves all groups, waits until the publisher is done, and closes readers and connections. */

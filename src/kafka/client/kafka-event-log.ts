@@ -14,6 +14,7 @@ import { CoordinatorClient } from './group/coordinator-client.js';
 import { GroupMember } from './group/group-member.js';
 import { groupTimes } from './group/group-times.js';
 import { LogUnavailable } from './log.errors.js';
+import type { BrokerAddress } from './network/broker-connection.js';
 import type { ClusterOptions } from './network/connection-options.js';
 import { Batcher, defaultPublishLimits } from './publish/batcher.js';
 import { KafkaProduceTransport } from './publish/kafka-produce-transport.js';
@@ -73,6 +74,10 @@ export class KafkaEventLog implements EventLog {
     this.members.add(member);
     void member.done.then(() => this.members.delete(member));
     return member;
+  }
+
+  respondingBroker(): BrokerAddress {
+    return this.cluster.responding();
   }
 
   async health(): Promise<{ readonly ok: boolean; readonly detail?: string }> {

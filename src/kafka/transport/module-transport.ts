@@ -10,6 +10,7 @@ import { DeadLetterWriter } from './dead-letters/dead-letter-writer.js';
 import { pruneDone } from './dead-letters/dead-letters-done.js';
 import { pruneAttempts } from './inbox/attempt-count.js';
 import { pruneInbox } from './inbox/inbox.js';
+import { OutboxProducer } from './outbox/outbox-producer.js';
 import { OutboxRelay } from './outbox/outbox-relay.js';
 import { UnitOfWork } from './outbox/unit-of-work.js';
 import { EventProcessor } from './server/event-processor.js';
@@ -63,7 +64,7 @@ export class ModuleTransport {
     this.relay = new OutboxRelay({
       module,
       dataSource,
-      sender,
+      producer: new OutboxProducer(core.cluster, () => log.respondingBroker()),
       topics,
       purposeOf: (topic) => names.purposeOf(topic),
     });

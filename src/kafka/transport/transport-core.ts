@@ -3,6 +3,7 @@ import type { ConfigType } from '@nestjs/config';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { keysConfig } from '#common/config/keys.config.js';
 import { MESSAGE_LOG, type EventLog } from '#kafka/client/event-log.js';
+import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
 import { InternalTopics } from './connection/internal-topics.js';
 import { RecordSender } from './connection/record-sender.js';
 import { TransportMetrics } from './metrics/transport-metrics.js';
@@ -13,6 +14,7 @@ import { TopicNames } from './wire/topic-names.js';
 /** Services that the transports of all modules in a process share. */
 @Injectable()
 export class TransportCore {
+  readonly cluster: ClusterOptions;
   readonly sender: RecordSender;
   readonly names: TopicNames;
   readonly signer: MessageSigner;
@@ -25,6 +27,7 @@ export class TransportCore {
     @Inject(MESSAGE_LOG) readonly log: EventLog,
     readonly metrics: TransportMetrics,
   ) {
+    this.cluster = kafka;
     this.sender = new RecordSender(log.publisher);
     this.names = new TopicNames(kafka.prefix);
     this.signer = new MessageSigner(keys.encryptionKey);

@@ -1,6 +1,10 @@
 import { jest } from '@jest/globals';
-import { RecordSender } from '#kafka/transport/connection/record-sender.js';
+import { Logger } from '@nestjs/common';
+import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { OutboxProducer } from '#kafka/transport/outbox/outbox-producer.js';
+import type { OutgoingMessage } from '#kafka/transport/outbox/outgoing-messages.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { eventually } from '../../support/eventually.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
 import { PlainKafka } from './support/plain-kafka.js';
@@ -55,13 +59,13 @@ describe('the outbox', () => {
     const sent: string[] = [];
     let release = (): void => undefined;
     const held = new Promise<void>((resolve) => void (release = resolve));
-    const { send } = RecordSender.prototype;
-    jest.spyOn(RecordSender.prototype, 'send').mockImplementation(async function (
-      this: RecordSender,
-      ...topics
+    const { send } = OutboxProducer.prototype;
+    jest.spyOn(OutboxProducer.prototype, 'send').mockImplementation(async function (
+      this: OutboxProducer,
+      ...messages
     ) {
       await held;
-      return send.apply(this, topics);
+      return send.apply(this, messages);
     });
     const publish = (tx: UnitOfWorkTransaction) => tx.publishEvent(widgetMade, 'k', { id: 'x' });
     await toy.unitOfWork(alpha).runWithoutWaiting(async (tx) => publish(tx));
@@ -100,7 +104,7 @@ describe('the outbox', () => {
 
   it('keeps its messages while Kafka rejects them, and the unit of work resolves after a while', async () => {
     const send = jest
-      .spyOn(RecordSender.prototype, 'send')
+      .spyOn(OutboxProducer.prototype, 'send')
       .mockRejectedValue(new Error('Kafka is away'));
     const started = performance.now();
     await toy.unitOfWork(alpha).run(async (tx) => tx.publishEvent(widgetMade, 'k', { id: 'x' }));
@@ -121,9 +125,9 @@ describe('the outbox', () => {
   it('repeats messages if a relay died before deleting them, and handlers get them once', async () => {
     const handled: string[] = [];
     toy.script.onMade = async ({ id }) => void handled.push(id);
-    const real = RecordSender.prototype.send;
-    jest.spyOn(RecordSender.prototype, 'send').mockImplementationOnce(async function (
-      this: RecordSender,
+    const real = OutboxProducer.prototype.send;
+    jest.spyOn(OutboxProducer.prototype, 'send').mockImplementationOnce(async function (
+      this: OutboxProducer,
       messages,
     ) {
       await real.call(this, messages);
@@ -141,18 +145,50 @@ describe('the outbox', () => {
   });
 
   it('loses nothing when its relay dies before sending', async () => {
-    const real = RecordSender.prototype.send;
-    jest.spyOn(RecordSender.prototype, 'send').mockImplementationOnce(async function (
-      this: RecordSender,
-      messages,
-    ) {
+    jest.spyOn(OutboxProducer.prototype, 'send').mockImplementationOnce(async () => {
       await killRelaySession();
-      await real.call(this, messages.slice(0, 0));
       throw new Error('died');
     });
     await toy.unitOfWork(alpha).run(async (tx) => tx.publishEvent(widgetMade, 'k', { id: 'a' }));
     await eventually(waiting, isEmpty);
     expect(await plain.count(topicOf(widgetMade))).toBe(1);
+  });
+
+  it('handles events once and in order if Kafka stores a failed send after later ones', async () => {
+    const handled: string[] = [];
+    toy.script.onMade = async ({ id }) => void handled.push(id);
+    let late: readonly OutgoingMessage[] = [];
+    jest.spyOn(OutboxProducer.prototype, 'send').mockImplementationOnce(async (messages) => {
+      late = messages;
+      throw new TransportUnavailable('Kafka did not acknowledge.');
+    });
+    const publish = async (id: string) => {
+      await toy.unitOfWork(alpha).run(async (tx) => tx.publishEvent(widgetMade, 'k', { id }));
+      await eventually(waiting, isEmpty);
+    };
+    await publish('a');
+    await publish('b');
+    expect(late).toHaveLength(1);
+    await plain.send(topicOf(widgetMade), ...late);
+    await publish('c');
+    await eventually(
+      () => handled,
+      (seen) => seen.includes('c'),
+    );
+    expect(handled).toEqual(['a', 'b', 'c']);
+  });
+
+  it('repeats a send without a warning while a topic has no leader yet', async () => {
+    const warn = jest.spyOn(Logger.prototype, 'warn');
+    // A machine that stands still must not use up the time for quiet repeats.
+    const now = jest.spyOn(performance, 'now').mockReturnValue(performance.now());
+    const send = jest.spyOn(OutboxProducer.prototype, 'send');
+    send.mockRejectedValueOnce(new LogUnavailable('No leader yet.'));
+    await toy.unitOfWork(alpha).run(async (tx) => tx.publishEvent(widgetMade, 'k', { id: 'x' }));
+    await eventually(waiting, isEmpty);
+    now.mockRestore();
+    expect(send.mock.calls.length).toBeGreaterThan(1);
+    expect(warn).not.toHaveBeenCalledWith(expect.stringContaining('No leader yet.'));
   });
 
   it('sends the changes of one entity in the order of their versions', async () => {

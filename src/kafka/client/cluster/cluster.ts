@@ -132,6 +132,14 @@ export class Cluster {
     return this.anyOf((connection) => connection.call(api, args, timeoutMs));
   }
 
+  /** The broker that `ask` tries first. @throws LogUnavailable if none is known */
+  responding(): BrokerAddress {
+    const addresses = this.addresses();
+    const address = addresses[this.preferred % addresses.length];
+    if (address === undefined) throw new LogUnavailable('No Kafka broker is known.');
+    return address;
+  }
+
   /** Like `ask`, with our own encoding. */
   async send<Req extends Fields, Res extends Fields>(
     api: ApiVersion<Req, Res>,

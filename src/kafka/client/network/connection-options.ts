@@ -2,7 +2,7 @@ import type { ConnectionOptions, SASLMechanismValue } from '@platformatic/kafka'
 
 import type { BrokerAddress } from './broker-connection.js';
 
-/** Addresses and credentials, in the form of settings' `kafka`. */
+/** Addresses and credentials for both Kafka clients, in the form of settings' `kafka`. */
 export interface ClusterOptions {
   readonly brokers: readonly string[];
   readonly ssl: boolean;
@@ -22,7 +22,7 @@ const MAX_IN_FLIGHT = 1_000;
 /** Longer than the timeout of any request. */
 const DRIVER_REQUEST_TIMEOUT_MS = 120_000;
 
-/** The driver's options for all connections. */
+/** The options of all connections. The outbox's kafkajs takes its TLS and its timeout from here. */
 export const connectionOptions = ({ ssl, sasl }: ClusterOptions): ConnectionOptions => ({
   connectTimeout: CONNECT_TIMEOUT_MS,
   requestTimeout: DRIVER_REQUEST_TIMEOUT_MS,

@@ -11,7 +11,7 @@ export interface TopicRecords {
   readonly records: readonly OutgoingRecord[];
 }
 
-/** Sends messages between modules.  */
+/** Sends the messages between modules that pass no outbox, through the log's client. */
 export class RecordSender {
   constructor(private readonly publisher: LogPublisher) {}
 

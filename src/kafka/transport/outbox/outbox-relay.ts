@@ -6,9 +6,10 @@ import { waitAtMost, within } from '#common/async/wait.js';
 import { WakeUp } from '#common/async/wake-up.js';
 import { messageOf } from '#common/errors/message-of.js';
 import type { HealthState } from '#common/health/health-registry.js';
+import { retrying } from '#kafka/client/cluster/retrying.js';
 import type { InternalTopics, TopicPurpose } from '../connection/internal-topics.js';
-import type { RecordSender } from '../connection/record-sender.js';
 import { TransportUnavailable } from '../transport.errors.js';
+import type { OutboxProducer } from './outbox-producer.js';
 import {
   lockOutboxForRelay,
   oldestOfOutbox,
@@ -16,7 +17,7 @@ import {
   removeFromOutbox,
   type OutboxRow,
 } from './outbox-store.js';
-import { cutByBytes, toTopicRecords } from './relay-batch.js';
+import { cutByBytes } from './relay-batch.js';
 
 /** Lets callers wait until Kafka has acknowledged certain outbox rows. */
 export class Acknowledgements {
@@ -65,6 +66,8 @@ const BATCH_ROWS = 200;
 const BATCH_BYTES = 700_000;
 /** Together with the sending time, shorter than Postgres lets a transaction idle. */
 const ENSURED_WITHIN_MS = 3_000;
+/** A new topic or a new leader needs a moment. That is no outage, and worth no warning. */
+const REPEAT_QUIETLY_MS = 2_000;
 const SAFETY_POLL_MS = 1_000;
 const STUCK_AFTER_MS = 5_000;
 
@@ -72,7 +75,7 @@ const STUCK_AFTER_MS = 5_000;
 export interface RelayParts {
   readonly module: string;
   readonly dataSource: DataSource;
-  readonly sender: RecordSender;
+  readonly producer: OutboxProducer;
   readonly topics: InternalTopics;
   readonly purposeOf: (topic: string) => TopicPurpose;
 }
@@ -81,8 +84,8 @@ export interface RelayParts {
  * Sends a schema's outbox to Kafka, in the order of its ids. Each batch is sent and deleted in one
  * transaction that holds the schema's relay lock, so only one process sends at a time. A relay that
  * stalls loses its session and lock after Postgres's idle limit, and can delete nothing any more.
- * Records that it still sends are duplicates: inboxes drop them, tables ignore them by version, and
- * the owner's reconciliation corrects the topic.
+ * Records that it still sends are duplicates, like those of a failed send that Kafka stores late:
+ * inboxes drop them, tables ignore them by version, and the owner's reconciliation corrects the topic.
  */
 export class OutboxRelay {
   private readonly logger: Logger;
@@ -122,6 +125,7 @@ export class OutboxRelay {
     this.stopping = true;
     this.wake();
     await this.running;
+    await this.parts.producer.close();
   }
 
   /** Fails after some seconds of errors. */
@@ -168,7 +172,8 @@ export class OutboxRelay {
     const { manager } = this.parts.dataSource;
     const awaited = this.acknowledgements.awaited;
     if (awaited.length === 0 && !(await outboxHasRows(manager))) return;
-    while (await this.relayBatch());
+    const quietMs = this.failures === 0 ? REPEAT_QUIETLY_MS : 0;
+    while (await retrying(() => this.relayBatch(), quietMs));
   }
 
   /** @returns whether more rows may be waiting */
@@ -193,7 +198,7 @@ export class OutboxRelay {
   }
 
   private async send(rows: readonly OutboxRow[]): Promise<void> {
-    const { topics, sender, purposeOf } = this.parts;
+    const { topics, producer, purposeOf } = this.parts;
     const needed = new Map(rows.map(({ topic }) => [topic, purposeOf(topic)] as const));
     try {
       await within(ENSURED_WITHIN_MS, topics.ensure(needed), () => {
@@ -201,7 +206,7 @@ export class OutboxRelay {
           `Kafka did not list its topics within ${ENSURED_WITHIN_MS} ms.`,
         );
       });
-      await sender.send(toTopicRecords(rows));
+      await producer.send(rows);
     } catch (error) {
       topics.forget(needed.keys());
       throw error;

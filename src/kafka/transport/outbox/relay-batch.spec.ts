@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
-import type { OutboxRow } from './outbox-store.js';
-import { cutByBytes, toTopicRecords } from './relay-batch.js';
+import { cutByBytes } from './relay-batch.js';
 
 const row = fc.record({
   id: fc.nat().map(String),
@@ -24,22 +23,5 @@ describe('a batch of the relay', () => {
         expect(cut.length === 1 || bytes <= bound).toBe(true);
       }),
     );
-  });
-
-  it('keeps the order of each topic, and tombstones', () => {
-    const rows: readonly OutboxRow[] = [
-      { id: '1', topic: 'a', key: 'k', value: '1', headers: {} },
-      { id: '2', topic: 'b', key: 'k', value: null, headers: { h: 'x' } },
-      { id: '3', topic: 'a', key: 'k', value: '2', headers: {} },
-    ];
-    const sent = toTopicRecords(rows).map(({ topic, records }) => [
-      topic,
-      ...records.map(({ value, headers }) => [value && String(value), headers]),
-    ]);
-    const header = { name: 'h', value: Buffer.from('x') };
-    expect(sent).toEqual([
-      ['a', ['1', []], ['2', []]],
-      ['b', [null, [header]]],
-    ]);
   });
 });
