@@ -55,7 +55,8 @@ export class ProducerConnection {
       client: {
         clientId: CLIENT_ID,
         brokers: [`${seedName}:${seed.port}`],
-        sasl: cluster.sasl as SASLOptions | undefined,
+        // A copy, because kafkajs stores a function with the password in this object.
+        sasl: cluster.sasl && ({ ...cluster.sasl } as SASLOptions),
         socketFactory,
         connectionTimeout: connectTimeout,
         retry: { retries: 0 },

@@ -2,8 +2,7 @@
 const KAFKAJS_DELAY_BELOW_MS = -1e12;
 
 const isKafkajsTimerWarning = (message: unknown, type: unknown): boolean =>
-  type === 'TimeoutNegativeWarning' &&
-  Number.parseFloat(String(message)) < KAFKAJS_DELAY_BELOW_MS;
+  type === 'TimeoutNegativeWarning' && Number.parseFloat(String(message)) < KAFKAJS_DELAY_BELOW_MS;
 
 let isSuppressed = false;
 

@@ -9,10 +9,10 @@ import { retryUntilAborted } from '#common/async/back-off.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
 import type { OutgoingRecord } from '#kafka/client/event-log.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
-import { recordHeaders } from '../wire/headers.js';
 import type { OutgoingMessage } from '../outbox/outgoing-messages.js';
 import { TransportCore } from '../transport-core.js';
 import { InternalTopicMisshapen } from '../transport.errors.js';
+import { recordHeaders } from '../wire/headers.js';
 import { FollowedTable, type TableTopic } from './followed-table.js';
 
 function toRecord({ key, value, headers }: OutgoingMessage): OutgoingRecord {
@@ -47,7 +47,8 @@ export class StateTables implements OnApplicationBootstrap, OnApplicationShutdow
     const topic: TableTopic = {
       name,
       remake: () => void topics.remake(name, 'state'),
-      send: (note) => sender.send([{ topic: name, records: [toRecord(messages.refresh(contract, note))] }]),
+      send: (note) =>
+        sender.send([{ topic: name, records: [toRecord(messages.refresh(contract, note))] }]),
     };
     const made = new FollowedTable(contract, topic, log, signer);
     this.tables.set(contract.name, made as FollowedTable<unknown>);
