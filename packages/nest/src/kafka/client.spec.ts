@@ -114,15 +114,16 @@ describe('the Kafka client', () => {
   });
 
   it.each([
-    [{ retriable: true }, true],
-    [{ retriable: false }, false],
-    [{ retriable: true, type: 'UNKNOWN_TOPIC_OR_PARTITION' }, false],
-  ])('judges a failure of kafkajs by its first cause, %j', (facts, transient) => {
+    [{ retriable: true }, true, true],
+    [{ retriable: false }, false, true],
+    [{ retriable: true, type: 'UNKNOWN_TOPIC_OR_PARTITION' }, false, false],
+  ])('judges a failure of kafkajs by its first cause, %j', (facts, transient, mayBeStored) => {
     const cause = Object.assign(new Error('First'), facts);
     const wrapped = Object.assign(new Error('Gave up', { cause }), { retriable: false });
     expect(errorOf('topic', wrapped)).toMatchObject({
       code: 'CLIENT.CONNECTION_FAILED',
       transient,
+      mayBeStored,
     });
   });
 

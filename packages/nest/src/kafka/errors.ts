@@ -41,7 +41,8 @@ export function kafkaFailed(action: string, cause: unknown, mayBeStored: boolean
   const { message, retriable, type } = firstCauseOf(cause as KafkaFailure);
   const isMissing = type === 'UNKNOWN_TOPIC_OR_PARTITION';
   const reason = isMissing ? 'Kafka has no such topic. Create it first.' : message;
-  const facts = { transient: retriable !== false && !isMissing, mayBeStored, cause };
+  const transient = retriable !== false && !isMissing;
+  const facts = { transient, mayBeStored: mayBeStored && !isMissing, cause };
   return new MillraceError('CLIENT.CONNECTION_FAILED', `${action} failed: ${reason}`, facts);
 }
 
