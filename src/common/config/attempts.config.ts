@@ -1,7 +1,7 @@
 import { registerAs } from '@nestjs/config';
 import { Variables, type Environment } from './variables.js';
 
-/** What the attempt log keeps. */
+/** The settings of the attempt log. */
 export interface AttemptSettings {
   /** Whether the process reports attempts and counts. */
   readonly enabled: boolean;

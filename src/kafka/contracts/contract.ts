@@ -88,7 +88,7 @@ export interface CommandContract<Request, Reply> extends RequestContract<Request
   readonly scopes: readonly string[];
   /** The codes of its errors, beside `commandErrors`. */
   readonly errors: readonly string[];
-  /** What happens if Kafka hands the same record to Millrace again. */
+  /** The effect of a record that Kafka hands to Millrace again. */
   readonly repeat: string;
   readonly example: { readonly request: Request; readonly reply: Reply };
 }

@@ -12,7 +12,7 @@ export interface Home {
   readonly left: readonly string[];
 }
 
-/** What Kafka and the process's database know about one of the process's modules. */
+/** The facts in Kafka and in the database about one of the process's modules. */
 export interface ModuleFacts {
   readonly module: string;
   /** Undefined: the module is new, or its last start is older than these records. */
