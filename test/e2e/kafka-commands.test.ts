@@ -308,7 +308,7 @@ function testThePackage(): void {
   });
 }
 
-/** Starts an embedded broker, so the pass on Apache Kafka leaves these out. */
+/** Starts an embedded broker, so the passes on Apache Kafka leave these out. */
 function testWithoutAutomaticTopics(): void {
   let rest: MillraceClient;
   const toStop: (() => Promise<unknown>)[] = [];
@@ -331,7 +331,10 @@ if (layout === 'together')
   describe('@millrace/nest/kafka', () => {
     testThePackage();
   });
-if (layout === 'together' && !process.env['KAFKA_CONFORMANCE_BROKERS'])
+const isOnApacheKafka = ['KAFKA_CONFORMANCE_BROKERS', 'MILLRACE_TEST_KAFKA_BROKERS'].some(
+  (name) => process.env[name],
+);
+if (layout === 'together' && !isOnApacheKafka)
   describe('commands on a broker that creates no topics', () => {
     testWithoutAutomaticTopics();
   });
