@@ -1,3 +1,4 @@
+import type { JsonWriter } from '#common/json/json-writer.js';
 import type { CloudEvent } from './cloud-event.js';
 import { toJsonText } from './codec/json-text.js';
 import type { KafkaHeader } from './codec/kafka-binding.js';
@@ -38,6 +39,15 @@ export function envelopeOf(event: CloudEvent, position: EventPosition, members =
   const more = headers.length === 0 ? '' : `"headers":${JSON.stringify(showHeaders(headers))},`;
   const stored = position.storedAtMs === undefined ? '' : storedMembers(event, position.storedAtMs);
   return `{${members}"messageId":"${id}","topic":"${topic}","partition":${partition},"offset":${offset},${stored}${more}"event":${text}}`;
+}
+
+/**
+ * Writes an event with its position on one line, as members of an object that the caller opens and
+ * closes: `"messageId","topic","partition","offset","headers","event"`, without `headers` if there
+ * are none. The payload keeps its exact bytes.
+ */
+export function writeEnvelope(out: JsonWriter, event: CloudEvent, position: EventPosition): void {
+  out.text(envelopeOf(event, position).slice(1, -1));
 }
 
 const LINE_FEED = 10;

@@ -1,0 +1,154 @@
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const ZERO = 0x30;
+const SPACE = 0x20;
+const FIRST_NON_ASCII = 0x80;
+
+/** Up to this length, a loop copies faster than a call of Node's native code. */
+const SHORT = 48;
+/** UTF-8 needs at most this many bytes for one UTF-16 code unit. */
+const MAX_BYTES_PER_UNIT = 3;
+const MAX_INT32 = 0x7fff_ffff;
+
+const FIRST_CAPACITY = 1024;
+const MAX_SPARE_BYTES = 4 * 1024 * 1024;
+
+const NOTHING = Buffer.alloc(0);
+
+/** The memory of a finished writer. The next one uses it, so it rarely has to grow. */
+let spare: Buffer = NOTHING;
+
+/** JSON's escape of each byte up to the backslash, as `JSON.stringify` writes it. */
+const escapes = Array.from({ length: BACKSLASH + 1 }, (_, byte) =>
+  JSON.stringify(String.fromCharCode(byte)).slice(1, -1),
+);
+
+const needsEscape = (code: number): boolean => code < SPACE || code === QUOTE || code === BACKSLASH;
+
+/**
+ * A growing buffer for JSON text in UTF-8. It writes values as `JSON.stringify` does; the caller
+ * writes the punctuation. A new writer, and one after `take`, holds no memory.
+ */
+export class JsonWriter {
+  private buffer: Buffer = NOTHING;
+  private end = 0;
+
+  /** The number of bytes written. */
+  get length(): number {
+    return this.end;
+  }
+
+  byte(byte: number): void {
+    this.reserve(1)[this.end++] = byte;
+  }
+
+  /** Copies bytes unchanged. */
+  raw(bytes: Uint8Array, start = 0, end = bytes.length): void {
+    const length = end - start;
+    const buffer = this.reserve(length);
+    let to = this.end;
+    this.end = to + length;
+    if (length <= SHORT) for (let at = start; at < end; at += 1) buffer[to++] = bytes[at]!;
+    else if (length === bytes.length) buffer.set(bytes, to);
+    else buffer.set(new Uint8Array(bytes.buffer, bytes.byteOffset + start, length), to);
+  }
+
+  /** Writes ASCII text unchanged. */
+  ascii(text: string): void {
+    const { length } = text;
+    const buffer = this.reserve(length);
+    let to = this.end;
+    this.end = to + length;
+    if (length > SHORT) buffer.write(text, to, 'latin1');
+    else for (let at = 0; at < length; at += 1) buffer[to++] = text.charCodeAt(at);
+  }
+
+  /** Writes any text unchanged: the caller knows that it is JSON. */
+  text(json: string): void {
+    const most = json.length > FIRST_CAPACITY ? Buffer.byteLength(json) : undefined;
+    const buffer = this.reserve(most ?? json.length * MAX_BYTES_PER_UNIT);
+    this.end += buffer.write(json, this.end, 'utf8');
+  }
+
+  /** Writes text as a JSON string. */
+  string(text: string): void {
+    const { length } = text;
+    if (length > SHORT) return this.text(JSON.stringify(text));
+    const buffer = this.reserve(length + 2);
+    let to = this.end;
+    buffer[to++] = QUOTE;
+    for (let at = 0; at < length; at += 1) {
+      const code = text.charCodeAt(at);
+      if (code >= FIRST_NON_ASCII || needsEscape(code)) return this.text(JSON.stringify(text));
+      buffer[to++] = code;
+    }
+    buffer[to++] = QUOTE;
+    this.end = to;
+  }
+
+  /** Writes bytes as a JSON string. They must be valid UTF-8. */
+  stringOfBytes(bytes: Uint8Array, start = 0, end = bytes.length): void {
+    let buffer = this.reserve(end - start + 2);
+    let to = this.end;
+    buffer[to++] = QUOTE;
+    for (let at = start; at < end; at += 1) {
+      const byte = bytes[at]!;
+      if (needsEscape(byte)) {
+        this.end = to;
+        this.ascii(escapes[byte]!);
+        buffer = this.reserve(end - at);
+        to = this.end;
+      } else buffer[to++] = byte;
+    }
+    buffer[to++] = QUOTE;
+    this.end = to;
+  }
+
+  /** Writes a safe integer. */
+  integer(value: number): void {
+    if (value < 0 || value > MAX_INT32) return this.ascii(String(value));
+    let digits = 1;
+    for (let limit = 10; limit <= value; limit *= 10) digits += 1;
+    const buffer = this.reserve(digits);
+    const start = this.end;
+    this.end = start + digits;
+    for (let to = this.end - 1, rest = value | 0; to >= start; to -= 1, rest = (rest / 10) | 0)
+      buffer[to] = ZERO + (rest % 10);
+  }
+
+  /** Writes bytes in base64 (RFC 4648), without quotes. */
+  base64(bytes: Buffer): void {
+    this.ascii(bytes.toString('base64'));
+  }
+
+  /** Discards all that was written after the first `length` bytes. */
+  truncate(length: number): void {
+    this.end = Math.min(this.end, length);
+  }
+
+  /** Returns what was written, and starts anew. The caller owns the result. */
+  take(): Buffer {
+    const { buffer, end } = this;
+    const written = Buffer.allocUnsafe(end);
+    buffer.copy(written, 0, 0, end);
+    if (buffer.length > spare.length && buffer.length <= MAX_SPARE_BYTES) spare = buffer;
+    this.buffer = NOTHING;
+    this.end = 0;
+    return written;
+  }
+
+  /** The buffer, with room for `bytes` more. */
+  private reserve(bytes: number): Buffer {
+    const needed = this.end + bytes;
+    return needed <= this.buffer.length ? this.buffer : this.grow(needed);
+  }
+
+  private grow(needed: number): Buffer {
+    let larger = spare;
+    if (larger.length >= needed) spare = NOTHING;
+    else larger = Buffer.allocUnsafeSlow(Math.max(needed, 2 * this.buffer.length, FIRST_CAPACITY));
+    if (this.end > 0) this.buffer.copy(larger, 0, 0, this.end);
+    this.buffer = larger;
+    return larger;
+  }
+}
