@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
-import { toRecord } from '#common/events/codec/kafka-binding.js';
+import { toRecord } from '#common/events/codec/to-record.js';
 import type { LogRecord, LogSlice, PartitionReader } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange, LogUnreadable } from '#kafka/client/log.errors.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';

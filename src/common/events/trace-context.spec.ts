@@ -1,5 +1,6 @@
 import { parseHttpEvents } from './codec/http-binding.js';
-import { fromRecord, toRecord } from './codec/kafka-binding.js';
+import { fromRecord } from './codec/kafka-binding.js';
+import { toRecord } from './codec/to-record.js';
 import { traceHeadersOf } from './trace-context.js';
 
 const traceparent = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';

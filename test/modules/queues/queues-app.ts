@@ -1,6 +1,6 @@
 import { newUid } from '#common/entities/ids.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import { toRecord } from '#common/events/codec/kafka-binding.js';
+import { toRecord } from '#common/events/codec/to-record.js';
 import type { QueueSettings } from '#kafka/contracts/queue-settings.js';
 import type {
   QueueMessage,

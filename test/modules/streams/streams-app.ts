@@ -1,4 +1,4 @@
-import { toRecord } from '#common/events/codec/kafka-binding.js';
+import { toRecord } from '#common/events/codec/to-record.js';
 import { EventData } from '#common/events/event-data.js';
 import type { StoredAt } from '#kafka/client/event-log.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { toRecord } from '#common/events/codec/kafka-binding.js';
+import { toRecord } from '#common/events/codec/to-record.js';
 import { EventData } from '#common/events/event-data.js';
 import { Quotas } from '#common/quota/quotas.js';
 import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';

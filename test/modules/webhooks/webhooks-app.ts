@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { logConfig } from '#common/config/log.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { newUid } from '#common/entities/ids.js';
-import { toRecord } from '#common/events/codec/kafka-binding.js';
+import { toRecord } from '#common/events/codec/to-record.js';
 import { EventData } from '#common/events/event-data.js';
 import { configureHttp } from '#common/http/configure-http.js';
 import { httpAdapter } from '#common/http/http-adapter.js';

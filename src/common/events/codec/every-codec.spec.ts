@@ -6,7 +6,8 @@ import { EventError } from '../event.errors.js';
 import { parseHttpEvents, toHttpBinary, type HttpEventRequest } from './http-binding.js';
 import { parseJsonEvent, parseJsonEventBytes } from './json-format.js';
 import { toJsonEvent, toJsonText } from './json-text.js';
-import { fromRecord, toRecord } from './kafka-binding.js';
+import { fromRecord } from './kafka-binding.js';
+import { toRecord } from './to-record.js';
 
 const mine = { specversion: '1.0', id: '1', source: '/a', type: 'x', tenant: 'acme' };
 const theirs = { specversion: '1.0', id: '2', source: '/b', type: 'y', tenant: 'globex', data: {} };

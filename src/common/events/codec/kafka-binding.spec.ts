@@ -6,7 +6,7 @@ import type { DataKind } from '../event-data.js';
 import { toHttpBinary } from './http-binding.js';
 import { parseJsonEventBytes } from './json-format.js';
 import { toJsonText } from './json-text.js';
-import { toRecord } from './kafka-binding.js';
+import { toRecord } from './to-record.js';
 
 describe('Kafka binding', () => {
   it('reads back every event, its payload byte by byte', () => {

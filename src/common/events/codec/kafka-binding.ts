@@ -1,6 +1,6 @@
-/** CloudEvents Kafka protocol binding 1.0.2: writes binary mode, reads binary and structured. */
+/** CloudEvents Kafka protocol binding 1.0.2: reads binary and structured mode. */
 import { isUtf8 } from 'node:buffer';
-import { knownAttributes, type CloudEvent } from '../cloud-event.js';
+import type { CloudEvent } from '../cloud-event.js';
 import { isEventFormat } from '../content-type.js';
 import { EventBuilder } from '../event-builder.js';
 import { EventData } from '../event-data.js';
@@ -12,16 +12,6 @@ import { readStructured, resemblesEvent, withoutFrame } from './kafka-value.js';
 export interface KafkaHeader {
   readonly name: string;
   readonly value: Buffer;
-}
-
-/** An event to write; assignable to the log's OutgoingRecord. */
-export interface EventRecord {
-  readonly key: Buffer | null;
-  /** Null if the event has no data. */
-  readonly value: Buffer | null;
-  readonly headers: readonly KafkaHeader[];
-  /** The hash of these bytes selects the partition: the key, or else source and id. */
-  readonly partitionBy: Buffer;
 }
 
 /** A record that was read; the log's LogRecord is assignable to it. */
@@ -43,42 +33,6 @@ export interface ReadRecord {
 }
 
 const prefix = 'ce_';
-const specversion: KafkaHeader = { name: 'ce_specversion', value: Buffer.from('1.0') };
-const json: KafkaHeader = { name: 'content-type', value: Buffer.from('application/json') };
-
-/** Attributes that become `ce_` headers; datacontenttype is the header content-type instead. */
-const headerAttributes = knownAttributes
-  .filter((name) => name !== 'specversion' && name !== 'datacontenttype')
-  .map((name) => ({ name, header: prefix + name }));
-
-const headersOf = (event: CloudEvent): KafkaHeader[] => {
-  const headers = [specversion];
-  for (const { name, header } of headerAttributes) {
-    const value = event[name];
-    if (value !== undefined) headers.push({ name: header, value: Buffer.from(value) });
-  }
-  for (const name of Object.keys(event.extensions))
-    headers.push({ name: prefix + name, value: Buffer.from(String(event.extensions[name])) });
-  const type = event.datacontenttype;
-  if (type === 'application/json') headers.push(json);
-  else if (type !== undefined) headers.push({ name: 'content-type', value: Buffer.from(type) });
-  return headers;
-};
-
-/**
- * Writes an event in binary mode: attributes as `ce_` headers, the payload's bytes as the value,
- * `partitionkey` as the key. Without a key, source and id select the partition, so a repeated event
- * goes to the same one.
- */
-export const toRecord = (event: CloudEvent): EventRecord => {
-  const key = event.partitionkey === undefined ? null : Buffer.from(event.partitionkey);
-  return {
-    key,
-    value: event.data?.bytes ?? null,
-    headers: headersOf(event),
-    partitionBy: key ?? Buffer.from(`${event.source.length}:${event.source}${event.id}`),
-  };
-};
 
 const textOf = (bytes: Buffer): string | undefined =>
   isUtf8(bytes) ? bytes.toString('utf8') : undefined;

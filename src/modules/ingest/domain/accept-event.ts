@@ -1,5 +1,5 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import { toRecord, type EventRecord } from '#common/events/codec/kafka-binding.js';
+import { toRecord, type EventRecord } from '#common/events/codec/to-record.js';
 import { ownDelayOf } from '#common/events/delay.js';
 import { mapBatch } from '#common/events/event.errors.js';
 import { checkSchema, type EventFault, type SchemaRules } from './check-schema.js';

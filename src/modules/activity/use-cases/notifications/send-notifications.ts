@@ -10,7 +10,7 @@ import type { ConfigType } from '@nestjs/config';
 import { PeriodicTask } from '#common/async/periodic-task.js';
 import { notificationsConfig } from '#common/config/notifications.config.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import { toRecord } from '#common/events/codec/kafka-binding.js';
+import { toRecord } from '#common/events/codec/to-record.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import {

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { setImmediate as turn } from 'node:timers/promises';
 
-import { toRecord } from '#common/events/codec/kafka-binding.js';
+import { toRecord } from '#common/events/codec/to-record.js';
 import { Quota } from '#common/quota/quota.js';
 import type { EventLog, LogRecord, PartitionReader } from '#kafka/client/event-log.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
