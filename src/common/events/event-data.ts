@@ -111,6 +111,13 @@ export class EventData {
     return new EventData(bytes, undefined, { kind: 'json', value });
   }
 
+  /** Bytes that the caller has proved to be JSON in UTF-8. */
+  static provedJson(bytes: Buffer): EventData {
+    const data = new EventData(bytes, 'application/json', undefined);
+    data.detected = 'json';
+    return data;
+  }
+
   /** A JSON value that was created in this process and has no bytes yet. */
   static json(value: unknown): EventData {
     return EventData.parsedJson(Buffer.from(JSON.stringify(value)), value);

@@ -1,0 +1,183 @@
+/**
+ * Checks JSON text (RFC 8259) in bytes without building values. It accepts exactly what
+ * `JSON.parse` accepts, at any depth. It reads nothing at or after `end`.
+ */
+import { isUtf8 } from 'node:buffer';
+
+/** The result of a scan that found no valid JSON. */
+const INVALID = -1;
+
+const TAB = 0x09;
+const LINE_FEED = 0x0a;
+const CARRIAGE_RETURN = 0x0d;
+const SPACE = 0x20;
+const QUOTE = 0x22;
+const PLUS = 0x2b;
+const COMMA = 0x2c;
+const MINUS = 0x2d;
+const POINT = 0x2e;
+const ZERO = 0x30;
+const NINE = 0x39;
+const COLON = 0x3a;
+const OPEN_BRACKET = 0x5b;
+const BACKSLASH = 0x5c;
+const CLOSE_BRACKET = 0x5d;
+const LOWER_E = 0x65;
+const LOWER_F = 0x66;
+const LOWER_N = 0x6e;
+const LOWER_T = 0x74;
+const LOWER_U = 0x75;
+const OPEN_BRACE = 0x7b;
+const CLOSE_BRACE = 0x7d;
+const FIRST_NON_ASCII = 0x80;
+const LOWER_CASE_BIT = 0x20;
+
+/** For each byte, 1 if it matches the pattern. */
+const tableOf = (pattern: RegExp): Uint8Array =>
+  Uint8Array.from({ length: 256 }, (_, byte) => (pattern.test(String.fromCharCode(byte)) ? 1 : 0));
+
+const plainInString = tableOf(/[ !#-[\]-\x7f]/);
+const shortEscapes = tableOf(/["\\/bfnrt]/);
+const hexDigits = tableOf(/[\da-fA-F]/);
+
+/** What the scans saw since `checkJson` began. A second pass for these would cost as much again. */
+const seen = { lineBreak: false, nonAscii: false };
+
+/** The closing byte of each open container. Deeper text gets a larger copy for one scan. */
+const shallowStack = new Uint8Array(256);
+
+const byteAt = (bytes: Uint8Array, at: number, end: number): number =>
+  at < end ? bytes[at]! : INVALID;
+
+function spaceEnd(bytes: Uint8Array, from: number, end: number): number {
+  let at = from;
+  for (; at < end; at += 1) {
+    const byte = bytes[at]!;
+    if (byte > SPACE) break;
+    if (byte === LINE_FEED || byte === CARRIAGE_RETURN) seen.lineBreak = true;
+    else if (byte !== SPACE && byte !== TAB) break;
+  }
+  return at;
+}
+
+/** @param at the position after the backslash */
+function escapeEnd(bytes: Uint8Array, at: number, end: number): number {
+  if (at >= end) return INVALID;
+  if (shortEscapes[bytes[at]!] === 1) return at + 1;
+  const after = at + 'u0000'.length;
+  if (bytes[at] !== LOWER_U || after > end) return INVALID;
+  for (let digit = at + 1; digit < after; digit += 1)
+    if (hexDigits[bytes[digit]!] === 0) return INVALID;
+  return after;
+}
+
+/**
+ * The position after the string that starts at `from`; -1 if no valid one starts there. It does not
+ * check UTF-8.
+ */
+export function stringEnd(bytes: Uint8Array, from: number, end: number): number {
+  if (byteAt(bytes, from, end) !== QUOTE) return INVALID;
+  let at = from + 1;
+  while (at < end) {
+    const byte = bytes[at++]!;
+    if (plainInString[byte] === 1) continue;
+    if (byte === QUOTE) return at;
+    if (byte >= FIRST_NON_ASCII) seen.nonAscii = true;
+    else if (byte !== BACKSLASH || (at = escapeEnd(bytes, at, end)) === INVALID) break;
+  }
+  return INVALID;
+}
+
+/** The position after one or more digits. */
+function digitsEnd(bytes: Uint8Array, from: number, end: number): number {
+  let at = from;
+  while (at < end && bytes[at]! >= ZERO && bytes[at]! <= NINE) at += 1;
+  return at === from ? INVALID : at;
+}
+
+function numberEnd(bytes: Uint8Array, from: number, end: number): number {
+  let at = bytes[from] === MINUS ? from + 1 : from;
+  at = byteAt(bytes, at, end) === ZERO ? at + 1 : digitsEnd(bytes, at, end);
+  if (at !== INVALID && byteAt(bytes, at, end) === POINT) at = digitsEnd(bytes, at + 1, end);
+  if (at === INVALID || (byteAt(bytes, at, end) | LOWER_CASE_BIT) !== LOWER_E) return at;
+  const sign = byteAt(bytes, at + 1, end);
+  return digitsEnd(bytes, sign === PLUS || sign === MINUS ? at + 2 : at + 1, end);
+}
+
+function wordEnd(bytes: Uint8Array, from: number, end: number, word: string): number {
+  if (from + word.length > end) return INVALID;
+  for (let index = 1; index < word.length; index += 1)
+    if (bytes[from + index] !== word.charCodeAt(index)) return INVALID;
+  return from + word.length;
+}
+
+/** The position after a number, `true`, `false` or `null`. */
+function literalEnd(bytes: Uint8Array, from: number, end: number): number {
+  const first = bytes[from];
+  if (first === LOWER_T) return wordEnd(bytes, from, end, 'true');
+  if (first === LOWER_F) return wordEnd(bytes, from, end, 'false');
+  if (first === LOWER_N) return wordEnd(bytes, from, end, 'null');
+  return numberEnd(bytes, from, end);
+}
+
+/** The start of the value of the member whose name starts at `from`. */
+function memberValueStart(bytes: Uint8Array, from: number, end: number): number {
+  const nameEnd = stringEnd(bytes, from, end);
+  if (nameEnd === INVALID) return INVALID;
+  const colon = spaceEnd(bytes, nameEnd, end);
+  return byteAt(bytes, colon, end) === COLON ? spaceEnd(bytes, colon + 1, end) : INVALID;
+}
+
+function doubled(stack: Uint8Array): Uint8Array {
+  const larger = new Uint8Array(2 * stack.length);
+  larger.set(stack);
+  return larger;
+}
+
+/**
+ * The position after the value that starts at `from`; -1 if no valid one starts there. It does not
+ * check UTF-8.
+ */
+export function valueEnd(bytes: Uint8Array, from: number, end: number): number {
+  let stack: Uint8Array = shallowStack;
+  let depth = 0;
+  for (let at = from; ;) {
+    // An element starts at `at`. In an object, it has a name.
+    if (depth > 0 && stack[depth - 1] === CLOSE_BRACE) at = memberValueStart(bytes, at, end);
+    if (at === INVALID || at >= end) return INVALID;
+    const first = bytes[at];
+    if (first === OPEN_BRACE || first === OPEN_BRACKET) {
+      const closing = first === OPEN_BRACE ? CLOSE_BRACE : CLOSE_BRACKET;
+      at = spaceEnd(bytes, at + 1, end);
+      if (byteAt(bytes, at, end) !== closing) {
+        if (depth === stack.length) stack = doubled(stack);
+        stack[depth++] = closing;
+        continue;
+      }
+      at += 1;
+    } else at = first === QUOTE ? stringEnd(bytes, at, end) : literalEnd(bytes, at, end);
+    if (at === INVALID) return INVALID;
+    // A value has ended. Containers close until a comma announces the next element.
+    for (; ; depth -= 1) {
+      if (depth === 0) return at;
+      at = spaceEnd(bytes, at, end);
+      const next = byteAt(bytes, at++, end);
+      if (next === COMMA) break;
+      if (next !== stack[depth - 1]) return INVALID;
+    }
+    at = spaceEnd(bytes, at, end);
+  }
+}
+
+/** Whether bytes are JSON, and if so, whether a line break stands between its tokens. */
+export type JsonVerdict = 'invalid' | 'one-line' | 'many-lines';
+
+/** Checks that a range is one JSON value in UTF-8, with white space around it or without. */
+export function checkJson(bytes: Uint8Array, start = 0, end = bytes.length): JsonVerdict {
+  seen.lineBreak = false;
+  seen.nonAscii = false;
+  const after = valueEnd(bytes, spaceEnd(bytes, start, end), end);
+  if (after === INVALID || spaceEnd(bytes, after, end) !== end) return 'invalid';
+  if (seen.nonAscii && !isUtf8(bytes.subarray(start, end))) return 'invalid';
+  return seen.lineBreak ? 'many-lines' : 'one-line';
+}
