@@ -4,6 +4,7 @@
  */
 const benchmarks = {
   publish: './publish/run.mjs',
+  bulk: './bulk/run.mjs',
   webhooks: './webhooks/run.mjs',
   queues: './queues/run.mjs',
   batches: './batches/run.mjs',

@@ -1,9 +1,9 @@
 /** Millrace writes a backlog to files: alone, and beside live webhooks. */
 import { randomUUID } from 'node:crypto';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { residentMegabytes } from '../cost/meters.mjs';
+import { watchMemory } from '../support/meters.mjs';
 import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
 import { monotonicMs } from '../support/monotonic.mjs';
 import { countLost, countStored, lagsOfSent, p99 } from '../webhooks/figures.mjs';
@@ -50,30 +50,35 @@ function untilCollected({ origin, authorization }) {
   });
 }
 
-/** Restarts Millrace, so that earlier work does not count as memory at rest, and writes all. */
-export async function writeAll(backlog, format) {
+/** Writes the whole backlog with a new subscription. @returns the counts of its events and files */
+export async function writeFiles(backlog, format) {
   const { platform, count } = backlog;
-  await platform.stop();
-  await platform.start();
-  await pause(WARM_UP_MS);
-  // Resets the peak of the resident memory.
-  await writeFile(`/proc/${platform.pid}/clear_refs`, '5');
-  const atRest = await residentMegabytes(platform);
-  const [cpuBefore, began] = [await cpuSecondsOf(platform.pid), monotonicMs()];
   const subscription = await subscribe(backlog, format);
   await untilCollected(platform);
   await subscription.flush();
   await until(async () => (await subscription.written()).events >= count);
-  const figures = {
+  const written = await subscription.written();
+  if (written.events !== count)
+    throw new Error(`${written.events} of ${count} events were written.`);
+  await subscription.remove();
+  return written;
+}
+
+/** Restarts Millrace, so that earlier work does not count as memory at rest, and writes all. */
+export async function writeAll(backlog, format) {
+  const { platform } = backlog;
+  await platform.stop();
+  await platform.start();
+  await pause(WARM_UP_MS);
+  const growth = await watchMemory(platform);
+  const [cpuBefore, began] = [await cpuSecondsOf(platform.pid), monotonicMs()];
+  const written = await writeFiles(backlog, format);
+  return {
     seconds: (monotonicMs() - began) / 1000,
     cpuSeconds: (await cpuSecondsOf(platform.pid)) - cpuBefore,
-    megabytes: (await residentMegabytes(platform, 'VmHWM')) - atRest,
-    ...(await subscription.written()),
+    megabytes: await growth(),
+    ...written,
   };
-  if (figures.events !== count)
-    throw new Error(`${figures.events} of ${count} events were written.`);
-  await subscription.remove();
-  return figures;
 }
 
 /** The early flush makes each partition write its file when it is read. */

@@ -1,7 +1,7 @@
 /** The loads whose cost is measured. Each returns figures by name. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { latencies, p50, p99 } from '../webhooks/figures.mjs';
-import { cpuDuring, residentMegabytes } from './meters.mjs';
+import { cpuDuring, residentMegabytes } from '../support/meters.mjs';
 
 const WARM_UP_SECONDS = 3;
 const CREATING_AT_ONCE = 16;
@@ -64,7 +64,7 @@ export async function addIdleTopics({ platform }, count) {
  * `perSecond` events/s to 20 webhooks, of which one hangs and two fail, and to three streams.
  * @returns the resident memory afterwards
  */
-export function mixed(bench, { minutes, perSecond }) {
+export function mixed(bench, { minutes, perSecond }, platform = bench.platform) {
   const capacity = Math.ceil(minutes * 60 * perSecond);
   const behaviour = [{ hangMs: 3_600_000 }, { failShare: 1 }, { failShare: 1 }];
   return bench.withTopic(async (topic) => {
@@ -78,7 +78,7 @@ export function mixed(bench, { minutes, perSecond }) {
     streams.abort();
     await Promise.all(reading);
     return { 'resident memory, MB': memory };
-  });
+  }, platform);
 }
 
 /** Reads a stream as NDJSON until the signal aborts, then deletes it. */

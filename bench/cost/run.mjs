@@ -12,7 +12,7 @@ import { median } from '../support/statistics.mjs';
 import { Bench } from '../webhooks/bench.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { formatTable } from '../webhooks/table.mjs';
-import { checkOut } from './former-build.mjs';
+import { checkOut } from '../support/former-build.mjs';
 import { addIdleTopics, atRest, mixed, paced } from './loads.mjs';
 
 const DEFAULT_LOADS =

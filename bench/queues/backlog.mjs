@@ -1,6 +1,6 @@
 /** A queue's backlog: what it costs while it waits, and while workers drain it. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { residentMegabytes } from '../cost/meters.mjs';
+import { residentMegabytes } from '../support/meters.mjs';
 import { Bench } from '../webhooks/bench.mjs';
 import { countLost, countStored, lagsOfSent, p99 } from '../webhooks/figures.mjs';
 import { against, atLeast, atMost, metric } from '../webhooks/metric.mjs';

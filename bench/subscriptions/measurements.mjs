@@ -1,5 +1,5 @@
 /** What is measured of an installation. Each function returns figures by name. */
-import { cpuDuring, residentMegabytes } from '../cost/meters.mjs';
+import { cpuDuring, residentMegabytes } from '../support/meters.mjs';
 import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
 import { monotonicMs } from '../support/monotonic.mjs';
 import { arrivalRate } from '../webhooks/bench.mjs';

@@ -90,6 +90,21 @@ export class Bench {
     return this.#receiver.call('progress', { names });
   }
 
+  /** Waits until each endpoint has taken `expected` events, or nothing has come for 60 s. */
+  async delivered(expected, names) {
+    let before = -1;
+    let movedAt = performance.now();
+    for (;;) {
+      const taken = await this.progress(names);
+      if (taken.every((count) => count >= expected)) return;
+      const sum = taken.reduce((total, count) => total + count, 0);
+      if (sum !== before) movedAt = performance.now();
+      if (performance.now() - movedAt > PATIENCE_MS) return;
+      before = sum;
+      await pause(POLL_MS);
+    }
+  }
+
   publish(order) {
     return this.#publisher.call('run', order);
   }
@@ -148,19 +163,8 @@ class BenchTopic {
     return this.bench.publish({ ...target, ...order });
   }
 
-  /** Waits until each endpoint has taken `expected` events, or nothing has come for 60 s. */
-  async delivered(expected, names = this.endpoints) {
-    let before = -1;
-    let movedAt = performance.now();
-    for (;;) {
-      const taken = await this.bench.progress(names);
-      if (taken.every((count) => count >= expected)) return;
-      const sum = taken.reduce((total, count) => total + count, 0);
-      if (sum !== before) movedAt = performance.now();
-      if (performance.now() - movedAt > PATIENCE_MS) return;
-      before = sum;
-      await pause(POLL_MS);
-    }
+  delivered(expected, names = this.endpoints) {
+    return this.bench.delivered(expected, names);
   }
 
   reports(names = this.endpoints) {

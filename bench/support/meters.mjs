@@ -1,8 +1,8 @@
 /** What the processes of a Millrace have used: processor time and memory. Linux only. */
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
+import { cpuSecondsOf } from './cpu-seconds.mjs';
 
 const brokerPid = async ({ dataDir }) =>
   Number.parseInt(await readFile(join(dataDir, 'broker.pid'), 'utf8'), 10);
@@ -21,4 +21,11 @@ export async function cpuDuring(platform, seconds) {
 export async function residentMegabytes({ pid }, field = 'VmRSS') {
   const status = await readFile(`/proc/${pid}/status`, 'utf8');
   return Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]) / 1024;
+}
+
+/** Resets the peak of the resident memory. @returns a function: the peak's megabytes above now */
+export async function watchMemory(platform) {
+  await writeFile(`/proc/${platform.pid}/clear_refs`, '5');
+  const atRest = await residentMegabytes(platform);
+  return async () => (await residentMegabytes(platform, 'VmHWM')) - atRest;
 }

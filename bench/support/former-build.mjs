@@ -1,8 +1,9 @@
 /** Another commit of this repository, ready to run beside the present code. */
 import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 
 const root = join(import.meta.dirname, '../..');
 const git = (...args) => execFileSync('git', args, { cwd: root, encoding: 'utf8' });
@@ -10,9 +11,11 @@ const git = (...args) => execFileSync('git', args, { cwd: root, encoding: 'utf8'
 /**
  * Checks the commit out into a temporary folder. It shares the installed packages if it has the same
  * lock file, and installs its own otherwise. Linux only.
+ * @param commit or the folder of a checkout that is installed already; it stays
  * @returns its folder, and a function that removes it
  */
 export async function checkOut(commit) {
+  if (existsSync(join(commit, 'node_modules'))) return { folder: resolve(commit), remove() {} };
   const folder = await mkdtemp(join(tmpdir(), 'millrace-former-'));
   git('worktree', 'add', '--force', '--detach', folder, commit);
   const isSame = git('diff', '--name-only', commit, '--', 'package-lock.json') === '';

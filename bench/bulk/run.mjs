@@ -1,0 +1,138 @@
+/**
+ * `npm run bench -- bulk [path …] [--against <commit>] [--rounds 3] [--events 300000] [--minutes 10]`:
+ * processor time and memory of the application where events travel together. Linux only.
+ */
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { mixed } from '../cost/loads.mjs';
+import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
+import { checkOut } from '../support/former-build.mjs';
+import { residentMegabytes, watchMemory } from '../support/meters.mjs';
+import { median } from '../support/statistics.mjs';
+import { Bench } from '../webhooks/bench.mjs';
+import { Platform } from '../webhooks/platform.mjs';
+import { formatTable, showSpread } from '../webhooks/table.mjs';
+import { storedToNdjson } from './floors/stored-to-ndjson.mjs';
+import { paths, publishAll } from './paths.mjs';
+
+const PARTITIONS = 4;
+const WARM_UP_EVENTS = 30_000;
+/** A process that has just started still loads its tables and joins its groups. */
+const SETTLING_MS = 2_000;
+const MEMORY_AIM = 0.4;
+const MIXED = 'mixed';
+
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: {
+    against: { type: 'string' },
+    rounds: { type: 'string', default: '3' },
+    events: { type: 'string', default: '300000' },
+    minutes: { type: 'string', default: '10' },
+  },
+});
+const known = [...Object.keys(paths), MIXED];
+const names = positionals.length > 0 ? positionals : known;
+const unknown = names.find((name) => !known.includes(name));
+if (unknown) throw new Error(`There is no path ${unknown}: ${known.join(', ')}`);
+
+/** By title: `{ aim, present: [], former: [], floor: [] }`, with a value for each round. */
+const rows = new Map();
+
+function note(title, aim, column, value) {
+  if (!rows.has(title)) rows.set(title, { aim });
+  (rows.get(title)[column] ??= []).push(value);
+  process.stdout.write(`${column}, ${title}: ${value.toFixed(1)}\n`);
+}
+
+/** Starts a build and stores its events. It runs only while it is measured. */
+async function prepare(column, root, bench) {
+  const platform = await Platform.create({ root });
+  const topicOf = (name, count) => ({ platform, bench, name, count });
+  const warmUp = topicOf('warm-up', WARM_UP_EVENTS);
+  const backlog = topicOf('backlog', Number(values.events));
+  builds.push({ column, platform, warmUp, backlog });
+  for (const topic of [warmUp, backlog]) {
+    await platform.call('PUT', `/v1/topics/${topic.name}`, { partitions: PARTITIONS });
+    await publishAll(topic);
+  }
+  await platform.stop();
+}
+
+/** Runs `measure` in a new process, so that earlier work does not count as memory at rest. */
+async function afresh(platform, measure) {
+  await platform.start();
+  await pause(SETTLING_MS);
+  await measure();
+  await platform.stop();
+}
+
+async function measurePath({ title, aim, run }, { column, platform, warmUp, backlog }) {
+  const growth = await watchMemory(platform);
+  await run(warmUp);
+  const before = await cpuSecondsOf(platform.pid);
+  const count = (await run(backlog)) ?? backlog.count;
+  const seconds = (await cpuSecondsOf(platform.pid)) - before;
+  note(`${title}, µs`, aim, column, (seconds * 1e6) / count);
+  note(`${title}, MB above rest`, MEMORY_AIM, column, await growth());
+}
+
+async function measureFloor(name, { backlog }) {
+  const { title, aim, floor = storedToNdjson } = paths[name];
+  note(`${title}, µs`, aim, 'floor', await floor(backlog));
+}
+
+async function measureMixed({ column, platform }, bench) {
+  const atRest = await residentMegabytes(platform);
+  const load = { minutes: Number(values.minutes), perSecond: 400 };
+  const [megabytes] = Object.values(await mixed(bench, load, platform));
+  note(
+    `${load.minutes} minutes of mixed load, MB above rest`,
+    MEMORY_AIM,
+    column,
+    megabytes - atRest,
+  );
+}
+
+function tableRow([title, { aim, present, former, floor }]) {
+  const ratios = former && present.map((value, round) => value / former[round]);
+  return {
+    path: title,
+    present: showSpread(present),
+    floor: floor ? showSpread(floor) : '',
+    ...(former && {
+      [values.against]: showSpread(former),
+      ratio: showSpread(ratios),
+      aim: `${aim}: ${median(ratios) <= aim ? 'met' : 'MISSED'}`,
+    }),
+  };
+}
+
+await getReadyToRun();
+const former = values.against === undefined ? undefined : await checkOut(values.against);
+const bench = new Bench(undefined, 1);
+const builds = [];
+try {
+  await prepare('present', join(import.meta.dirname, '../..'), bench);
+  if (former) await prepare('former', former.folder, bench);
+  const [present] = builds;
+  for (let round = 1; round <= Number(values.rounds); round += 1) {
+    for (const name of names.filter((each) => each !== MIXED)) {
+      for (const build of builds)
+        await afresh(build.platform, () => measurePath(paths[name], build));
+      await measureFloor(name, present);
+    }
+    builds.reverse();
+  }
+  if (names.includes(MIXED))
+    for (const build of builds) await afresh(build.platform, () => measureMixed(build, bench));
+  process.stdout.write(
+    `\nNode ${process.versions.node}\n${formatTable([...rows].map(tableRow))}\n`,
+  );
+} finally {
+  bench.stop();
+  for (const { platform } of builds) await platform.remove();
+  await former?.remove();
+}
