@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 0149386425a9c189a1ee4f91abaa4d46a0ad98f7eceb59f1d14ebc963f208fa6
+ * Source: 38b220cb6e6a22acbfdf4ca62927675cc7251f09920dd092c8125dd1b0a416a2
  */
 export interface paths {
     "/livez": {
@@ -1150,7 +1150,7 @@ export interface paths {
         put?: never;
         /**
          * Receive messages
-         * @description Leases up to `max` messages, and waits up to `waitSeconds` for the first. A message returns to the queue if its lease ends without a result.
+         * @description Leases up to `max` messages, and waits up to `waitSeconds` for the first. A message returns to the queue if its lease ends without a result. `ack` finishes earlier messages in the same request.
          */
         post: operations["QueuesController_receive"];
         delete?: never;
@@ -2070,6 +2070,8 @@ export interface components {
             waitSeconds?: number;
             /** @description How long the worker has the messages. Default: the queue's setting. */
             leaseSeconds?: number;
+            /** @description Receipts to acknowledge first. With any, the request does not wait for messages. After an error, send them again. */
+            ack?: string[];
         };
         ReceiptsBody: {
             receipts: string[];
@@ -8380,6 +8382,15 @@ export interface operations {
                         reason?: "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit";
                         /** @description The reason in words, and how to end it. */
                         message?: string;
+                        /** @description The result for each receipt in `ack`, in the same order. Each is final. */
+                        results?: {
+                            index: number;
+                            /** @enum {boolean} */
+                            ok?: true;
+                            problem?: {
+                                [key: string]: unknown;
+                            };
+                        }[];
                     };
                 };
             };

@@ -64,7 +64,7 @@ export const countMessages = defineQuery({
   partitions: 3,
 });
 
-/** What a worker asks for. Over REST, null also selects the default. */
+/** What a worker asks for. */
 export const receiveFields = {
   max: optionalInteger(queueLimits.messages, 'The most messages to lease.', receiveDefaults.max),
   waitSeconds: optionalInteger(
@@ -76,8 +76,21 @@ export const receiveFields = {
     queueLimits.leaseSeconds,
     "How long the worker has the messages. Default: the queue's setting.",
   ),
+  ack: s.optional(
+    s.array(s.string(), {
+      maxItems: queueLimits.messages.maximum,
+      description:
+        'Receipts to acknowledge first. With any, the request does not wait for messages. After an error, send them again.',
+    }),
+  ),
 };
-export type ReceiveRequest = { readonly [Name in keyof typeof receiveFields]?: number | null };
+export type ReceiveRequest = s.ObjectOf<typeof receiveFields>;
+
+const resultSchema = s.object({
+  index: s.integer(),
+  ok: s.optional(s.confirmed()),
+  problem: s.optional(s.anyObject()),
+});
 
 const messageSchema = s.object({
   receipt: s.string('Names this delivery in `ack`, `nack` and the others.'),
@@ -100,6 +113,11 @@ export const receivedSchema = s.object({
     s.choice([...stallReasons, 'rate-limit'], 'Why there are none although messages wait.'),
   ),
   message: s.optional(s.string('The reason in words, and how to end it.')),
+  results: s.optional(
+    s.array(resultSchema, {
+      description: 'The result for each receipt in `ack`, in the same order. Each is final.',
+    }),
+  ),
 });
 export type Received = s.Infer<typeof receivedSchema>;
 export type QueueMessage = s.Infer<typeof messageSchema>;
@@ -178,15 +196,7 @@ export interface SettleReply {
 }
 
 /** The schema of `SettleReply`. */
-export const settleReplySchema = s.object({
-  results: s.array(
-    s.object({
-      index: s.integer(),
-      ok: s.optional(s.confirmed()),
-      problem: s.optional(s.anyObject()),
-    }),
-  ),
-});
+export const settleReplySchema = s.object({ results: s.array(resultSchema) });
 
 const verbs = ['ack', 'nack', 'release', 'extend', 'reject'] as const;
 

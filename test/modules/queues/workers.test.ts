@@ -6,6 +6,7 @@ import {
   receiveMessages,
   settleMessages,
   type QueueMessage,
+  type Received,
 } from '#kafka/contracts/queues.contracts.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { holderOf } from '#shared/auth/holder.js';
@@ -95,6 +96,29 @@ describe.each([
     expect(all.every((each) => each.event['data'] === data && each.deliveryCount === 1)).toBe(true);
     expect(await app().settle(queue, 'reject', all.slice(0, 1))).toEqual(['ok']);
     await app().counts(queue, { deadLetters: 1, leased: 6 });
+  });
+
+  it('acknowledges in a receive, which then gives the next of the key and does not wait', async () => {
+    const queue = await create({ ordering: 'key' });
+    await owner.publish(queue, 'ab');
+    const round = async (...ack: string[]) =>
+      (await app().ask<Received>(queue, 'receive', { ack, waitSeconds: 20 })).body;
+    const [first] = await app().receive(queue, 1);
+    await app().counts(queue, { blocked: 1 });
+    const second = await round('none', first!.receipt);
+    expect(second).toMatchObject({
+      messages: [{ event: { id: 'b' } }],
+      results: [
+        { index: 0, problem: { code: 'QUEUES.RECEIPT_INVALID' } },
+        { index: 1, ok: true },
+      ],
+    });
+    // A poll that waited would get this message.
+    await owner.publish(queue, 'c', { extensions: { delayseconds: 15 } });
+    expect(await round(second.messages[0]!.receipt)).toEqual({
+      messages: [],
+      results: [{ index: 0, ok: true }],
+    });
   });
 
   it('gets no message after it has gone', async () => {
@@ -388,6 +412,10 @@ describe('a queue', () => {
         results: [{ ok: true }, { problem: { code: 'QUEUES.RECEIPT_INVALID' } }],
       });
       await owner.counts(queue, { backlog: 0 });
+      expect((await program.command(receiveMessages, { id, ack: receipts })).value).toMatchObject({
+        messages: [],
+        results: [{ ok: true }, { problem: { code: 'QUEUES.RECEIPT_INVALID' } }],
+      });
     } finally {
       await program.stop();
     }

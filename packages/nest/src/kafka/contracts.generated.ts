@@ -257,6 +257,8 @@ export interface components {
                     readonly waitSeconds?: number;
                     /** @description How long the worker has the messages. Default: the queue's setting. */
                     readonly leaseSeconds?: number;
+                    /** @description Receipts to acknowledge first. With any, the request does not wait for messages. After an error, send them again. */
+                    readonly ack?: readonly string[];
                 };
                 readonly reply: {
                     readonly messages: readonly {
@@ -295,6 +297,15 @@ export interface components {
                     readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit";
                     /** @description The reason in words, and how to end it. */
                     readonly message?: string;
+                    /** @description The result for each receipt in `ack`, in the same order. Each is final. */
+                    readonly results?: readonly {
+                        readonly index: number;
+                        /** @enum {boolean} */
+                        readonly ok?: true;
+                        readonly problem?: {
+                            readonly [key: string]: unknown;
+                        };
+                    }[];
                 };
             };
             /** @description Ends or extends leases. Replies when that is saved. */

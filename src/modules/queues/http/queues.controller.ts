@@ -58,7 +58,7 @@ export class QueuesController {
   @Explain({
     summary: 'Receive messages',
     description:
-      'Leases up to `max` messages, and waits up to `waitSeconds` for the first. A message returns to the queue if its lease ends without a result.',
+      'Leases up to `max` messages, and waits up to `waitSeconds` for the first. A message returns to the queue if its lease ends without a result. `ack` finishes earlier messages in the same request.',
     request: receiveExample.request,
     response: receiveExample.reply,
   })

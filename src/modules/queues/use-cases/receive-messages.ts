@@ -12,6 +12,7 @@ import { millisecondsOf } from '../domain/queue-policy.js';
 import { QueueAccess } from '../owners/queue-access.js';
 import type { LeasedMessage } from '../owners/queue-owner.js';
 import { QueueOwners } from '../owners/queue-owners.js';
+import { SettleMessages, settleReply } from './settle-messages.js';
 
 /** A waiting poll checks its key, its queue and the queue's owner this often. */
 const CHECK_EVERY_MS = 1_000;
@@ -41,6 +42,7 @@ export class ReceiveMessages {
     private readonly access: QueueAccess,
     private readonly owners: QueueOwners,
     private readonly quotas: Quotas,
+    private readonly settling: SettleMessages,
   ) {}
 
   /** @throws SubscriptionNotFound, SubscriptionBroken, KeyInvalid, OwnerUnavailable, ResultsNotSaved, ShareUsedUp */
@@ -51,9 +53,13 @@ export class ReceiveMessages {
     worker: Worker,
   ): Promise<Received> {
     const queue = await this.access.require(principal, id);
+    const results = await this.acknowledge(principal, id, request.ack ?? []);
     const leave = this.quotas.of('readers').take(holderOf(principal));
     if (leave === undefined) throw new ShareUsedUp('readers');
-    let messages = await this.poll(principal, queue, request, worker).finally(leave);
+    // The worker waits for its results, so a request with acks takes only what is ready.
+    const asked = results === '' ? request : { ...request, waitSeconds: 0 };
+    const room = { gone: worker.gone, maxBytes: worker.maxBytes - results.length };
+    let messages = await this.poll(principal, queue, asked, room).finally(leave);
     if (worker.gone.aborted) {
       await this.release(queue, messages);
       messages = [];
@@ -62,7 +68,24 @@ export class ReceiveMessages {
     const { status } = texts.length > 0 ? queue : this.access.requireStill(principal, queue);
     const isAsked = texts.length === 0 && !worker.gone.aborted && !this.owners.isEnding;
     const hold = isAsked && status === 'active' ? await this.holdOf(principal, queue) : null;
-    return { text: listText(texts, status, hold), undo: () => this.release(queue, messages) };
+    const text = `${listText(texts, status, hold).slice(0, -1)}${results}}`;
+    return { text, undo: () => this.release(queue, messages) };
+  }
+
+  /**
+   * Saves the acks before anything is leased: their keys are then free, and a failure strands no message.
+   * @returns the member `results` after a comma; empty without receipts
+   */
+  private async acknowledge(
+    principal: Principal,
+    id: string,
+    receipts: readonly string[],
+  ): Promise<string> {
+    if (receipts.length === 0) return '';
+    const errors = await this.settling.execute(principal, id, { verb: 'ack', receipts });
+    const passing = errors.find((error) => error?.kind === 'unavailable');
+    if (passing !== undefined) throw passing;
+    return `,"results":${JSON.stringify(settleReply(errors).results)}`;
   }
 
   private async poll(
