@@ -2,21 +2,29 @@
 
 import type { StallReason } from './stall.js';
 
-/** Names one lease. A worker's receipt contains it. */
+/** Names the lease of a run: events of one partition that a worker got together. */
 export interface LeaseName {
   /** Kafka's id of the topic at the time of the lease. */
   readonly incarnation: string;
-  /** The id that the offset belongs to. It differs for a dead letter from before a seek or a loss. */
+  /** The id that the offsets belong to. It differs for a dead letter from before a seek or a loss. */
   readonly topicId: string;
   readonly partition: number;
-  readonly offset: number;
   /** Number of the newest seek before the lease. */
   readonly seek: number;
   readonly ownerEpoch: number;
   /** Rises with each lease of one owner epoch and seek. */
   readonly number: number;
-  /** The end of the message id. In a truncated log, the offset may name another event. */
-  readonly mark: string;
+}
+
+/** Some or all events of a run. The owner trusts that each of them was leased under this name. */
+export interface LeasedOffsets {
+  readonly lease: LeaseName;
+  readonly offsets: readonly number[];
+  /**
+   * The end of each message id. In a truncated log, an offset may name another event. Only acks
+   * need them.
+   */
+  readonly marks: readonly string[];
 }
 
 /** The unfinished messages of a queue that its owner has read. */

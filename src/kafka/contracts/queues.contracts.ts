@@ -2,7 +2,7 @@ import * as s from '#common/json/schema.js';
 import { defineCommand, defineQuery, defineRequest } from './contract.js';
 import { deliveryRequests, kindRequests, type AboutSubscription } from './delivery-requests.js';
 import { envelopeFields } from './event-shapes.js';
-import type { Demand, LeaseName, Settlement } from './lease-shapes.js';
+import type { Demand, LeasedOffsets, Settlement } from './lease-shapes.js';
 import { queueLimits, receiveDefaults } from './queue-settings.js';
 import { aboutSubscription, subscriptionErrors, urlText } from './request-schemas.js';
 import * as sample from './samples.js';
@@ -229,7 +229,7 @@ export type OwnerCall =
   | { readonly name: 'receive'; readonly demand: Demand }
   | {
       readonly name: 'settle';
-      readonly leases: readonly LeaseName[];
+      readonly leases: readonly LeasedOffsets[];
       readonly settlement: Settlement;
     }
   | { readonly name: 'peek'; readonly limit: number };

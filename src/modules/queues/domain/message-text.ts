@@ -5,8 +5,8 @@ import type {
   SubscriptionState,
   SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import type { LeasedEvent } from '#shared/delivery/engine/lane-leases.js';
-import type { DeliverableEvent } from '#shared/delivery/engine/ports.js';
+import type { LeasedRun } from '#shared/delivery/engine/lane-leases.js';
+import type { DeliverableEvent, LoggedEvent } from '#shared/delivery/engine/ports.js';
 
 /** Bytes of the messages in one response, which leaves space for the rest of 4 MiB. */
 export const MAX_RESPONSE_BYTES = 4 * 1024 * 1024 - 2_048;
@@ -14,12 +14,18 @@ export const MAX_RESPONSE_BYTES = 4 * 1024 * 1024 - 2_048;
 /** A leased message as JSON text. The payload keeps its exact bytes. */
 export function messageText(
   queue: SubscriptionState,
-  { name, event, endsAt, leaseMs, deliveryCount, alone }: LeasedEvent,
+  { name, endsAt, leaseMs, deliveryCount, alone }: LeasedRun,
+  event: LoggedEvent,
   receipt: string,
 ): string {
   const until = new Date(endsAt).toISOString();
   const lease = `"receipt":"${receipt}","deliveryCount":${deliveryCount},"leaseExpiresAt":"${until}","leaseSeconds":${leaseMs / 1_000},`;
-  return eventText(queue, event, name, alone ? `${lease}"alone":true,` : lease);
+  return eventText(
+    queue,
+    event,
+    { partition: name.partition, offset: event.offset },
+    alone ? `${lease}"alone":true,` : lease,
+  );
 }
 
 /** A message as JSON text. @param members further members, with a comma at the end */

@@ -1,6 +1,6 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 
-import type { LeaseName } from '#kafka/contracts/lease-shapes.js';
+import type { LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
 
 /** 132 bits in base64url. */
 const SIGNATURE_LENGTH = 22;
@@ -8,7 +8,7 @@ const FORMAT = /^[!-~]{30,512}$/;
 
 /** The contents of a receipt. */
 export interface Receipt {
-  readonly lease: LeaseName;
+  readonly lease: LeasedOffsets;
   /** Kafka timestamp of the event, Unix milliseconds; undefined: unknown, or its age does not matter. */
   readonly timestamp: number | undefined;
 }
@@ -26,9 +26,10 @@ export class Receipts {
   }
 
   /** @param timestamp of the event's Kafka record; -1, as in Kafka: none */
-  write(queueUid: string, name: LeaseName, timestamp: number): string {
-    const { incarnation, partition, offset, seek, ownerEpoch, number, mark } = name;
-    const topicId = name.topicId === incarnation ? '' : name.topicId;
+  write(queueUid: string, name: LeasedOffsets, timestamp: number): string {
+    const { incarnation, partition, seek, ownerEpoch, number } = name.lease;
+    const [[offset], [mark]] = [name.offsets, name.marks];
+    const topicId = name.lease.topicId === incarnation ? '' : name.lease.topicId;
     const text = `${incarnation}~${topicId}~${mark}~${partition}~${offset}~${seek}~${ownerEpoch}~${number}~${timestamp}~`;
     return text + this.sign(queueUid, text);
   }
@@ -46,13 +47,14 @@ export class Receipts {
       incarnation,
       topicId: topicId || incarnation,
       partition,
-      offset,
       seek,
       ownerEpoch,
       number,
-      mark,
     };
-    return { lease, timestamp: timestamp < 0 ? undefined : timestamp };
+    return {
+      lease: { lease, offsets: [offset], marks: [mark] },
+      timestamp: timestamp < 0 ? undefined : timestamp,
+    };
   }
 
   /**

@@ -4,10 +4,11 @@ import type {
   QueueCounts,
   Demand,
   Hold,
-  LeaseName,
+  LeasedOffsets,
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
+import { markOf } from '#shared/delivery/engine/lane-leases.js';
 import type { PullSubscriber } from '#shared/delivery/engine/pull-subscriber.js';
 import { eventText, MAX_RESPONSE_BYTES, messageText } from '../domain/message-text.js';
 import { ResultsNotSaved } from '../domain/queues.errors.js';
@@ -26,7 +27,12 @@ export class LocalOwner implements QueueOwner {
 
   async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedMessage[]> {
     if (!this.subscriber.saves) throw new ResultsNotSaved();
-    const leased = await this.subscriber.receive(demand, signal);
+    const leased = (await this.subscriber.receive(demand, signal)).flatMap((run) =>
+      run.events.map((event) => {
+        const name = { lease: run.name, offsets: [event.offset], marks: [markOf(event)] };
+        return { run, event, name };
+      }),
+    );
     const { state } = this.subscriber;
     const messages: LeasedMessage[] = [];
     let bytes = 0;
@@ -34,9 +40,9 @@ export class LocalOwner implements QueueOwner {
       const receipt = this.receipts.write(
         state.uid,
         each.name,
-        each.isKept ? -1 : each.event.timestamp,
+        each.run.isKept ? -1 : each.event.timestamp,
       );
-      const text = messageText(state, each, receipt);
+      const text = messageText(state, each.run, each.event, receipt);
       bytes += Buffer.byteLength(text);
       if (bytes > demand.maxBytes && messages.length > 0) break;
       messages.push({ lease: each.name, text });
@@ -54,7 +60,7 @@ export class LocalOwner implements QueueOwner {
   }
 
   async settle(
-    leases: readonly LeaseName[],
+    leases: readonly LeasedOffsets[],
     settlement: Settlement,
   ): Promise<readonly SettleResult[]> {
     const results = await this.subscriber.settle(leases, settlement);

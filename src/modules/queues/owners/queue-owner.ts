@@ -2,14 +2,14 @@ import type {
   QueueCounts,
   Demand,
   Hold,
-  LeaseName,
+  LeasedOffsets,
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 
 /** A message for a worker. */
 export interface LeasedMessage {
-  readonly lease: LeaseName;
+  readonly lease: LeasedOffsets;
   /** The message as JSON. */
   readonly text: string;
 }
@@ -22,7 +22,10 @@ export interface QueueOwner {
   /** Leases messages. May return none before the demand's time is over. @throws ResultsNotSaved */
   receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedMessage[]>;
   /** @returns a result for each lease, in the same order */
-  settle(leases: readonly LeaseName[], settlement: Settlement): Promise<readonly SettleResult[]>;
+  settle(
+    leases: readonly LeasedOffsets[],
+    settlement: Settlement,
+  ): Promise<readonly SettleResult[]>;
   /** Messages that wait for a worker, as JSON. */
   peek(limit: number): Promise<readonly string[]>;
   counts(): Promise<QueueCounts>;

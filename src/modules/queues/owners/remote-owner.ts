@@ -5,7 +5,7 @@ import type {
   QueueCounts,
   Demand,
   Hold,
-  LeaseName,
+  LeasedOffsets,
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
@@ -35,7 +35,10 @@ export class RemoteOwner implements QueueOwner {
     return woken === undefined ? [] : this.take(demand);
   }
 
-  settle(leases: readonly LeaseName[], settlement: Settlement): Promise<readonly SettleResult[]> {
+  settle(
+    leases: readonly LeasedOffsets[],
+    settlement: Settlement,
+  ): Promise<readonly SettleResult[]> {
     return this.send({ name: 'settle', leases, settlement });
   }
 

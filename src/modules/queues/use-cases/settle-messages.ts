@@ -5,7 +5,7 @@ import { delayProblem } from '#common/events/delay.js';
 import { problemOf } from '#common/http/problem.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { LeaseName, Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type { LeasedOffsets, Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import type { SettleReply, SettleRequest } from '#kafka/contracts/queues.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
@@ -61,14 +61,14 @@ export class SettleMessages {
     const problem = delayProblem(delaySeconds, retentionSeconds);
     if (problem !== undefined) throw new DelayInvalid(`\`delaySeconds\` ${problem}`);
     const now = this.clock.now().getTime();
-    const leases = request.receipts.map((text): LeaseName | MillraceError => {
+    const leases = request.receipts.map((text): LeasedOffsets | MillraceError => {
       const receipt = this.receipts.read(uid, text);
       if (receipt === undefined) return new ReceiptInvalid();
       const ageMs = now - (receipt.timestamp ?? now);
       const tooLong = pauseProblem(delaySeconds, ageMs, retentionSeconds);
       return tooLong === undefined ? receipt.lease : new DelayInvalid(tooLong);
     });
-    const valid = leases.filter((lease): lease is LeaseName => !(lease instanceof Error));
+    const valid = leases.filter((lease): lease is LeasedOffsets => !(lease instanceof Error));
     const results = await this.settle(uid, valid, settlementOf(request));
     return leases.map((lease) => {
       if (lease instanceof Error) return lease;
@@ -80,10 +80,10 @@ export class SettleMessages {
   /** Follows the queue to its next owner. Leases that no owner has answered for have no result. */
   private async settle(
     uid: string,
-    leases: readonly LeaseName[],
+    leases: readonly LeasedOffsets[],
     settlement: Settlement,
-  ): Promise<ReadonlyMap<LeaseName, SettleResult>> {
-    const results = new Map<LeaseName, SettleResult>();
+  ): Promise<ReadonlyMap<LeasedOffsets, SettleResult>> {
+    const results = new Map<LeasedOffsets, SettleResult>();
     if (leases.length === 0) return results;
     try {
       await this.owners.with(uid, async (owner) => {

@@ -49,7 +49,7 @@ export interface PendingName {
   readonly offset: number;
 }
 
-/** Identifies a lease in a lane. */
+/** Identifies a lease in a lane. The events that are leased together share it. */
 export interface LeaseId {
   /** The lane's `seek` at that time. */
   readonly seek: number;

@@ -2,6 +2,7 @@ import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shape
 import type { Batch } from './batch.js';
 import type { PendingName, KeptRecord, LeaseId } from './checkpoint.js';
 import type { Keyed } from './key-table.js';
+import type { LeaseGroup } from './lease-ends.js';
 import type { RetryPause } from './retry-schedule.js';
 
 /** The states of a delivery. docs/engine.md draws them, and a test compares the names. */
@@ -122,6 +123,9 @@ export class Delivery implements Keyed {
   lastLease: LeaseId | null = null;
   /** How many of its failed attempts ended without a word from the worker. */
   expiredLeases = 0;
+  /** Maintained by LeaseEnds. */
+  leaseGroup: LeaseGroup | undefined;
+  indexInGroup = 0;
 
   // Webhooks with batches only.
   /** Maintained by LaneBatches: the batch that it is sent in. */

@@ -20,6 +20,12 @@ export class DueHeap<Item> {
     return this.heap[0]?.due;
   }
 
+  /** The item with the earliest due time. */
+  get first(): Item | undefined {
+    this.dropStale();
+    return this.heap[0]?.item;
+  }
+
   /** Adds an item, or changes its due time. */
   set(item: Item, due: number): void {
     if (this.dues.get(item) === due) return;

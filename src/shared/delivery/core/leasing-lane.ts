@@ -1,10 +1,10 @@
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { LeaseId, PendingRecord } from './checkpoint.js';
 import { Delivery } from './delivery.js';
-import { DueHeap } from './due-heap.js';
 import { LaneDelays, type DelayKeeper } from './lane-delays.js';
 import type { LaneChanges } from './lane-journal.js';
 import { Lane, type LaneOptions, type Offer } from './lane.js';
+import { LeaseEnds } from './lease-ends.js';
 import { censusOf, type MessageCensus, type MessageState } from './message-census.js';
 import { postpone } from './retry-schedule.js';
 
@@ -21,7 +21,7 @@ const REDRIVEN: LeaseId = { seek: 0, ownerEpoch: Infinity, number: 0 };
  * is stored, a key waits until that end is stored, and only dead letters store their record. Pure.
  */
 export class LeasingLane extends Lane {
-  private readonly leases = new DueHeap<Delivery>();
+  private readonly leases = new LeaseEnds();
   /** Events that workers finished before the lane read them, until that is stored. */
   private readonly acknowledged = new Set<Delivery>();
   private isMatching = true;
@@ -75,7 +75,7 @@ export class LeasingLane extends Lane {
 
   /** When the next lease ends, Unix milliseconds. */
   get nextLeaseEnd(): number | undefined {
-    return this.leases.nextDue;
+    return this.leases.next;
   }
 
   find(position: Pick<Delivery, 'topicId' | 'offset'>): Delivery | undefined {

@@ -1,8 +1,8 @@
 import { setImmediate as turn } from 'node:timers/promises';
 
 import { PARTITION } from '../core/testing/store-model.js';
-import type { LeasedEvent } from './lane-leases.js';
 import { TOPIC_ID, type SimulatedEvent } from './testing/engine-simulation.js';
+import { eventsOf, runsOf, type LeasedEvent } from './testing/leased-event.js';
 import { DELAY_FAULT, QueueSimulation } from './testing/queue-simulation.js';
 
 const WEEK = 604_800_000;
@@ -46,16 +46,13 @@ const counts = () => whileSaving(queue.owner.subscriber.counts());
 async function receive(): Promise<readonly LeasedEvent[]> {
   await counts();
   const demand = { maxEvents: 100, maxBytes: 1e6, waitMs: 0, leaseMs: null };
-  return whileSaving(queue.owner.subscriber.receive(demand));
+  return eventsOf(await whileSaving(queue.owner.subscriber.receive(demand)));
 }
 
-const offsetsOf = (given: readonly LeasedEvent[]): number[] => given.map(({ name }) => name.offset);
+const offsetsOf = (given: readonly LeasedEvent[]): number[] => given.map(({ offset }) => offset);
 
 const settle = (given: readonly LeasedEvent[], verb: 'ack' | 'reject' = 'ack') =>
-  queue.owner.subscriber.settle(
-    given.map(({ name }) => name),
-    { verb, reason: 'no' },
-  );
+  queue.owner.subscriber.settle(runsOf(given), { verb, reason: 'no' });
 
 async function crash(): Promise<void> {
   await queue.kill();

@@ -17,7 +17,7 @@ describe('an event that Kafka erases while it waits in memory', () => {
     for (let tries = 0; tries < 10 && leased.length === 0; tries += 1)
       leased = await run.receive(2);
     await simulation.kill();
-    expect(leased.map(({ name }) => name.offset)).toEqual([1]);
+    expect(leased.map(({ offset }) => offset)).toEqual([1]);
   });
 
   it('does not reach a webhook that was busy for a minute', async () => {

@@ -1,7 +1,8 @@
+import type { Clock } from '#common/time/clock.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type {
+  LeasedOffsets,
   LeaseName,
-  QueueCounts,
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
@@ -11,23 +12,26 @@ import type { Delivery } from '../core/delivery.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import { backoffAfter, comesAlone } from '../core/redelivery.js';
 import { AttemptEntry } from './attempt-entry.js';
-import type { DeliverableEvent, PullPolicy } from './ports.js';
-import { ReadEvent } from './read-event.js';
-import { RecordMissing, type RecordLoader } from './record-loader.js';
+import type { DeliverableEvent, LoggedEvent, PullPolicy } from './ports.js';
+import { RecordMissing } from './record-loader.js';
 import type { SubscriberLane, SubscriberServices } from './subscriber.js';
 
-/** An event that one worker has until it settles it, or until the lease ends. */
-export interface LeasedEvent {
+/**
+ * Events of one partition that a worker gets together, under one lease. It has each of them until
+ * it settles that one, or until the lease ends.
+ */
+export interface LeasedRun {
   readonly name: LeaseName;
-  readonly event: DeliverableEvent;
-  /** How often the event was delivered, with this time. */
+  /** In the order of their turns. Their offsets may have holes, and may fall. */
+  readonly events: readonly LoggedEvent[];
+  /** How often each event was delivered, with this time. */
   readonly deliveryCount: number;
   /** Unix milliseconds. */
   readonly endsAt: number;
   readonly leaseMs: number;
-  /** Whether it may end its worker, which should then run nothing beside it. */
+  /** Whether its only event may end its worker, which should then run nothing beside it. */
   readonly alone: boolean;
-  /** Whether its row has the event, as after a redrive. It then outlives the topic's retention. */
+  /** Whether rows have the events, as after a redrive. They then outlive the topic's retention. */
   readonly isKept: boolean;
 }
 
@@ -52,11 +56,42 @@ const RETURNED: AttemptFault = {
 const returnedFor = (reason: string | undefined): AttemptFault =>
   reason ? { ...RETURNED, message: reason } : RETURNED;
 
-const markOf = ({ messageId }: DeliverableEvent): string => messageId.slice(-8);
+/** Tells an event from another one that a truncated log has at its offset. */
+export const markOf = ({ messageId }: DeliverableEvent): string => messageId.slice(-8);
 
 /** Above 0: the first lease came later. */
 const compare = (one: LeaseId, other: LeaseId): number =>
   one.ownerEpoch - other.ownerEpoch || one.number - other.number;
+
+const fitOneRun = (one: Delivery, other: Delivery): boolean =>
+  one.attempts === other.attempts &&
+  one.rowHasRecord === other.rowHasRecord &&
+  one.topicId === other.topicId;
+
+/** When leases end. All that end in one call share it, so the attempt log stores them as ranges. */
+export interface Moment {
+  /** Unix milliseconds. */
+  readonly now: number;
+  /** Monotonic milliseconds. */
+  readonly mono: number;
+}
+
+/** The present moment. */
+export const momentOf = (clock: Clock): Moment => ({
+  now: clock.now().getTime(),
+  mono: clock.monotonicMs(),
+});
+
+/** Like `map`. Releases are applied backwards, because each goes to the front of its lane. */
+export function mapInOrderOf<Item, Result>(
+  { verb }: Settlement,
+  items: readonly Item[],
+  apply: (item: Item, index: number) => Result,
+): Result[] {
+  if (verb !== 'release') return items.map(apply);
+  const last = items.length - 1;
+  return items.map((_, index) => apply(items[last - index]!, last - index)).toReversed();
+}
 
 /** Starts and ends the leases of one lane. */
 export class LaneLeases {
@@ -76,7 +111,7 @@ export class LaneLeases {
   ) {
     if (!(owned.lane instanceof LeasingLane)) throw new TypeError('The lane has no leases.');
     this.lane = owned.lane;
-    this.ownedSince = this.now;
+    this.ownedSince = this.moment.now;
   }
 
   /** Whether the lane will soon have more events: the log has them already. */
@@ -91,20 +126,15 @@ export class LaneLeases {
     return timestamp + (typeof delayMs === 'number' ? delayMs : 0);
   }
 
-  /** Leases a taken delivery whose record is loaded. */
-  grant(delivery: Delivery, now: number, leaseMs: number): LeasedEvent {
-    const endsAt = now + leaseMs;
-    const { ownerEpoch, topicId: incarnation } = this.owned.owner;
-    const { partition } = this.owned.owner.name;
-    const { topicId, offset, attempts, rowHasRecord: isKept } = delivery;
-    const { seek } = this.lane;
-    const number = (this.lastNumber += 1);
-    const event = this.owned.eventOf(delivery);
-    this.lane.lease(delivery, { seek, ownerEpoch, number }, endsAt);
-    const mark = markOf(event);
-    const name = { incarnation, topicId, partition, offset, seek, ownerEpoch, number, mark };
-    const alone = comesAlone(delivery, this.policy());
-    return { name, event, deliveryCount: attempts + 1, endsAt, leaseMs, alone, isKept };
+  /** Leases taken deliveries whose records are loaded. The runs keep their order. */
+  grant(deliveries: readonly Delivery[], now: number, leaseMs: number): LeasedRun[] {
+    const runs: LeasedRun[] = [];
+    for (let from = 0, to = 1; from < deliveries.length; to += 1) {
+      if (to < deliveries.length && fitOneRun(deliveries[from]!, deliveries[to]!)) continue;
+      runs.push(this.grantRun(deliveries.slice(from, to), now + leaseMs, leaseMs));
+      from = to;
+    }
+    return runs;
   }
 
   /**
@@ -122,102 +152,141 @@ export class LaneLeases {
   }
 
   /** Ends the leases that have run out. */
-  expire(now: number): void {
+  expire(moment: Moment): void {
+    const { now } = moment;
     for (let ended; (ended = this.lane.takeExpired(now));) {
       // A worker that could not settle must not cost its message a delivery.
       const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
       if (wasOwned && this.services.saves()) {
         const error = comesAlone(ended, this.policy()) ? EXPIRED_ALONE : EXPIRED;
         ended.expiredLeases += 1;
-        void this.fail(ended, error, null);
-      } else this.release(ended, now);
+        void this.fail(ended, error, null, moment);
+      } else this.release(ended, moment);
       this.owned.deliveryEnded();
     }
   }
 
-  /** Applies what a worker says, at once if its lease is running. Never rejects. */
-  settle(name: LeaseName, settlement: Settlement): Verdict | Promise<Verdict> {
-    const { owner, mayDeliver } = this.owned;
-    if (!mayDeliver || name.ownerEpoch > owner.ownerEpoch) return 'elsewhere';
-    if (name.seek !== this.lane.seek || name.incarnation !== owner.topicId) return 'outdated';
-    const delivery = this.lane.find(name);
-    if (delivery?.lease && compare(delivery.lease, name) === 0) {
-      return this.apply(delivery, delivery.lease, settlement);
-    }
-    if (settlement.verb !== 'ack') return 'ended';
-    const mayBeAnother = name.ownerEpoch < owner.ownerEpoch && name.topicId === owner.topicId;
-    return mayBeAnother ? this.ackIfSame(name) : this.ackLate(name);
+  /**
+   * Applies what a worker says about events of a run, at once where their lease is running.
+   * @returns a verdict for each offset; none rejects
+   */
+  settle(
+    { lease, offsets, marks }: LeasedOffsets,
+    settlement: Settlement,
+    moment: Moment,
+  ): (Verdict | Promise<Verdict>)[] {
+    const refusal = this.refusalOf(lease);
+    if (refusal !== undefined) return offsets.map(() => refusal);
+    const { topicId } = lease;
+    return mapInOrderOf(settlement, offsets, (offset, index) => {
+      const delivery = this.lane.find({ topicId, offset });
+      if (delivery?.lease && compare(delivery.lease, lease) === 0) {
+        return this.apply(delivery, delivery.lease, settlement, moment);
+      }
+      if (settlement.verb !== 'ack') return 'ended';
+      return this.mayBeTruncatedSince(lease)
+        ? this.ackIfSame(lease, offset, marks[index])
+        : this.ackLate(lease, offset);
+    });
   }
 
-  private get now(): number {
-    return this.services.clock.now().getTime();
+  private get moment(): Moment {
+    return momentOf(this.services.clock);
+  }
+
+  private grantRun(deliveries: readonly Delivery[], endsAt: number, leaseMs: number): LeasedRun {
+    const { ownerEpoch, topicId: incarnation, name: partitionName } = this.owned.owner;
+    const first = deliveries[0]!;
+    const { topicId, attempts, rowHasRecord: isKept } = first;
+    const id = { seek: this.lane.seek, ownerEpoch, number: (this.lastNumber += 1) };
+    // First, because a lease takes a large record out of memory.
+    const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
+    for (const delivery of deliveries) this.lane.lease(delivery, id, endsAt);
+    const name = { incarnation, topicId, partition: partitionName.partition, ...id };
+    const alone = comesAlone(first, this.policy());
+    return { name, events, deliveryCount: attempts + 1, endsAt, leaseMs, alone, isKept };
+  }
+
+  /** Why this lane takes no settlement under a lease; undefined: it does. */
+  private refusalOf({ ownerEpoch, seek, incarnation }: LeaseName): Verdict | undefined {
+    const { owner, mayDeliver } = this.owned;
+    if (!mayDeliver || ownerEpoch > owner.ownerEpoch) return 'elsewhere';
+    return seek !== this.lane.seek || incarnation !== owner.topicId ? 'outdated' : undefined;
+  }
+
+  private mayBeTruncatedSince({ ownerEpoch, topicId }: LeaseName): boolean {
+    const { owner } = this.owned;
+    return ownerEpoch < owner.ownerEpoch && topicId === owner.topicId;
   }
 
   private apply(
     delivery: Delivery,
     id: LeaseId,
     settlement: Settlement,
+    moment: Moment,
   ): Verdict | Promise<Verdict> {
     this.lane.withdraw(delivery);
     switch (settlement.verb) {
       case 'nack':
-        return this.fail(delivery, returnedFor(settlement.reason), settlement.delayMs);
+        return this.fail(delivery, returnedFor(settlement.reason), settlement.delayMs, moment);
       case 'reject':
         return this.deadLetter(delivery, { code: 'QUEUES.REJECTED', message: settlement.reason });
       case 'extend':
-        this.lane.lease(delivery, id, this.now + (settlement.leaseMs ?? this.policy().leaseMs));
+        this.lane.lease(delivery, id, moment.now + (settlement.leaseMs ?? this.policy().leaseMs));
         return 'done';
       case 'release':
-        this.release(delivery, this.now);
+        this.release(delivery, moment);
         return 'done';
       case 'ack':
-        this.entryOf(delivery)?.record();
+        this.entryOf(delivery, moment)?.record();
         this.lane.delivered(delivery);
         return 'done';
     }
   }
 
   /** The log may have been truncated since a former owner's lease. Its ack must not end another event. */
-  private async ackIfSame(name: LeaseName): Promise<Verdict> {
+  private async ackIfSame(lease: LeaseName, offset: number, mark?: string): Promise<Verdict> {
+    const position = { topicId: lease.topicId, offset };
     try {
-      const event = await this.inTurn(() => this.services.records.fromLog(this.owned, name));
-      if (markOf(event) !== name.mark) return 'outdated';
+      const event = await this.inTurn(() => this.services.records.fromLog(this.owned, position));
+      if (markOf(event) !== mark) return 'outdated';
     } catch (error) {
-      if (!(error instanceof RecordMissing)) return this.warn(name.offset, error) || 'not-saved';
+      if (!(error instanceof RecordMissing)) return this.warn(offset, error) || 'not-saved';
       if (error.reason === 'truncated' || error.reason === 'deleted') return 'outdated';
     }
-    return this.owned.mayDeliver ? this.ackLate(name) : 'elsewhere';
+    return this.owned.mayDeliver ? this.ackLate(lease, offset) : 'elsewhere';
   }
 
-  private ackLate(name: LeaseName): Verdict {
+  private ackLate(lease: LeaseName, offset: number): Verdict {
     const { topicId, liveOffset } = this.owned.owner;
-    const delivery = this.lane.find(name);
+    const position = { topicId: lease.topicId, offset };
+    const delivery = this.lane.find(position);
     if (delivery === undefined) {
-      if (name.topicId !== topicId || this.lane.isSettled(name.offset, liveOffset))
-        return 'settled';
-      this.lane.settleUnread(name.offset);
-      this.entryOf(this.lane.find(name)!)?.record();
+      if (lease.topicId !== topicId || this.lane.isSettled(offset, liveOffset)) return 'settled';
+      this.lane.settleUnread(offset);
+      this.entryOf(this.lane.find(position)!, this.moment)?.record();
       return 'done';
     }
     if (delivery.state === 'acknowledged') return 'done';
     if (delivery.state === 'dead-lettering' || this.deadLettering.has(delivery)) return 'dead';
-    if (delivery.lastLease && compare(delivery.lastLease, name) > 0) return 'leased-again';
-    this.entryOf(delivery)?.record();
+    if (delivery.lastLease && compare(delivery.lastLease, lease) > 0) return 'leased-again';
+    this.entryOf(delivery, this.moment)?.record();
     this.lane.withdraw(delivery);
     this.lane.delivered(delivery);
     return 'done';
   }
 
   /** Counts a delivery. The event waits, or becomes a dead letter. */
-  private async fail(
+  private fail(
     delivery: Delivery,
     error: AttemptFault,
     delayMs: number | null,
-  ): Promise<Verdict> {
+    moment: Moment,
+  ): Verdict | Promise<Verdict> {
     const pauseMs = backoffAfter(this.policy(), delivery.attempts + 1, Math.random());
     if (pauseMs === undefined) return this.deadLetter(delivery, error);
-    this.entryOf(delivery, error)?.record();
-    this.lane.retryAfter(delivery, delayMs ?? pauseMs, this.now, error);
+    this.entryOf(delivery, moment, error)?.record();
+    this.lane.retryAfter(delivery, delayMs ?? pauseMs, moment.now, error);
     return 'done';
   }
 
@@ -226,9 +295,10 @@ export class LaneLeases {
     this.deadLettering.add(delivery);
     const isLoaded = delivery.record !== undefined || (await this.load(delivery));
     this.deadLettering.delete(delivery);
-    const entry = this.entryOf(delivery, error);
+    const { moment } = this;
+    const entry = this.entryOf(delivery, moment, error);
     if (isLoaded) this.lane.deadLetter(delivery, error);
-    else this.lane.putBack(delivery, this.now);
+    else this.lane.putBack(delivery, moment.now);
     entry?.record();
     if (delivery.state === 'dead-lettering') this.services.deadLettered();
     this.owned.deliveryEnded();
@@ -236,17 +306,21 @@ export class LaneLeases {
   }
 
   /** Ends a lease without counting a delivery. */
-  private release(delivery: Delivery, now: number): void {
-    this.entryOf(delivery)?.record('released');
-    this.lane.putBack(delivery, now);
+  private release(delivery: Delivery, moment: Moment): void {
+    this.entryOf(delivery, moment)?.record('released');
+    this.lane.putBack(delivery, moment.now);
   }
 
   /** The end of a lease for the attempt log. A former owner's lease has no known duration. */
-  private entryOf(delivery: Delivery, error?: AttemptFault): AttemptEntry | undefined {
-    const { recorder, clock } = this.services;
+  private entryOf(
+    delivery: Delivery,
+    { now: at, mono }: Moment,
+    error?: AttemptFault,
+  ): AttemptEntry | undefined {
+    const { recorder } = this.services;
     if (recorder === undefined) return undefined;
-    const { subscription, owned, now: at } = this;
-    const tookMs = clock.monotonicMs() - delivery.startedAt;
+    const { subscription, owned } = this;
+    const tookMs = mono - delivery.startedAt;
     const end = { recorder, subscription, owned, at, tookMs, isProbe: false };
     return new AttemptEntry(end, delivery, error);
   }
@@ -266,80 +340,5 @@ export class LaneLeases {
     if (this.owned.mayDeliver)
       this.services.log.warn(`${what} cannot be loaded yet: ${String(error)}`);
     return false;
-  }
-}
-
-/**
- * Counts the unfinished deliveries of lanes.
- * @param isFull whether new events must wait, because too many are outstanding
- * @throws LogUnavailable, or an error of the store
- */
-export async function countsOf(
-  lanes: readonly LaneLeases[],
-  records: RecordLoader,
-  now: number,
-  isFull: boolean,
-): Promise<QueueCounts> {
-  const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0 };
-  const unreadFrom: Record<number, number> = {};
-  const stopped: number[] = [];
-  const dueTimes: Promise<number>[] = [];
-  for (const leases of lanes) {
-    const { position, isOutOfRows } = leases.lane;
-    const { name, liveOffset } = leases.owned.owner;
-    unreadFrom[name.partition] = position.followsLive
-      ? liveOffset
-      : Math.max(position.nextOffset, position.fromOffset ?? 0);
-    const census = leases.lane.census(now, isFull);
-    for (const state of Object.keys(counts) as (keyof typeof counts)[])
-      counts[state] += census[state];
-    const moves = census.available + census.leased > 0 || position.followsLive;
-    if (isFull || isOutOfRows || !(moves || leases.catchesUp)) stopped.push(name.partition);
-    for (const delivery of census.oldest) {
-      const loading = eventOf(leases, delivery, records);
-      dueTimes.push(loading.then((event) => (event ? leases.dueSince(event) : Infinity)));
-    }
-  }
-  const oldestAt = Math.min(...(await Promise.all(dueTimes)));
-  return { ...counts, unreadFrom, stopped, oldestAt: oldestAt === Infinity ? null : oldestAt };
-}
-
-/**
- * The events that wait for a worker: the first of each partition, then the second, and so on.
- * @throws LogUnavailable, or an error of the store
- */
-export async function* readyEventsOf(
-  lanes: readonly LaneLeases[],
-  records: RecordLoader,
-  now: number,
-): AsyncGenerator<ReadEvent> {
-  const ready = lanes.flatMap((leases) =>
-    [...leases.lane.messageStates(now)]
-      .flatMap(([delivery, state]) => (state === 'ready' ? [delivery] : []))
-      .sort((one, other) => one.offset - other.offset)
-      .map((delivery, rank) => ({ leases, delivery, rank })),
-  );
-  for (const { leases, delivery } of ready.sort((one, other) => one.rank - other.rank)) {
-    // Kafka may have erased the event since the lane has read it.
-    const event = await eventOf(leases, delivery, records, delivery.hasCachedRecord);
-    if (event !== undefined) yield event;
-  }
-}
-
-/** Undefined: the event is gone. Its next delivery records the gap. */
-async function eventOf(
-  { owned }: LaneLeases,
-  delivery: Delivery,
-  records: RecordLoader,
-  readsAgain = false,
-): Promise<ReadEvent | undefined> {
-  const { topicId, offset } = delivery;
-  try {
-    const record =
-      (readsAgain ? undefined : delivery.record) ?? (await records.read(owned, delivery));
-    return ReadEvent.at(record, { ...owned.owner.name, topicId, offset });
-  } catch (error) {
-    if (error instanceof RecordMissing) return undefined;
-    throw error;
   }
 }

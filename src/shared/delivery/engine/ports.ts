@@ -50,6 +50,11 @@ export interface DeliverableEvent {
   readonly headers: readonly RecordHeader[];
 }
 
+/** An event that was read from a partition. */
+export interface LoggedEvent extends DeliverableEvent {
+  readonly offset: number;
+}
+
 /**
  * The result of one attempt. `gone`: the receiver wants no events any more. `refused`: further
  * attempts are pointless, so the event becomes a dead letter.

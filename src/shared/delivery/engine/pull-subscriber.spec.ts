@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 
 import type { Settlement } from '#kafka/contracts/lease-shapes.js';
 import { cases } from '../../../../test/support/property-cases.js';
+import { runsOf } from './testing/leased-event.js';
 import { QueueRun, type RunOptions } from './testing/queue-run.js';
 
 type Step = Exclude<keyof QueueRun, 'simulation' | 'model'>;
@@ -22,6 +23,7 @@ function command<Name extends Step>(
 }
 
 const age = fc.oneof(fc.nat(2), fc.nat(12));
+const ages = fc.oneof(fc.subarray([6, 5, 4, 3, 2, 1, 0]), fc.array(age, { maxLength: 6 }));
 const event = fc.record({
   key: fc.constantFrom('k', 'l', undefined),
   tenant: fc.constantFrom(undefined, 'x', 'x', 'y'),
@@ -41,6 +43,8 @@ const commands = [
   ...command(8, 'receive', fc.tuple(fc.integer({ min: 1, max: 5 }))),
   ...command(5, 'settle', fc.tuple(age, fc.constant({ verb: 'ack' }))),
   ...command(5, 'settle', fc.tuple(age, settlement)),
+  ...command(3, 'settleMany', fc.tuple(ages, fc.constant({ verb: 'ack' }))),
+  ...command(2, 'settleMany', fc.tuple(ages, settlement)),
   ...command(
     2,
     'ackSlowly',
@@ -143,7 +147,7 @@ describe('a queue', () => {
         await run.simulation.owner.subscriber.counts();
         for (let turn = 0; run.model.unfinished.length > 0 && turn < 50; turn += 1) {
           const given = await run.receive(8);
-          if (given.some(({ name }) => name.offset === 3)) await run.wait(3_000, null);
+          if (given.some(({ offset }) => offset === 3)) await run.wait(3_000, null);
           else for (const at of given.keys()) await run.settle(at, { verb: 'ack' });
           if (between !== 'nothing') await run[between]();
         }
@@ -155,6 +159,30 @@ describe('a queue', () => {
       });
     },
   );
+
+  it('leases messages as one run, and keeps their order if they are released', async () => {
+    await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
+      await run.publish([PLAIN, PLAIN, PLAIN]);
+      await run.simulation.owner.subscriber.counts();
+      const first = await run.receive(3);
+      expect(new Set(first.map(({ name }) => name)).size).toBe(1);
+      await run.settleMany([2, 1, 0], { verb: 'release' });
+      expect((await run.receive(3)).map(({ offset }) => offset)).toEqual([0, 1, 2]);
+    });
+  });
+
+  it("checks each event of a former owner's run against the log", async () => {
+    await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
+      await run.publish([PLAIN, PLAIN]);
+      await run.simulation.owner.subscriber.counts();
+      const [replaced, same] = await run.receive(2);
+      await run.crash();
+      const runs = runsOf([{ ...replaced!, mark: 'replaced' }, same!]);
+      const results = await run.simulation.owner.subscriber.settle(runs, { verb: 'ack' });
+      expect(results).toEqual(['outdated', 'done']);
+      run.model.settled(same!, { verb: 'ack' }, 'done', run.simulation.now);
+    });
+  });
 
   it('lets a message that comes alone take turns with new ones', async () => {
     await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
@@ -177,7 +205,7 @@ describe('a queue', () => {
   it("orders by tenant and key: a tenant's delayed key holds back only its own, also after a crash", async () => {
     await play({ ordered: true, maxOutstanding: 1_000 }, async (run) => {
       const of = (tenant?: string, delayMs = 0) => ({ ...PLAIN, key: '42', tenant, delayMs });
-      const offsets = async () => (await run.receive(10)).map(({ name }) => name.offset);
+      const offsets = async () => (await run.receive(10)).map(({ offset }) => offset);
       await run.publish([of('ä', 6_000), of('ä'), of('b'), of()]);
       expect(await offsets()).toEqual([2, 3]);
       for (const back of [0, 1]) await run.settle(back, { verb: 'ack' });

@@ -6,7 +6,7 @@ import type {
   QueueCounts,
   Demand,
   Hold,
-  LeaseName,
+  LeasedOffsets,
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
@@ -18,14 +18,9 @@ import { holdOf } from '../core/queue-hold.js';
 import { comesAlone } from '../core/redelivery.js';
 import type { BulkPace } from './bulk-pace.js';
 import { DelayedMessages, type DelayedRows } from './delayed-messages.js';
-import {
-  countsOf,
-  LaneLeases,
-  readyEventsOf,
-  type LeasedEvent,
-  type Verdict,
-} from './lane-leases.js';
+import { LaneLeases, mapInOrderOf, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
 import type { DeliverableEvent, DeliveryPolicies, PullPolicy } from './ports.js';
+import { countsOf, readyEventsOf } from './queue-contents.js';
 import { laneFactsOf } from './queue-facts.js';
 import type { ReadEvent } from './read-event.js';
 import {
@@ -35,22 +30,32 @@ import {
   type SubscriberServices,
 } from './subscriber.js';
 
+/** Where a leased event is in the log. */
+export interface EventPosition {
+  readonly topicId: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
 /** Services that all subscribers with workers share. */
 export interface PullServices extends SubscriberServices {
   readonly policies: DeliveryPolicies<PullPolicy>;
   readonly deadLetters: {
     deadAmong(
       subscriptionUid: string,
-      names: readonly LeaseName[],
-    ): Promise<ReadonlySet<LeaseName>>;
+      positions: readonly EventPosition[],
+    ): Promise<ReadonlySet<EventPosition>>;
   };
   readonly delayedRows: DelayedRows;
   readonly bulk: BulkPace;
   readonly deadLettered: () => void;
 }
 
-/** A delivery that was taken out of its lane for a worker. */
-type Taken = readonly [LaneLeases, Delivery];
+/** Deliveries that were taken out of one lane for a worker. */
+interface Taken {
+  readonly leases: LaneLeases;
+  readonly deliveries: readonly Delivery[];
+}
 
 /** Lanes keep events in memory for this long after the last request. */
 const READ_ON_MS = 10_000;
@@ -165,7 +170,7 @@ export class PullSubscriber extends Subscriber {
    * Leases events to a worker. Waits for the first one, and then gives all that are ready.
    * @returns none if none came in time, the signal was aborted, or the taken ones are gone
    */
-  async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedEvent[]> {
+  async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedRun[]> {
     // Otherwise, the first poll after a quiet time would get the events of one partition only.
     if (!this.readsOn) await this.readAhead();
     const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
@@ -187,34 +192,45 @@ export class PullSubscriber extends Subscriber {
 
   /**
    * Applies what a worker says about its leases, and waits until that is saved.
-   * @returns a result for each name, in the same order
+   * @returns a result for each offset of each run, in the same order
    * @throws an error of the store
    */
   async settle(
-    names: readonly LeaseName[],
+    runs: readonly LeasedOffsets[],
     settlement: Settlement,
   ): Promise<readonly SettleResult[]> {
-    const lanes = names.map(({ partition }) => this.partitions.get(partition));
-    const applied: (Verdict | Promise<Verdict>)[] = names.map(() => 'elsewhere');
-    // Backwards, because each released event goes to the front of its lane.
-    for (const [index, name] of [...names.entries()].toReversed()) {
-      applied[index] = lanes[index]?.settle(name, settlement) ?? 'elsewhere';
-    }
-    const verdicts = await Promise.all(applied);
+    const lanes = runs.map(({ lease }) => this.partitions.get(lease.partition));
+    const moment = momentOf(this.services.clock);
+    const applied = mapInOrderOf(
+      settlement,
+      runs,
+      (run, at) =>
+        lanes[at]?.settle(run, settlement, moment) ?? run.offsets.map((): Verdict => 'elsewhere'),
+    );
+    const verdicts = applied.every(areKnown)
+      ? applied
+      : await Promise.all(applied.map((ofRun) => Promise.all(ofRun)));
     for (const leases of new Set(lanes)) leases?.owned.deliveryEnded();
     this.pump();
     const saved = await this.services.save();
     // A lane that was closed meanwhile was fenced, or may have missed the checkpoint.
-    const kept = names.map(({ partition }, at) => this.partitions.get(partition) === lanes[at]);
-    const settled = saved ? names.filter((_, index) => verdicts[index] === 'settled') : [];
-    const { deadLetters } = this.services;
-    const dead = settled.length > 0 ? await deadLetters.deadAmong(this.state.uid, settled) : null;
-    return verdicts.map((verdict, index) => {
-      if (verdict !== 'done' && verdict !== 'settled') return verdict;
-      if (!saved) return 'not-saved';
-      if (!kept[index]) return 'elsewhere';
-      return dead?.has(names[index]!) ? 'dead' : 'done';
-    });
+    const kept = runs.map(({ lease }, at) => this.partitions.get(lease.partition) === lanes[at]);
+    const results: SettleResult[] = [];
+    /** By their places among the results: events that had ended before, perhaps as dead letters. */
+    const ended = new Map<number, EventPosition>();
+    for (const [at, { lease, offsets }] of runs.entries()) {
+      const counted = saved ? (kept[at] ? 'done' : 'elsewhere') : 'not-saved';
+      const { topicId, partition } = lease;
+      verdicts[at]!.forEach((verdict, index) => {
+        if (verdict === 'settled' && counted === 'done')
+          ended.set(results.length, { topicId, partition, offset: offsets[index]! });
+        results.push(verdict === 'done' || verdict === 'settled' ? counted : verdict);
+      });
+    }
+    if (ended.size === 0) return results;
+    const dead = await this.services.deadLetters.deadAmong(this.state.uid, [...ended.values()]);
+    for (const [place, position] of ended) if (dead.has(position)) results[place] = 'dead';
+    return results;
   }
 
   /** Counts the unfinished events. @throws LogUnavailable, or an error of the store */
@@ -257,9 +273,10 @@ export class PullSubscriber extends Subscriber {
   }
 
   pump(): boolean {
-    const { now, taken } = this;
-    const mono = this.services.clock.monotonicMs();
-    for (const leases of this.partitions.values()) leases.expire(now);
+    const { taken } = this;
+    const moment = momentOf(this.services.clock);
+    const { now, mono } = moment;
+    for (const leases of this.partitions.values()) leases.expire(moment);
     if (mono >= (this.readsUntil ?? Infinity)) this.stopReading();
     this.polls.serve((demand) => this.take(demand, now, mono));
     this.watchers.serve(() => this.canTake(now, mono) || undefined);
@@ -331,12 +348,14 @@ export class PullSubscriber extends Subscriber {
     let room = maxEvents;
     for (const [partition, leases] of this.turns()) {
       if (!leases.owned.mayDeliver) continue;
+      const deliveries: Delivery[] = [];
       while (room > 0 && bytes < maxBytes && this.mayGive(mono)) {
         const delivery = this.takeFrom(leases, now);
         if (delivery === undefined) break;
         const alone = comesAlone(delivery, this.policy);
+        const isFirst = room === maxEvents;
         room = alone ? 0 : room - 1;
-        if (alone && taken.length > 0) {
+        if (alone && !isFirst) {
           leases.lane.putBack(delivery, delivery.due ?? now);
           leases.owned.deliveryEnded();
           this.passedOver = leases;
@@ -347,9 +366,10 @@ export class PullSubscriber extends Subscriber {
         bytes += delivery.bytes || delivery.unloadedBytes;
         this.rate.started(mono);
         this.taken += 1;
-        taken.push([leases, delivery]);
+        deliveries.push(delivery);
       }
-      if (taken.at(-1)?.[0] !== leases) continue;
+      if (deliveries.length === 0) continue;
+      taken.push({ leases, deliveries });
       this.partitions.delete(partition);
       this.partitions.set(partition, leases);
     }
@@ -374,26 +394,28 @@ export class PullSubscriber extends Subscriber {
     taken: readonly Taken[],
     { leaseMs, maxBytes }: Demand,
     signal?: AbortSignal,
-  ): Promise<readonly LeasedEvent[]> {
-    if (taken.length >= BULK_EVENTS) await this.services.bulk.turn();
+  ): Promise<readonly LeasedRun[]> {
+    const count = taken.reduce((sum, { deliveries }) => sum + deliveries.length, 0);
+    if (count >= BULK_EVENTS) await this.services.bulk.turn();
     const failed = await loadRecords(taken, maxBytes);
     const { now } = this;
-    const lastsMs = leaseMs ?? this.policy.leaseMs;
     const isWanted = !signal?.aborted && !this.halted;
-    const given: LeasedEvent[] = [];
-    for (const [leases, delivery] of taken.toReversed()) {
-      // A late ack or a gap may have ended it meanwhile.
-      const isOpen = delivery.state === 'in-flight' && delivery.record !== undefined;
-      if (isOpen && isWanted && leases.owned.mayDeliver)
-        given.push(leases.grant(delivery, now, lastsMs));
-      else leases.lane.putBack(delivery, failed.has(leases) ? now + LOAD_AGAIN_MS : now);
-    }
-    this.taken -= taken.length;
+    const given = taken.flatMap(({ leases, deliveries }) => {
+      const mayGrant = isWanted && leases.owned.mayDeliver;
+      const granted = mayGrant ? deliveries.filter(isReadyToLease) : [];
+      // Backwards, because each goes to the front of its lane.
+      for (const delivery of deliveries.toReversed()) {
+        if (mayGrant && isReadyToLease(delivery)) continue;
+        leases.lane.putBack(delivery, failed.has(leases) ? now + LOAD_AGAIN_MS : now);
+      }
+      return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs);
+    });
+    this.taken -= count;
     if (given.length > 0) this.heldSince = undefined;
-    for (const { owned } of new Set(taken.map(([leases]) => leases))) owned.deliveryEnded();
+    for (const { leases } of taken) leases.owned.deliveryEnded();
     this.pump();
     if (given.length === 0 && failed.size > 0) await pause(RECHECK_MS);
-    return given.toReversed();
+    return given;
   }
 
   /** Sets a timer if only time delays the next step. All other changes call `pump`. */
@@ -414,6 +436,13 @@ export class PullSubscriber extends Subscriber {
   }
 }
 
+const areKnown = (verdicts: readonly (Verdict | Promise<Verdict>)[]): verdicts is Verdict[] =>
+  verdicts.every((verdict) => typeof verdict === 'string');
+
+/** A late ack or a gap may have ended a taken delivery meanwhile. */
+const isReadyToLease = ({ state, record }: Delivery): boolean =>
+  state === 'in-flight' && record !== undefined;
+
 /** Loads missing records until there are enough bytes. @returns the lanes in which that failed */
 async function loadRecords(
   taken: readonly Taken[],
@@ -421,11 +450,13 @@ async function loadRecords(
 ): Promise<ReadonlySet<LaneLeases>> {
   const failed = new Set<LaneLeases>();
   let bytes = 0;
-  for (const [leases, delivery] of taken) {
-    if (bytes >= maxBytes) break;
-    const mustLoad = delivery.record === undefined && !failed.has(leases);
-    if (mustLoad && !(await leases.load(delivery))) failed.add(leases);
-    bytes += delivery.bytes;
+  for (const { leases, deliveries } of taken) {
+    for (const delivery of deliveries) {
+      if (bytes >= maxBytes) return failed;
+      const mustLoad = delivery.record === undefined && !failed.has(leases);
+      if (mustLoad && !(await leases.load(delivery))) failed.add(leases);
+      bytes += delivery.bytes;
+    }
   }
   return failed;
 }

@@ -11,7 +11,7 @@ import { RateLimit } from '../core/rate-limit.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 import { SubscriptionIndex } from '../core/subscription-index.js';
 import type { LaneOwner } from './lane-owner.js';
-import type { DeliverableEvent, DeliveryLog, DeliveryPolicy } from './ports.js';
+import type { DeliverableEvent, LoggedEvent, DeliveryLog, DeliveryPolicy } from './ports.js';
 import type { LoadingLane, RecordLoader } from './record-loader.js';
 
 /** Services that all subscribers of a process share. */
@@ -41,7 +41,7 @@ export interface SubscriberLane extends LoadingLane {
   readonly mayDeliver: boolean;
   /** @param probe if set, any delivery will do; this number from 0 to 1 chooses it */
   next(now: number, probe?: number): Delivery | undefined;
-  eventOf(delivery: Delivery): DeliverableEvent;
+  eventOf(delivery: Delivery): LoggedEvent;
   /**
    * Makes a delivery that starts now load its record again, if Kafka may have erased it.
    * @param now monotonic milliseconds

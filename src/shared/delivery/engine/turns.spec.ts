@@ -27,7 +27,7 @@ function recordsOf({ simulation }: QueueRun) {
 async function work(run: QueueRun, count: number): Promise<number[]> {
   const offsets: number[] = [];
   while (offsets.length < count) {
-    offsets.push(...(await run.receive(1)).map(({ name }) => name.offset));
+    offsets.push(...(await run.receive(1)).map(({ offset }) => offset));
     await run.settle(0, { verb: 'ack' });
   }
   await run.drain();

@@ -1,7 +1,7 @@
-import type { LeaseName } from '#kafka/contracts/lease-shapes.js';
 import type { CheckpointStore } from '../../core/checkpoint.js';
 import { PARTITION, StoreModel } from '../../core/testing/store-model.js';
 import type { DelayedRows } from '../delayed-messages.js';
+import type { EventPosition } from '../pull-subscriber.js';
 
 /** The store's only subscription. */
 export const UID = 'queue';
@@ -59,7 +59,7 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     return { due, notDue: delayed.length - due };
   };
 
-  async deadAmong(_: string, names: readonly LeaseName[]): Promise<ReadonlySet<LeaseName>> {
+  async deadAmong(_: string, names: readonly EventPosition[]): Promise<ReadonlySet<EventPosition>> {
     return new Set(
       names.filter((name) => this.model.row(name.topicId, name.offset)?.state === 'dead'),
     );

@@ -1,7 +1,7 @@
 import type { Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import { promise } from '../../core/testing/ledger.js';
-import type { LeasedEvent } from '../lane-leases.js';
 import type { SimulatedEvent } from './engine-simulation.js';
+import type { LeasedEvent } from './leased-event.js';
 
 export const MAX_DELIVERIES = 3;
 
@@ -47,7 +47,7 @@ export class QueueModel {
 
   /** @param knowsFilter whether the owner knows the newest filter */
   received(leased: LeasedEvent, now: number, knowsFilter: boolean): void {
-    const { offset } = leased.name;
+    const { offset } = leased;
     const message = this.messages[offset]!;
     const { fate, lease, due, count, key, tenant } = message;
     promise(fate === 'open' || fate === 'unsure', `${offset} is ${fate}, but came back`);
@@ -81,15 +81,15 @@ export class QueueModel {
     result: SettleResult | undefined,
     now: number,
   ): void {
-    const message = this.messages[leased.name.offset]!;
+    const message = this.messages[leased.offset]!;
     const expected = this.expected(leased, message, settlement);
     // The owner may have forgotten a later lease that has ended.
-    const newest = this.receipts.findLast(({ name }) => name.offset === leased.name.offset);
+    const newest = this.receipts.findLast(({ offset }) => offset === leased.offset);
     const isOvertaken = message.fate === 'open' && newest !== leased && result === 'leased-again';
     const isAny = (message.fate === 'unsure' || isOvertaken) && expected !== 'outdated';
     promise(
       result === expected || isAny,
-      `${settlement.verb} of ${leased.name.offset}: ${result}, not ${expected}`,
+      `${settlement.verb} of ${leased.offset}: ${result}, not ${expected}`,
     );
     if (result !== 'done') return;
     if (settlement.verb === 'extend') {
@@ -104,7 +104,7 @@ export class QueueModel {
 
   /** An ack got no `ok`. */
   doubt(leased: LeasedEvent): void {
-    const message = this.messages[leased.name.offset]!;
+    const message = this.messages[leased.offset]!;
     if (message.fate !== 'open' || this.expected(leased, message, { verb: 'ack' }) !== 'done')
       return;
     message.fate = 'unsure';

@@ -3,8 +3,8 @@ import { setImmediate as turn } from 'node:timers/promises';
 import type { Settlement } from '#kafka/contracts/lease-shapes.js';
 import { promise } from '../../core/testing/ledger.js';
 import { PARTITION } from '../../core/testing/store-model.js';
-import type { LeasedEvent } from '../lane-leases.js';
 import { TOPIC_ID, type SimulatedEvent } from './engine-simulation.js';
+import { eventsOf, runsOf, type LeasedEvent } from './leased-event.js';
 import type { WriteOutcome } from './memory-store.js';
 import { MAX_DELIVERIES, QueueModel } from './queue-model.js';
 import { QueueSimulation } from './queue-simulation.js';
@@ -56,7 +56,7 @@ export class QueueRun {
   async receive(maxEvents: number, signal?: AbortSignal): Promise<readonly LeasedEvent[]> {
     const { subscriber } = this.simulation.owner;
     const demand = { maxEvents, maxBytes: 10_000, waitMs: 0, leaseMs: null };
-    const given = await subscriber.receive(demand, signal);
+    const given = eventsOf(await subscriber.receive(demand, signal));
     promise(given.length <= 1 || !given.some(({ alone }) => alone), 'a message did not come alone');
     for (const leased of given) this.model.received(leased, this.simulation.now, this.knowsFilter);
     const { length } = this.model.messages.filter(({ lease }) => lease !== undefined);
@@ -65,11 +65,20 @@ export class QueueRun {
   }
 
   /** @param age 0: the newest receipt */
-  async settle(age: number, settlement: Settlement): Promise<void> {
-    const leased = this.receiptOf(age);
-    if (leased === undefined) return;
-    const [result] = await this.simulation.owner.subscriber.settle([leased.name], settlement);
-    this.model.settled(leased, settlement, result, this.simulation.now);
+  settle(age: number, settlement: Settlement): Promise<void> {
+    return this.settleMany([age], settlement);
+  }
+
+  /** One request settles several messages: whole runs, parts of runs, old and new ones. */
+  async settleMany(ages: readonly number[], settlement: Settlement): Promise<void> {
+    const chosen = ages.flatMap((age) => this.receiptOf(age) ?? []);
+    // The model cannot tell which of two receipts of a message the owner applies first.
+    const many = [...new Map(chosen.map((leased) => [leased.offset, leased])).values()];
+    if (many.length === 0) return;
+    const results = await this.simulation.owner.subscriber.settle(runsOf(many), settlement);
+    promise(results.length === many.length, `${many.length} receipts got ${results.join()}`);
+    for (const [index, leased] of many.entries())
+      this.model.settled(leased, settlement, results[index], this.simulation.now);
   }
 
   /** An ack waits for a slow store. Another worker must not get the key's next message meanwhile. */
@@ -80,7 +89,7 @@ export class QueueRun {
     await owner.subscriber.counts();
     let respond!: (outcome: WriteOutcome) => void;
     store.outcome = new Promise((resolve) => (respond = resolve));
-    const acking = owner.subscriber.settle([leased.name], ACK);
+    const acking = owner.subscriber.settle(runsOf([leased]), ACK);
     await turn();
     // The ack has freed its slot among the outstanding messages.
     if (this.options.maxOutstanding > 100) await this.receive(1, AbortSignal.timeout(2));
@@ -125,7 +134,7 @@ export class QueueRun {
     const former = this.simulation.owner;
     await this.takeOver(this.savedAt - 1_000);
     const leased = this.receiptOf(age);
-    const [result] = await former.subscriber.settle(leased ? [leased.name] : [], ACK);
+    const [result] = await former.subscriber.settle(runsOf(leased ? [leased] : []), ACK);
     if (result === 'done') this.model.settled(leased!, ACK, result, this.simulation.now);
     await this.simulation.kill(former);
   }
@@ -184,8 +193,8 @@ export class QueueRun {
     }
     await this.simulation.takeOver();
     this.knowsFilter = true;
-    this.model.crash(storedBefore, ({ name }) => {
-      const row = stored.row(TOPIC_ID, name.offset);
+    this.model.crash(storedBefore, ({ name, offset }) => {
+      const row = stored.row(TOPIC_ID, offset);
       return row?.lease?.number === name.number && row.lease.ownerEpoch === name.ownerEpoch;
     });
   }

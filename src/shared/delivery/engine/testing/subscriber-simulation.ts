@@ -7,7 +7,7 @@ import type { Delivery } from '../../core/delivery.js';
 import { defaultLaneLimits, Lane } from '../../core/lane.js';
 import { PendingBudget } from '../../core/pending-budget.js';
 import { BulkPace } from '../bulk-pace.js';
-import type { AttemptOutcome, DeliverableEvent, PushPolicy } from '../ports.js';
+import type { AttemptOutcome, LoggedEvent, PushPolicy } from '../ports.js';
 import { PushSubscriber, type PushServices } from '../push-subscriber.js';
 import type { RecordLoader } from '../record-loader.js';
 import { ShareQueues } from '../share-queues.js';
@@ -180,7 +180,7 @@ export class SubscriberSimulation {
         if (delivery !== undefined) this.sent += 1;
         return delivery;
       },
-      eventOf: () => ({}) as DeliverableEvent,
+      eventOf: () => ({}) as LoggedEvent,
       dropStaleRecord: () => undefined,
       attemptStarted: ignore,
       attemptEnded: ignore,
