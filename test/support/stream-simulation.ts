@@ -1,6 +1,7 @@
 /** Long because it plays all around one stream reader: log, leases, commits, filters, gaps. */
 import { setImmediate as turn } from 'node:timers/promises';
 
+import type { EventPosition } from '#common/events/event-envelope.js';
 import type { EventLog, LogSlice, PartitionReadOptions } from '#kafka/client/event-log.js';
 import type {
   FilterRevision,
@@ -10,7 +11,7 @@ import { decodeCursor, encodeCursor } from '#modules/streams/domain/cursor.js';
 import { commitOfSkipped } from '#modules/streams/domain/skipped.js';
 import type { GapStore, MetGap } from '#modules/streams/persistence/gap.store.js';
 import type { Claim } from '#modules/streams/persistence/lease.store.js';
-import type { EventItem } from '#modules/streams/reading/reader-items.js';
+import type { ItemSink } from '#modules/streams/reading/reader-items.js';
 import { Reader } from '#modules/streams/reading/reader.js';
 import { startAtCursor, type StartingPoint } from '#modules/streams/reading/starting-point.js';
 import { defaultStreamLimits } from '#modules/streams/reading/stream-limits.js';
@@ -166,13 +167,13 @@ export class StreamSimulation {
   }
 
   async pull(maxEvents: number, waitMs = 0): Promise<number> {
-    const pulled = await this.reader.pull({ maxEvents, maxBytes: 1e6, waitMs });
-    for (const item of pulled.items) {
-      if (item.kind === 'event') this.receive(item);
-      this.emitted.push(item.cursor);
-    }
+    const sink: ItemSink = {
+      event: (_, position, cursor) => this.receive(position, cursor.toString()),
+      control: ({ cursor }) => void this.emitted.push(cursor),
+    };
+    const pulled = await this.reader.pull(sink, { maxEvents, maxBytes: 1e6, waitMs });
     this.emitted.push(pulled.cursor);
-    return pulled.items.length;
+    return pulled.count;
   }
 
   /** Pulls until a gap was told. */
@@ -212,13 +213,15 @@ export class StreamSimulation {
     return type === this.log[partition]!.types[offset] && !this.inGap(partition, offset);
   }
 
-  private receive({ position: { partition, offset }, cursor }: EventItem): void {
+  private receive({ partition, offset }: EventPosition, cursor: string): void {
+    if (cursor !== this.reader.cursor) throw new Error(`${cursor} is not the reader's cursor`);
     if (offset <= this.reached[partition]!) throw new Error(`${partition}/${offset} came again`);
     this.reached[partition] = offset;
     const position = `${partition}/${offset}`;
     if (!this.handedOut.has(position)) this.handedOut.set(position, this.emitted.length);
     const named = decodeCursor(cursor).positions.find((each) => each.partition === partition);
     if (named!.offset <= offset) throw new Error(`${cursor} stands before ${offset}`);
+    this.emitted.push(cursor);
   }
 
   /** What was handed out behind a cursor did not reach the client, unless it committed it. */

@@ -84,7 +84,7 @@ export class JobWorkersController {
     const rest = `"gaps":${JSON.stringify(gaps.map(gapView))},"nextOffset":${nextOffset},"done":${done}`;
     await reply
       .type('application/json; charset=utf-8')
-      .send(`{"events":[${envelopes.join(',')}],${rest}}`);
+      .send(Buffer.concat([Buffer.from('{"events":['), envelopes, Buffer.from(`],${rest}}`)]));
   }
 
   @Post('progress')

@@ -1,4 +1,5 @@
 import { CursorInvalid } from '#common/http/request-errors.js';
+import type { CursorLayout } from './moving-cursor.js';
 
 /** A reader's position in one partition, and the lease under which it got there. */
 export interface CursorPosition {
@@ -49,6 +50,16 @@ export const encodePosition = ({
 }: CursorPosition): string => {
   const text = `${partition.toString(36)}.${offset.toString(36)}.${epoch.toString(36)}`;
   return leaderEpoch < 0 ? text : `${text}.${leaderEpoch.toString(36)}`;
+};
+
+/** Where `encodeCursor` puts the offsets. */
+export const cursorLayout: CursorLayout = {
+  radix: 36,
+  offsetIndex(cursor, partition) {
+    const before = `~${partition.toString(36)}.`;
+    const index = cursor.indexOf(before);
+    return index < 0 ? -1 : index + before.length;
+  },
 };
 
 function decodeNumber(text: string | undefined, max = Number.MAX_SAFE_INTEGER): number {

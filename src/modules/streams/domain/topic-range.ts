@@ -1,4 +1,5 @@
 import { CursorInvalid } from '#common/http/request-errors.js';
+import type { CursorLayout } from './moving-cursor.js';
 
 /** Offsets of a partition, from `from` (inclusive) to `to` (exclusive; Infinity: no end). */
 export interface PartitionRange {
@@ -25,6 +26,19 @@ export function encodeRange({ topicId, ranges }: TopicRange): string {
     text += `~${partition}${leaderEpoch < 0 ? '' : `-${leaderEpoch}`}.${from}.${to === Infinity ? '' : to}`;
   return text;
 }
+
+/** Where `encodeRange` puts each `from`. A reader's cursor contains all its partitions. */
+export const rangeLayout: CursorLayout = {
+  radix: 10,
+  offsetIndex(cursor, partition) {
+    // The last match, because a topic's id may look like a partition with a leader epoch.
+    const part = Math.max(
+      cursor.lastIndexOf(`~${partition}.`),
+      cursor.lastIndexOf(`~${partition}-`),
+    );
+    return cursor.indexOf('.', part) + 1;
+  },
+};
 
 function decodePartitionRange(text: string): PartitionRange {
   const [, partition, epoch, from, to] =

@@ -3,7 +3,6 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { messageOf } from '#common/errors/message-of.js';
-import { envelopeOf } from '#common/events/event-envelope.js';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { parseExactly } from '#common/json/exact-numbers.js';
@@ -17,9 +16,10 @@ import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { BrowseEvents } from '../use-cases/browse-events.js';
 import { GetEvent } from '../use-cases/get-event.js';
 import { OpenTopicReader } from '../use-cases/open-topic-reader.js';
+import { eventBody, listBody } from './event-bodies.js';
 import { negotiate } from './stream-format.js';
 import { StreamResponder } from './stream-responder.js';
-import { BrowseQueryParameters, gapsMember, oneEvent, pageOfEvents } from './streams.dto.js';
+import { BrowseQueryParameters, oneEvent, pageOfEvents } from './streams.dto.js';
 
 const JSON_BODY = 'application/json; charset=utf-8';
 
@@ -72,10 +72,8 @@ export class BrowseController {
     const page = await this.quotas.scan(holderOf(principal), gone, () =>
       this.browseEvents.execute(principal, topic, { ...query, filter }),
     );
-    const data = page.found.map(({ event, position }) => envelopeOf(event, position)).join(',');
-    const { nextCursor, scanned, offlinePartitions } = page;
-    const members = JSON.stringify({ nextCursor, scanned, offlinePartitions }).slice(1, -1);
-    const body = `{"data":[${data}],${members}${gapsMember(page.gaps)}}`;
+    const { found, gaps, nextCursor, scanned, offlinePartitions } = page;
+    const body = listBody('data', found, { nextCursor, scanned, offlinePartitions }, gaps);
     await reply.type(JSON_BODY).send(body);
   }
 
@@ -95,10 +93,10 @@ export class BrowseController {
     @Param('offset', naturalNumber()) offset: number,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    const { event, position } = await this.quotas.scan(holderOf(principal), gone, () =>
+    const found = await this.quotas.scan(holderOf(principal), gone, () =>
       this.getEvent.execute(principal, topic, partition, offset),
     );
-    await reply.type(JSON_BODY).send(envelopeOf(event, position));
+    await reply.type(JSON_BODY).send(eventBody(found));
   }
 }
 

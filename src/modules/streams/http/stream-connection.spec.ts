@@ -2,7 +2,13 @@ import type { ServerResponse } from 'node:http';
 import { PassThrough } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
 
-import type { EndReason, EventItem, Pulled, ReaderItem } from '../reading/reader-items.js';
+import type {
+  ControlItem,
+  EndReason,
+  FoundEvent,
+  ItemSink,
+  Pulled,
+} from '../reading/reader-items.js';
 import type { Reader } from '../reading/reader.js';
 import { defaultStreamLimits } from '../reading/stream-limits.js';
 import { serveStream } from './stream-connection.js';
@@ -25,34 +31,38 @@ class Connection extends PassThrough {
 }
 
 const budget = { maxEvents: 1, maxBytes: 1 };
-const gap = { kind: 'control', name: 'gap', body: { reason: 'expired' }, cursor: 'c1' } as const;
+const gap = { name: 'gap', body: { reason: 'expired' }, cursor: 'c1' } as const;
 
 /** A reader that always has items, and counts its pulls. */
 function busyReader() {
   const state = { pulls: 0 };
   const reader = {
-    pull: async (): Promise<Pulled> => {
+    pull: async (sink: ItemSink): Promise<Pulled> => {
       state.pulls += 1;
-      return { items: [gap], left: budget, cursor: 'c1' };
+      sink.control(gap);
+      return { count: 1, left: budget, cursor: 'c1' };
     },
   } as unknown as Reader;
   return { state, reader };
 }
 
-const event: EventItem = {
-  kind: 'event',
+const event: FoundEvent = {
   event: { specversion: '1.0', id: '1', source: '/s', type: 't', extensions: {} },
   position: { topic: 't', partition: 0, offset: 0 },
-  cursor: 'c1',
 };
 
+type Item = FoundEvent | ControlItem;
+
 /** What a client gets as Server-Sent Events, pull by pull, without waiting. */
-async function written(...pulls: readonly (readonly ReaderItem[] | EndReason)[]): Promise<string> {
+async function written(...pulls: readonly (readonly Item[] | EndReason)[]): Promise<string> {
   const left = pulls.values();
-  const pull = async (): Promise<Pulled> => {
+  const pull = async (sink: ItemSink): Promise<Pulled> => {
     const next = left.next().value!;
-    const pulled = typeof next === 'string' ? { items: [], ended: next } : { items: next };
-    return { ...pulled, left: budget, cursor: 'c1' };
+    if (typeof next === 'string') return { count: 0, ended: next, left: budget, cursor: 'c1' };
+    for (const item of next)
+      if ('event' in item) sink.event(item.event, item.position, Buffer.from('c1'));
+      else sink.control(item);
+    return { count: next.length, left: budget, cursor: 'c1' };
   };
   const connection = new Connection();
   const text = textOf(connection);

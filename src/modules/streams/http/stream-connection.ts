@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 
-import type { ItemReader, Pulled } from '../reading/reader-items.js';
+import { JsonWriter } from '#common/json/json-writer.js';
+import type { ItemReader, ItemSink, Pulled } from '../reading/reader-items.js';
 import type { StreamLimits } from '../reading/stream-limits.js';
 import type { StreamFormat } from './stream-format.js';
 
@@ -43,11 +44,16 @@ async function pump(
     waitMs: limits.heartbeatMs,
     signal: gone,
   };
+  const out = new JsonWriter();
+  const sink: ItemSink = {
+    event: (event, position, cursor) => format.event(out, event, position, cursor),
+    control: ({ name, cursor, body }) => out.text(format.control(name, cursor, body)),
+  };
   for (;;) {
-    const pulled = await reader.pull(options);
+    const pulled = await reader.pull(sink, options);
     if (gone.aborted) return;
-    const text = textOf(pulled, format);
-    const taken = text === '' || response.write(text);
+    out.text(closingOf(pulled, format));
+    const taken = out.length === 0 || response.write(out.take());
     if (!taken && !(await drained(response, limits.stallMs, gone))) {
       response.destroy();
       return;
@@ -59,11 +65,13 @@ async function pump(
   }
 }
 
-/** If the process shuts down, the client gets no end, so it reconnects. */
-function textOf({ items, cursor, ended }: Pulled, format: StreamFormat): string {
-  const text = items.map((item) => format.item(item)).join('');
-  if (ended === undefined) return text === '' ? format.heartbeat(cursor) : text;
-  return ended === 'shutdown' ? text : text + format.end(ended, cursor);
+/**
+ * The text after a pull's items. A heartbeat shows that the connection works, and updates the
+ * client's cursor. An end tells the client not to reconnect, so a shutdown sends none.
+ */
+function closingOf({ count, cursor, ended }: Pulled, format: StreamFormat): string {
+  if (ended === undefined) return count === 0 ? format.control('heartbeat', cursor, {}) : '';
+  return ended === 'shutdown' ? '' : format.control('end', cursor, { reason: ended });
 }
 
 /** @returns false if the client accepted nothing in time, or has disconnected */

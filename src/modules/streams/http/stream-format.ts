@@ -1,20 +1,29 @@
-import { envelopeOf } from '#common/events/event-envelope.js';
-import type { EndReason, ReaderItem } from '../reading/reader-items.js';
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import { writeEnvelope, type EventPosition } from '#common/events/event-envelope.js';
+import type { JsonWriter } from '#common/json/json-writer.js';
 
 /** The format of a stream on a connection. */
 export interface StreamFormat {
   readonly contentType: string;
   /** Text before the first message. */
   readonly opening: string;
-  item(item: ReaderItem): string;
-  /** Shows that the connection works, and updates the client's cursor. */
-  heartbeat(cursor: string): string;
-  /** Tells the client that nothing follows, and that it need not reconnect. */
-  end(reason: EndReason, cursor: string): string;
+  /** Writes an event with the cursor after it. */
+  event(out: JsonWriter, event: CloudEvent, position: EventPosition, cursor: Buffer): void;
+  /** The text of a message about the stream itself. */
+  control(name: string, cursor: string, body: object): string;
 }
 
-const sseNews = (name: string, cursor: string, body: object): string =>
-  `id: ${cursor}\nevent: ${name}\ndata: ${JSON.stringify(body)}\n\n`;
+/** Puts the cursor and the members of the envelope between three fixed texts. */
+function framed(...texts: readonly [string, string, string]): StreamFormat['event'] {
+  const [before, between, after] = texts;
+  return (out, event, position, cursor) => {
+    out.ascii(before);
+    out.raw(cursor);
+    out.ascii(between);
+    writeEnvelope(out, event, position);
+    out.ascii(after);
+  };
+}
 
 /**
  * Server-Sent Events. Events have no `event:` field, so `onmessage` receives them; messages about
@@ -24,26 +33,17 @@ const sseNews = (name: string, cursor: string, body: object): string =>
 export const serverSentEvents: StreamFormat = {
   contentType: 'text/event-stream; charset=utf-8',
   opening: 'retry: 1000\n',
-  item: (item) =>
-    item.kind === 'event'
-      ? `id: ${item.cursor}\ndata: ${envelopeOf(item.event, item.position)}\n\n`
-      : sseNews(item.name, item.cursor, item.body),
-  heartbeat: (cursor) => sseNews('heartbeat', cursor, {}),
-  end: (reason, cursor) => sseNews('end', cursor, { reason }),
+  event: framed('id: ', '\ndata: {', '}\n\n'),
+  control: (name, cursor, body) =>
+    `id: ${cursor}\nevent: ${name}\ndata: ${JSON.stringify(body)}\n\n`,
 };
-
-const line = (value: unknown): string => `${JSON.stringify(value)}\n`;
 
 /** Newline-delimited JSON: lines with `event`, and lines with `control` about the stream. */
 export const ndjson: StreamFormat = {
   contentType: 'application/x-ndjson; charset=utf-8',
   opening: '',
-  item: (item) =>
-    item.kind === 'event'
-      ? `${envelopeOf(item.event, item.position, `"cursor":"${item.cursor}",`)}\n`
-      : line({ cursor: item.cursor, control: item.name, ...item.body }),
-  heartbeat: (cursor) => line({ cursor, control: 'heartbeat' }),
-  end: (reason, cursor) => line({ cursor, control: 'end', reason }),
+  event: framed('{"cursor":"', '",', '}\n'),
+  control: (control, cursor, body) => `${JSON.stringify({ cursor, control, ...body })}\n`,
 };
 
 /** The supported kinds of responses. */

@@ -13,27 +13,20 @@ import {
 import { ApiBearerAuth, ApiResponse, ApiSecurity, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { envelopeOf } from '#common/events/event-envelope.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope, TakesReadToken } from '#shared/auth/require-scope.decorator.js';
 import { FormatUnknown } from '../domain/streams.errors.js';
-import type { PolledItems } from '../reading/poll-session.js';
 import { STREAM_LIMITS, type StreamLimits } from '../reading/stream-limits.js';
 import { CommitCursor } from '../use-cases/commit-cursor.js';
 import { OpenReader } from '../use-cases/open-reader.js';
 import { PollEvents } from '../use-cases/poll-events.js';
+import { listBody } from './event-bodies.js';
 import { negotiate } from './stream-format.js';
 import { StreamResponder } from './stream-responder.js';
-import {
-  CommitBody,
-  committed,
-  gapsMember,
-  ReadStreamQuery,
-  streamOfEvents,
-} from './streams.dto.js';
+import { CommitBody, committed, ReadStreamQuery, streamOfEvents } from './streams.dto.js';
 
 /** The REST routes for reading streams. */
 @ApiTags('streams')
@@ -106,18 +99,14 @@ export class StreamsController {
   ): Promise<void> {
     const gone = new AbortController();
     reply.raw.once('close', () => gone.abort());
-    const polled = await this.pollEvents.execute(principal, id, query, {
+    const { events, gaps, cursor } = await this.pollEvents.execute(principal, id, query, {
       maxEvents: query.limit,
       maxBytes: this.limits.batchBytes,
       waitMs: query.waitSeconds * 1000,
       signal: gone.signal,
     });
-    await reply.type('application/json; charset=utf-8').send(pollBody(polled));
+    await reply
+      .type('application/json; charset=utf-8')
+      .send(listBody('events', events, { cursor }, gaps));
   }
-}
-
-/** Returns text instead of an object, so the events' payloads keep their exact bytes. */
-function pollBody({ events, gaps, cursor }: PolledItems): string {
-  const list = events.map(({ event, position }) => envelopeOf(event, position)).join(',');
-  return `{"events":[${list}],"cursor":${JSON.stringify(cursor)}${gapsMember(gaps)}}`;
 }

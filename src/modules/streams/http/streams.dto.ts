@@ -153,10 +153,6 @@ export const oneEvent: ApiResponseOptions = { status: 200, schema: storedEvent }
 
 const gaps = s.optional(s.array(s.object({ ...gapSchema.properties, at: s.optional(s.time()) })));
 
-/** The member `gaps` of a response, with a comma before it; empty if there are none. */
-export const gapsMember = (found: readonly unknown[]): string =>
-  found.length === 0 ? '' : `,"gaps":${JSON.stringify(found)}`;
-
 const streamFormats = {
   'text/event-stream': {
     schema: s.string('`id` is a cursor, and `data` is an event with its position.'),

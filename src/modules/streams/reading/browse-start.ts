@@ -1,7 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import type { EventPosition } from '#common/events/event-envelope.js';
 import { compileFilter, type EventPredicate } from '#common/events/filter/compile-filter.js';
 import { applicationHeaders } from '#common/events/record-headers.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
@@ -22,6 +21,7 @@ import { decodeBrowseCursor } from '../domain/browse-cursor.js';
 import { parseFrom } from '../domain/from.js';
 import type { PartitionRange } from '../domain/topic-range.js';
 import { neededFor, offsetsAt, type Offsets } from './offsets-at.js';
+import type { FoundEvent } from './reader-items.js';
 import { TopicWatch } from './topic-watch.js';
 
 /** Where to start reading a topic. */
@@ -50,12 +50,6 @@ export interface BrowseQuery extends BrowseWhere {
   readonly key?: string;
   /** A filter expression. */
   readonly filter?: unknown;
-}
-
-/** An event that was found. */
-export interface FoundEvent {
-  readonly event: CloudEvent;
-  readonly position: EventPosition;
 }
 
 /**

@@ -1,12 +1,11 @@
 import type { Cursor } from '../domain/cursor.js';
 import type {
+  Budget,
   ControlItem,
   EndReason,
-  EventItem,
-  Pulled,
+  FoundEvent,
+  ItemSink,
   PullOptions,
-  ReaderItem,
-  Budget,
 } from './reader-items.js';
 import type { Reader } from './reader.js';
 
@@ -15,7 +14,7 @@ const GATHER_MS = 250;
 
 /** The result of one poll. */
 export interface PolledItems {
-  readonly events: readonly EventItem[];
+  readonly events: readonly FoundEvent[];
   /** Bodies of the reported gaps. */
   readonly gaps: readonly Readonly<Record<string, unknown>>[];
   readonly cursor: string;
@@ -79,32 +78,26 @@ export class PollSession {
    * the budget lasts. It skips messages that a poll does not report.
    */
   private async pullEvents(options: PullOptions): Promise<PolledItems> {
-    const items: ReaderItem[] = [];
+    const events: FoundEvent[] = [];
+    const gaps: ControlItem['body'][] = [];
+    const sink: ItemSink = {
+      event: (event, position) => void events.push({ event, position }),
+      control: ({ name, body }) => void (name === 'gap' && gaps.push(body)),
+    };
     let budget: Budget = options;
     let storedOnly = options.waitMs === 0;
     let deadline = performance.now() + (storedOnly ? GATHER_MS : options.waitMs);
     for (;;) {
       const waitMs = Math.max(0, deadline - performance.now());
-      const pulled = await this.reader.pull({ ...options, ...budget, waitMs, storedOnly });
-      items.push(...pulled.items.filter(isReported));
-      budget = pulled.left;
+      const limits = { ...options, ...budget, waitMs, storedOnly };
+      const { count, left, cursor, ended } = await this.reader.pull(sink, limits);
+      budget = left;
       const full = budget.maxEvents <= 0 || budget.maxBytes <= 0;
-      const over = pulled.items.length === 0 || pulled.ended !== undefined || waitMs === 0;
-      if (full || over) return polledOf({ ...pulled, items });
-      if (storedOnly || items.length === 0) continue;
+      const over = count === 0 || ended !== undefined || waitMs === 0;
+      if (full || over) return { events, gaps, cursor, ended };
+      if (storedOnly || events.length + gaps.length === 0) continue;
       storedOnly = true;
       deadline = performance.now() + GATHER_MS;
     }
   }
 }
-
-const isEvent = (item: ReaderItem): item is EventItem => item.kind === 'event';
-const isGap = (item: ReaderItem): item is ControlItem => !isEvent(item) && item.name === 'gap';
-const isReported = (item: ReaderItem): boolean => isEvent(item) || isGap(item);
-
-const polledOf = ({ items, cursor, ended }: Pulled): PolledItems => ({
-  events: items.filter(isEvent),
-  gaps: items.filter(isGap).map(({ body }) => body),
-  cursor,
-  ended,
-});

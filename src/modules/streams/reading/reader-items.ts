@@ -5,12 +5,10 @@ import type { EventPosition } from '#common/events/event-envelope.js';
 export type EndReason =
   'complete' | 'deleted' | 'broken' | 'revoked' | 'superseded' | 'expired' | 'shutdown' | 'closed';
 
-/** An event for the reader's client, with the cursor after it. */
-export interface EventItem {
-  readonly kind: 'event';
+/** An event for a client, and where it is stored. */
+export interface FoundEvent {
   readonly event: CloudEvent;
   readonly position: EventPosition;
-  readonly cursor: string;
 }
 
 /**
@@ -18,14 +16,17 @@ export interface EventItem {
  * `resumed`, `range` (the offsets that a topic's reader will read).
  */
 export interface ControlItem {
-  readonly kind: 'control';
   readonly name: 'assigned' | 'range' | 'gap' | 'paused' | 'resumed';
   readonly body: Readonly<Record<string, unknown>>;
   readonly cursor: string;
 }
 
-/** An item of a reader. Items are in order. */
-export type ReaderItem = EventItem | ControlItem;
+/** Receives the items of a reader, in order. It must not call the reader. */
+export interface ItemSink {
+  /** @param cursor the cursor after the event, in ASCII; the reader overwrites it after the call */
+  event(event: CloudEvent, position: EventPosition, cursor: Buffer): void;
+  control(item: ControlItem): void;
+}
 
 /** Limits on the number of events and their bytes. */
 export interface Budget {
@@ -35,7 +36,8 @@ export interface Budget {
 
 /** The result of one pull. */
 export interface Pulled {
-  readonly items: readonly ReaderItem[];
+  /** The number of items that the sink has got. */
+  readonly count: number;
   /** The remaining budget of the pull. */
   readonly left: Budget;
   /** The cursor after the last item and all events that were skipped since. */
@@ -58,5 +60,5 @@ export interface ItemReader {
   /** The client's cursor, after all delivered items. */
   readonly cursor: string;
   readonly ended: EndReason | undefined;
-  pull(options: PullOptions): Promise<Pulled>;
+  pull(sink: ItemSink, options: PullOptions): Promise<Pulled>;
 }

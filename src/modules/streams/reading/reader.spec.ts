@@ -243,6 +243,17 @@ describe('a reader', () => {
     simulation.reader.end('closed');
   });
 
+  it('lets other work run between two pulls of a backlog', async () => {
+    const simulation = new StreamSimulation();
+    simulation.append(0, ['a', 'a']);
+    while (!simulation.handedOut.has('0/0')) await simulation.pull(1, 2_000);
+    let hasRun = false;
+    setImmediate(() => (hasRun = true));
+    await simulation.pull(1);
+    expect({ hasRun, missing: simulation.missing() }).toEqual({ hasRun: true, missing: [] });
+    simulation.reader.end('closed');
+  });
+
   it('keeps a partition whose epoch it raised itself, despite outdated claims', async () => {
     const simulation = new StreamSimulation();
     simulation.append(0, ['a', 'a']);

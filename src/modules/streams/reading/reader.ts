@@ -1,10 +1,9 @@
 import { Logger } from '@nestjs/common';
 
-import { WakeUp } from '#common/async/wake-up.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { positionOf } from '#common/events/event-envelope.js';
-import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
+import type { EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
 import { reconcile, type Gap, type LogState, type Reconciled } from '#kafka/client/position.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -13,14 +12,15 @@ import {
   newestRevision,
   SubscriptionMatcher,
 } from '#shared/subscriptions/domain/subscription-matcher.js';
-import { cursorHead, type Cursor } from '../domain/cursor.js';
+import { cursorHead, cursorLayout, type Cursor } from '../domain/cursor.js';
+import { MovingCursor } from '../domain/moving-cursor.js';
 import type { Skipped } from '../domain/skipped.js';
 import type { GapStore } from '../persistence/gap.store.js';
 import type { Claim } from '../persistence/lease.store.js';
 import type { LeaseProof } from './lease-proof.js';
 import { PartitionSource, type SourceOwner } from './partition-source.js';
-import { pullItems, type Collected } from './pull-items.js';
-import type { ControlItem, EndReason, Pulled, PullOptions, ReaderItem } from './reader-items.js';
+import { Puller, type Collected } from './puller.js';
+import type { ControlItem, EndReason, ItemSink, Pulled, PullOptions } from './reader-items.js';
 import { SourceSet } from './source-set.js';
 import { Beginnings, type StartingPoint } from './starting-point.js';
 import { sliceLimits, type StreamLimits } from './stream-limits.js';
@@ -105,7 +105,7 @@ export class Reader implements SourceOwner {
   private readonly sources = new SourceSet();
   private readonly beginnings: Beginnings;
   private readonly notices: Omit<ControlItem, 'cursor'>[] = [];
-  private readonly wakeUp = new WakeUp();
+  private readonly puller = new Puller(this, (sink, budget) => this.collect(sink, budget));
   private matcher: SubscriptionMatcher;
   private assignedOnce = false;
   private assignmentChanged = false;
@@ -192,7 +192,7 @@ export class Reader implements SourceOwner {
     this.sources.rematch(after, filterRevision);
     if (this.paused !== wasPaused) this.reportStatus();
     if (after.status === 'broken') this.end('broken');
-    this.wakeUp.wake();
+    this.puller.wake();
   }
 
   /** Ends the reader. It delivers only messages that are already waiting. */
@@ -202,7 +202,7 @@ export class Reader implements SourceOwner {
     this.finalSkipped = this.skipped;
     this.endReason = reason;
     this.sources.dropAll();
-    this.wakeUp.wake();
+    this.puller.wake();
   }
 
   /**
@@ -214,16 +214,16 @@ export class Reader implements SourceOwner {
   }
 
   /**
-   * Returns the next items, and waits for the first one. Only one pull may run at a time.
+   * Passes the next items to the sink, and waits for the first one. Only one pull may run at a time.
    * @returns no items after the time limit, `ended` if nothing follows
    */
-  pull(options: PullOptions): Promise<Pulled> {
-    return pullItems(this, () => this.collect(options), this.wakeUp, options);
+  pull(sink: ItemSink, options: PullOptions): Promise<Pulled> {
+    return this.puller.pull(sink, options);
   }
 
   /** Makes a waiting pull check again whether there are items. */
   wake(): void {
-    this.wakeUp.wake();
+    this.puller.wake();
   }
 
   onFailure(partition: number, error: unknown): void {
@@ -261,30 +261,27 @@ export class Reader implements SourceOwner {
     return new PartitionSource(log, options, claim.epoch, beginning, this);
   }
 
-  private collect(budget: PullOptions): Collected {
+  private collect(sink: ItemSink, budget: PullOptions): Collected {
+    const notices = this.notices.splice(0);
     // They get the present cursor, because the reader may have moved back since they were added.
-    const items: ReaderItem[] = this.notices
-      .splice(0)
-      .map((item) => ({ ...item, cursor: this.cursor }));
+    for (const notice of notices) sink.control({ ...notice, cursor: this.cursor });
     const withheld = this.paused || this.endReason !== undefined || this.services.leases.stale;
-    if (withheld) return { items, left: budget, more: 'none' };
-    const controls = items.length;
-    const taken = this.sources.take(budget, (record) => {
-      const item = this.itemOf(record);
-      if (item !== undefined) items.push(item);
-      return item !== undefined;
+    if (withheld) return { count: notices.length, left: budget, more: 'none' };
+    const cursor = new MovingCursor(this, cursorLayout);
+    const { left, more } = this.sources.take(budget, (record, source) => {
+      const event = fromRecord(record);
+      const { partition, offset, leaderEpoch } = record;
+      if (!this.matcher.matches(this.topicId, { partition, offset, leaderEpoch, event }))
+        return false;
+      // Before the sink: if it fails, the event must not count as skipped.
+      source.skippedFrom = offset + 1;
+      const after = cursor.at(partition, source.position.offset, source.position.leaderEpoch);
+      sink.event(event, positionOf(record, this.state), after);
+      return true;
     });
-    if (items.length > controls)
-      this.services.reporter.countDelivered(this.state, items.length - controls);
-    return { items, ...taken };
-  }
-
-  private itemOf(record: LogRecord): ReaderItem | undefined {
-    const event = fromRecord(record);
-    const { partition, offset, leaderEpoch } = record;
-    if (!this.matcher.matches(this.topicId, { partition, offset, leaderEpoch, event }))
-      return undefined;
-    return { kind: 'event', event, position: positionOf(record, this.state), cursor: this.cursor };
+    const events = budget.maxEvents - left.maxEvents;
+    if (events > 0) this.services.reporter.countDelivered(this.state, events);
+    return { count: notices.length + events, left, more };
   }
 
   private reportStatus(): void {
@@ -297,7 +294,7 @@ export class Reader implements SourceOwner {
   }
 
   private announce(name: ControlItem['name'], body: ControlItem['body']): void {
-    this.notices.push({ kind: 'control', name, body });
-    this.wakeUp.wake();
+    this.notices.push({ name, body });
+    this.puller.wake();
   }
 }

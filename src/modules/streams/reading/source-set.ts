@@ -14,7 +14,10 @@ const EVENT_OVERHEAD_BYTES = 400;
 /** The state after taking records. */
 export interface Taken {
   readonly left: Budget;
-  /** More records are available `now`, `soon` (they are being fetched) or not yet (`none`). */
+  /**
+   * `now`: records were taken, and more may be ready. `soon`: they are being fetched. `none`: the log
+   * has no more yet.
+   */
   readonly more: 'now' | 'soon' | 'none';
 }
 
@@ -94,7 +97,7 @@ export class SourceSet {
    * @param use called after each record is taken, so positions are already after it. @returns
    * whether the record is an event for the client, and so counts against the budget
    */
-  take(budget: Budget, use: (record: LogRecord) => boolean): Taken {
+  take(budget: Budget, use: (record: LogRecord, source: PartitionSource) => boolean): Taken {
     let { maxEvents: events, maxBytes: bytes } = budget;
     let scans = SCAN_AT_ONCE;
     const now = performance.now();
@@ -102,20 +105,20 @@ export class SourceSet {
     for (const source of this.rotated())
       for (; events > 0 && bytes > 0 && scans > 0 && source.peek() !== undefined; scans -= 1) {
         const record = source.shift();
-        if (!use(record)) continue;
-        source.skippedFrom = record.offset + 1;
+        if (!use(record, source)) continue;
         events -= 1;
         bytes -= (record.value?.length ?? 0) + EVENT_OVERHEAD_BYTES;
       }
     for (const source of this.sources.values()) source.demand();
     return {
       left: { maxEvents: events, maxBytes: bytes },
-      more: scans === 0 ? 'now' : this.more(),
+      more: this.more(scans < SCAN_AT_ONCE),
     };
   }
 
-  private more(): Taken['more'] {
-    for (const source of this.sources.values()) if (source.hasMore) return 'soon';
+  private more(hasTaken: boolean): Taken['more'] {
+    for (const source of this.sources.values())
+      if (source.hasMore) return hasTaken ? 'now' : 'soon';
     return 'none';
   }
 

@@ -1,21 +1,21 @@
 import { Logger } from '@nestjs/common';
 
-import { WakeUp } from '#common/async/wake-up.js';
 import { messageOf } from '#common/errors/message-of.js';
 import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
 import { reconcile, type Gap, type LogState, type Reconciled } from '#kafka/client/position.js';
-import { encodeRange, type PartitionRange } from '../domain/topic-range.js';
+import { MovingCursor } from '../domain/moving-cursor.js';
+import { encodeRange, rangeLayout, type PartitionRange } from '../domain/topic-range.js';
 import type { BrowsedTopic } from './browse-start.js';
 import { PartitionSource, type SourceOwner } from './partition-source.js';
-import { pullItems, type Collected } from './pull-items.js';
+import { Puller, type Collected } from './puller.js';
 import type {
   ControlItem,
   EndReason,
-  EventItem,
+  FoundEvent,
   ItemReader,
+  ItemSink,
   Pulled,
   PullOptions,
-  ReaderItem,
   Budget,
 } from './reader-items.js';
 import { SourceSet } from './source-set.js';
@@ -27,7 +27,7 @@ export interface TopicReading {
   readonly topic: BrowsedTopic;
   readonly ranges: readonly PartitionRange[];
   /** Returns undefined for a record that the client does not want, or may not see. */
-  select(record: LogRecord): Pick<EventItem, 'event' | 'position'> | undefined;
+  select(record: LogRecord): FoundEvent | undefined;
 }
 
 /** A partition's source, and the offset at which it ends. */
@@ -43,8 +43,8 @@ export class TopicReader implements ItemReader, SourceOwner {
   private readonly parts = new Map<number, Part>();
   /** The sources that have not reached their end. */
   private readonly sources = new SourceSet();
-  private readonly notices: ReaderItem[] = [];
-  private readonly wakeUp = new WakeUp();
+  private readonly notices: ControlItem[] = [];
+  private readonly puller = new Puller(this, (sink, budget) => this.collect(sink, budget));
 
   constructor(
     private readonly log: EventLog,
@@ -98,12 +98,12 @@ export class TopicReader implements ItemReader, SourceOwner {
     this.wake();
   }
 
-  pull(options: PullOptions): Promise<Pulled> {
-    return pullItems(this, () => this.collect(options), this.wakeUp, options);
+  pull(sink: ItemSink, options: PullOptions): Promise<Pulled> {
+    return this.puller.pull(sink, options);
   }
 
   wake(): void {
-    this.wakeUp.wake();
+    this.puller.wake();
   }
 
   onFailure(partition: number, error: unknown): void {
@@ -139,28 +139,26 @@ export class TopicReader implements ItemReader, SourceOwner {
     return ranges;
   }
 
-  private collect(budget: Budget): Collected {
-    const items = this.notices.splice(0);
-    const taken = this.sources.take(budget, (record) => {
-      if (record.offset >= this.parts.get(record.partition)!.to) return false;
-      const found = this.reading.select(record);
+  private collect(sink: ItemSink, budget: Budget): Collected {
+    const notices = this.notices.splice(0);
+    for (const notice of notices) sink.control(notice);
+    const cursor = new MovingCursor(this, rangeLayout);
+    const { left, more } = this.sources.take(budget, (record, { partition, position: next }) => {
+      const { to } = this.parts.get(partition)!;
+      const found = record.offset < to ? this.reading.select(record) : undefined;
       if (found === undefined) return false;
-      items.push({
-        kind: 'event',
-        event: found.event,
-        position: found.position,
-        cursor: this.cursor,
-      });
+      const after = cursor.at(partition, Math.min(next.offset, to), next.leaderEpoch);
+      sink.event(found.event, found.position, after);
       return true;
     });
     for (const source of this.sources)
       if (source.position.offset >= this.parts.get(source.partition)!.to) this.sources.drop(source);
     if (this.sources.size === 0) this.end('complete');
-    return { items, ...taken };
+    return { count: notices.length + budget.maxEvents - left.maxEvents, left, more };
   }
 
   private announce(name: ControlItem['name'], body: ControlItem['body']): void {
-    this.notices.push({ kind: 'control', name, body, cursor: this.cursor });
+    this.notices.push({ name, body, cursor: this.cursor });
     this.wake();
   }
 }

@@ -15,9 +15,9 @@ import {
   type BrowsedTopic,
   type BrowseQuery,
   foundEvent,
-  type FoundEvent,
   wantedBy,
 } from '../reading/browse-start.js';
+import type { FoundEvent } from '../reading/reader-items.js';
 import { ReverseScan } from '../reading/reverse-scan.js';
 
 type Scan = BoundedScan | ReverseScan;
@@ -87,13 +87,18 @@ export class BrowseEvents {
   ): Promise<readonly FoundEvent[]> {
     const timeUp = AbortSignal.timeout(MAX_MS);
     const found: FoundEvent[] = [];
+    // The next record of each scan. Only the scan whose record was taken is asked again.
+    const heads: (LogRecord | undefined)[] = [];
+    for (const scan of scans) heads.push(await peekUntil(scan, timeUp));
     let bytes = 0;
+    let taken: number | undefined;
     for (let scanned = 0; scanned < MAX_SCANNED && bytes < MAX_BYTES; scanned += 1) {
-      if (found.length === limit || timeUp.aborted) break;
-      const next = await first(scans, order === 'newest' ? -1 : 1, timeUp);
-      if (next === undefined) break;
-      const { scan, record } = next;
-      scan.take();
+      if (found.length === limit) break;
+      if (taken !== undefined) heads[taken] = await peekUntil(scans[taken]!, timeUp);
+      taken = firstOf(heads, order === 'newest' ? -1 : 1);
+      if (taken === undefined || timeUp.aborted) break;
+      const record = heads[taken]!;
+      scans[taken]!.take();
       const event = fromRecord(record);
       if (!wanted(event)) continue;
       found.push(foundEvent(principal, record, event));
@@ -109,21 +114,16 @@ function scannedBy(scan: Scan, { partition, from, to }: PartitionRange): Scanned
   return { partition, toOffset: to, examined: Math.max(0, to - from) - remaining, remaining };
 }
 
-/** The scan whose next record comes first; undefined: nothing is left, or the time is up. */
-async function first(
-  scans: readonly Scan[],
-  direction: 1 | -1,
-  timeUp: AbortSignal,
-): Promise<{ readonly scan: Scan; readonly record: LogRecord } | undefined> {
-  let best: { readonly scan: Scan; readonly record: LogRecord } | undefined;
-  for (const scan of scans) {
-    const record = await peekUntil(scan, timeUp);
-    if (timeUp.aborted) return undefined;
-    if (record === undefined) continue;
-    if (best === undefined || direction * (record.timestamp - best.record.timestamp) < 0)
-      best = { scan, record };
-  }
-  return best;
+/** The index of the record that comes first; undefined: nothing is left. */
+function firstOf(heads: readonly (LogRecord | undefined)[], direction: 1 | -1): number | undefined {
+  let first: number | undefined;
+  let earliest = Infinity;
+  heads.forEach((record, index) => {
+    if (record === undefined || direction * record.timestamp >= earliest) return;
+    first = index;
+    earliest = direction * record.timestamp;
+  });
+  return first;
 }
 
 function nextCursor(topic: BrowsedTopic, scans: readonly Scan[]): string | null {

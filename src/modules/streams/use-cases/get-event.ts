@@ -7,12 +7,8 @@ import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import { readRecord } from '#kafka/client/read-record.js';
 import { seesTenant } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import {
-  BrowseStart,
-  foundEvent,
-  type BrowsedTopic,
-  type FoundEvent,
-} from '../reading/browse-start.js';
+import { BrowseStart, foundEvent, type BrowsedTopic } from '../reading/browse-start.js';
+import type { FoundEvent } from '../reading/reader-items.js';
 
 const WAIT_MS = 2_000;
 

@@ -1,7 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
-import { envelopeOf, positionOf } from '#common/events/event-envelope.js';
+import { positionOf, writeEnvelope } from '#common/events/event-envelope.js';
+import { JsonWriter } from '#common/json/json-writer.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { Gap } from '#kafka/client/position.js';
 import { matcherOf, type Job } from '../../domain/jobs/job.js';
@@ -41,8 +42,8 @@ const MAX_BYTES = 4 * 1024 * 1024;
 
 /** All events of a job from an offset to `nextOffset`. */
 export interface EventPage {
-  /** Each event with its position, as JSON. */
-  readonly envelopes: readonly string[];
+  /** Each event with its position, as JSON, with commas between them. */
+  readonly envelopes: Buffer;
   readonly gaps: readonly Gap[];
   readonly nextOffset: number;
 }
@@ -53,17 +54,21 @@ export async function readPage(
   from: number,
   limit: number,
 ): Promise<EventPage> {
-  const envelopes: string[] = [];
+  const out = new JsonWriter();
   const gaps: Gap[] = [];
   const scanned = { records: 0, bytes: 0 };
-  let [nextOffset, bytes] = [from, 0];
+  let [nextOffset, count] = [from, 0];
   for await (const part of parts) {
     for (const { record, event } of part.events) {
-      const envelope = envelopeOf(event, positionOf(record, {}));
-      bytes += Buffer.byteLength(envelope);
-      if (envelopes.length === limit || (bytes > MAX_BYTES && envelopes.length > 0))
-        return { envelopes, gaps, nextOffset: record.offset };
-      envelopes.push(envelope);
+      const before = out.length;
+      out.ascii(count === 0 ? '{' : ',{');
+      writeEnvelope(out, event, positionOf(record, {}));
+      out.ascii('}');
+      if (count === limit || (out.length > MAX_BYTES && count > 0)) {
+        out.truncate(before);
+        return { envelopes: out.take(), gaps, nextOffset: record.offset };
+      }
+      count += 1;
     }
     if (part.gap !== undefined) gaps.push(part.gap);
     nextOffset = part.nextOffset;
@@ -71,5 +76,5 @@ export async function readPage(
     for (const record of part.records) scanned.bytes += record.bytes;
     if (scanned.records >= MAX_SCANNED_RECORDS || scanned.bytes >= MAX_SCANNED_BYTES) break;
   }
-  return { envelopes, gaps, nextOffset };
+  return { envelopes: out.take(), gaps, nextOffset };
 }

@@ -1,0 +1,52 @@
+import * as fc from 'fast-check';
+
+import { cursorLayout, encodeCursor } from './cursor.js';
+import { MovingCursor, type CursorLayout } from './moving-cursor.js';
+import { encodeRange, rangeLayout } from './topic-range.js';
+
+interface Place {
+  readonly partition: number;
+  offset: number;
+  leaderEpoch: number;
+}
+
+/** The ids look like the start of a partition's part. */
+const head = { subscriptionUid: '1', readerId: 'b', topicId: '1-2', filterRevision: 1 };
+const ofSubscription = (places: readonly Place[]): string =>
+  encodeCursor({ ...head, positions: places.map((place) => ({ ...place, epoch: 1 })) });
+const ofTopic = (places: readonly Place[]): string =>
+  encodeRange({ ...head, ranges: places.map((at) => ({ ...at, from: at.offset, to: Infinity })) });
+
+const PARTITIONS = [11, 1, 0, 37];
+/** Shortly before an offset gets another digit. */
+const starts = fc.constantFrom(0, 30, 95, 36 ** 2 - 3, 2 ** 31 - 3, 36 ** 10 - 3, 2 ** 53 - 999);
+const step = fc.record({
+  by: fc.integer({ min: 1, max: 9 }),
+  isNewLeader: fc.nat(9).map((n) => n === 0),
+});
+const runs = fc.array(fc.tuple(fc.nat(PARTITIONS.length - 1), fc.array(step)));
+
+describe('a moving cursor', () => {
+  it.each<[string, (places: readonly Place[]) => string, CursorLayout]>([
+    ['a subscription', ofSubscription, cursorLayout],
+    ['a subscription that lacks a partition', (all) => ofSubscription(all.slice(1)), cursorLayout],
+    ['a topic', ofTopic, rangeLayout],
+  ])('of %s equals the encoded cursor after each step', (_, encode, layout) => {
+    fc.assert(
+      fc.property(starts, runs, (offset, script) => {
+        const places = PARTITIONS.map((partition) => ({ partition, offset, leaderEpoch: -1 }));
+        const reader = { cursor: '' };
+        const moving = new MovingCursor(reader, layout);
+        for (const [index, steps] of script)
+          for (const { by, isNewLeader } of steps) {
+            const place = places[index]!;
+            place.offset += by;
+            if (isNewLeader) place.leaderEpoch += 1;
+            reader.cursor = encode(places);
+            const bytes = moving.at(place.partition, place.offset, place.leaderEpoch);
+            expect(bytes.toString()).toBe(reader.cursor);
+          }
+      }),
+    );
+  });
+});

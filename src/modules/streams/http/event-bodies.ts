@@ -1,0 +1,36 @@
+/** Bodies of responses as bytes instead of objects, so the payloads keep their exact bytes. */
+import { writeEnvelope } from '#common/events/event-envelope.js';
+import { JsonWriter } from '#common/json/json-writer.js';
+import type { FoundEvent } from '../reading/reader-items.js';
+
+/** One event with its position. */
+export function eventBody({ event, position }: FoundEvent): Buffer {
+  const out = new JsonWriter();
+  out.ascii('{');
+  writeEnvelope(out, event, position);
+  out.ascii('}');
+  return out.take();
+}
+
+/**
+ * An object with a list of events, further members, and `gaps` if there are any.
+ * @param name of the list
+ * @param members at least one of them must be set
+ */
+export function listBody(
+  name: string,
+  events: readonly FoundEvent[],
+  members: object,
+  gaps: readonly unknown[],
+): Buffer {
+  const out = new JsonWriter();
+  out.ascii(`{"${name}":[`);
+  events.forEach(({ event, position }, index) => {
+    out.ascii(index === 0 ? '{' : ',{');
+    writeEnvelope(out, event, position);
+    out.ascii('}');
+  });
+  const rest = JSON.stringify(gaps.length === 0 ? members : { ...members, gaps });
+  out.text(`],${rest.slice(1)}`);
+  return out.take();
+}
