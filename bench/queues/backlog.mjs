@@ -28,7 +28,7 @@ async function drainBeside(topic, { load }) {
     metric('drained', '/s', drained.perSecond, { aim: atLeast(20_000) }),
     metric('live webhook p99', 'ms', lagOfSent(from, to), {
       reference: against('before the drain', lagOfSent(from - REFERENCE_MS, from)),
-      aim: atMost(50),
+      aim: atMost(30),
     }),
     metric('live webhook lost', '', countLost(published, [report]), { aim: atMost(0) }),
   ];
@@ -40,7 +40,7 @@ export async function backlog(count) {
   const { platform } = millrace.server;
   const bench = new Bench(platform, 1);
   try {
-    await millrace.open(count);
+    await millrace.open(count, HUNDRED);
     await millrace.load.call('fill', HUNDRED);
     const waiting = await residentMegabytes(platform);
     const drain = await bench.withTopic((topic) => drainBeside(topic, millrace));

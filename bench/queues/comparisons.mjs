@@ -1,9 +1,11 @@
 /** The scenarios that every system runs. `metrics` gets the figures of one round, by system. */
 import { against, atLeast, atMost, metric } from '../webhooks/metric.mjs';
 
-const ONE = { senders: 64, perSend: 1, perReceive: 10 };
+const ONE = { senders: 64, perSend: 1, receivers: 8, perReceive: 10 };
 /** Sends and receives of 100. */
-export const HUNDRED = { senders: 8, perSend: 100, perReceive: 100 };
+export const HUNDRED = { senders: 8, perSend: 100, receivers: 8, perReceive: 100 };
+/** Single messages through the system's own client library, which may gather them into requests. */
+const APPLICATION = { senders: 64, perSend: 1, receivers: 1, perReceive: 64, viaLibrary: true };
 
 /** Millrace's figure, once beside that of each other system. */
 const besidePeers = ({ millrace, ...peers }, name, unit, figureOf, aims = {}) =>
@@ -16,10 +18,24 @@ const besidePeers = ({ millrace, ...peers }, name, unit, figureOf, aims = {}) =>
       }),
     );
 
+const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
+
+/** The processor time of each process, and of all together, for the systems that name theirs. */
+const processorTimes = (round) =>
+  Object.keys(round)
+    .sort()
+    .filter((system) => Object.keys(round[system].cpu).length > 1)
+    .flatMap((system) => {
+      const { cpu } = round[system];
+      return Object.entries({ ...cpu, all: sum(Object.values(cpu)) }).map(([name, micros]) =>
+        metric(`CPU of ${system}: ${name}`, 'µs', micros),
+      );
+    });
+
 const rates = (aims) => (round) => [
-  metric('CPU', 'µs', round.millrace?.cpu),
   metric('messages', '/s', round.millrace?.perSecond),
   ...besidePeers(round, 'messages', '/s', ({ perSecond }) => perSecond, aims),
+  ...processorTimes(round),
 ];
 
 function latencies(round, share, aim) {
@@ -35,14 +51,20 @@ function latencies(round, share, aim) {
 }
 
 const faster = atLeast(1, 'ratio');
+const halfFaster = atLeast(1.5, 'ratio');
 
 /** `warmUp` is the shape of load that prepares a system for the scenario. */
 export const comparisons = {
-  single: { shape: ONE, warmUp: ONE, metrics: rates({ elasticmq: atLeast(1.5, 'ratio') }) },
+  single: { shape: ONE, warmUp: ONE, metrics: rates({ elasticmq: halfFaster }) },
   batch: {
     shape: HUNDRED,
     warmUp: HUNDRED,
-    metrics: rates({ rabbitmq: faster, bullmq: faster, 'pg-boss': faster }),
+    metrics: rates({ rabbitmq: halfFaster, bullmq: faster, 'pg-boss': faster }),
+  },
+  application: {
+    shape: APPLICATION,
+    warmUp: APPLICATION,
+    metrics: rates({ rabbitmq: halfFaster }),
   },
   latency: {
     shape: { ...ONE, perSecond: 500 },

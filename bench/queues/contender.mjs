@@ -22,15 +22,15 @@ export class Contender {
   }
 
   /** Creates a queue for `count` messages. */
-  open(count) {
-    return this.load.call('open', { name: this.name, target: this.server.target, count });
+  open(count, shape) {
+    return this.load.call('open', { name: this.name, target: this.server.target, count, shape });
   }
 
   /** Passes `messages` through a new queue, or as many as take about `seconds`. */
   async measure(shape, { messages, seconds }) {
     const rate = shape.perSecond ?? this.#rates.get(shape);
-    await this.open(Math.min(messages, rate ? Math.ceil(rate * seconds) : FIRST_COUNT));
-    const figures = await this.load.call('flow', { ...shape, pid: this.server.platform?.pid });
+    await this.open(Math.min(messages, rate ? Math.ceil(rate * seconds) : FIRST_COUNT), shape);
+    const figures = await this.load.call('flow', { ...shape, processes: this.server.processes });
     await this.load.call('remove');
     this.#rates.set(shape, figures.perSecond);
     return figures;

@@ -1,13 +1,12 @@
 /** The senders and receivers of one system, in a process of their own. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
 import { monotonicMs } from '../support/monotonic.mjs';
 import { answerCalls } from '../support/worker.mjs';
+import { cpuSecondsByName } from './processes.mjs';
 import { systems } from './systems/index.mjs';
 import { PROBE, Tally } from './tally.mjs';
 
 const BYTES = 300;
-const RECEIVERS = 8;
 const TEXT = 'a pencil, '.repeat(BYTES).slice(0, BYTES - '{"n":,"text":""}'.length);
 
 const messageOf = (n) => ({ n, text: TEXT.slice(String(n).length) });
@@ -34,25 +33,29 @@ function send({ senders, perSend, perSecond = Infinity }) {
   });
 }
 
-const receive = ({ perReceive }) =>
-  Promise.all([tally.completed, times(RECEIVERS, () => queue.work(perReceive, tally))]);
+const receive = ({ receivers, perReceive }) =>
+  Promise.all([tally.completed, times(receivers, () => queue.work(perReceive, tally))]);
 
-/** Sends to receivers that wait. `cpu` is in microseconds per message, of the process `pid`. */
-async function timedSend({ pid, ...shape }) {
+/** Sends to receivers that wait. `cpu` is in microseconds per message, by name of process. */
+async function timedSend({ processes, ...shape }) {
   // The clock starts when the senders have connections and the new queue delivers.
   await times(shape.senders, () => queue.send([messageOf(PROBE)]));
   while (tally.probes < shape.senders) await pause(10);
-  const cpuBefore = await cpuSecondsOf(pid);
+  const pids = { ...processes, clients: process.pid };
+  const before = cpuSecondsByName(pids);
   const from = monotonicMs();
   await Promise.all([send(shape), tally.completed]);
-  const cpu = (((await cpuSecondsOf(pid)) - cpuBefore) * 1e6) / tally.count;
-  return { ...tally.figures(from), cpu };
+  const cpu = Object.entries(cpuSecondsByName(pids)).map(([name, seconds]) => [
+    name,
+    ((seconds - before[name]) * 1e6) / tally.count,
+  ]);
+  return { ...tally.figures(from), cpu: Object.fromEntries(cpu) };
 }
 
 answerCalls({
   /** Creates a queue for `count` messages. The other calls use it. */
-  async open({ name, target, count }) {
-    queue = await systems[name].open(target, `bench-${Date.now()}`);
+  async open({ name, target, count, shape }) {
+    queue = await systems[name].open(target, `bench-${Date.now()}`, shape);
     tally = new Tally(count);
   },
   /** Sends and receives at the same time. */

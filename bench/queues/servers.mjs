@@ -12,7 +12,7 @@ const START_MS = 120_000;
  * the output if the program ends or takes too long.
  * @param files texts to write into the directory first, by name
  * @param env gets the directory, and returns more environment variables
- * @returns the output so far, and `stop`, which also removes the directory
+ * @returns the output so far, its `pid`, and `stop`, which also removes the directory
  */
 export async function startServer(program, args, { ready, files = {}, env }) {
   const cwd = await mkdtemp(join(tmpdir(), 'millrace-peer-'));
@@ -23,7 +23,7 @@ export async function startServer(program, args, { ready, files = {}, env }) {
     await rm(cwd, { recursive: true, force: true });
   };
   try {
-    return { output: await outputUntil(child, ready), stop };
+    return { output: await outputUntil(child, ready), pid: child.pid, stop };
   } catch (error) {
     await stop();
     throw error.code === 'ENOENT' ? new Error(`${program} is not installed`) : error;

@@ -1,8 +1,14 @@
 /**
  * A queue system. `start` runs in the benchmark's process, and `open` in that of the load.
  * @typedef {object} System
- * @property {() => Promise<{ title: string, target: object, stop: () => Promise<void> }>} start
- * @property {(target: object, name: string) => Promise<Queue>} open creates a queue
+ * @property {() => Promise<Server>} start
+ * @property {(target: object, name: string, shape: object) => Promise<Queue>} open creates a queue
+ *
+ * @typedef {object} Server
+ * @property {string} title
+ * @property {object} target what `open` needs
+ * @property {Record<string, number>} [processes] the ids of its processes, by name
+ * @property {() => Promise<void>} stop
  *
  * @typedef {object} Queue
  * @property {(messages: object[]) => Promise<unknown>} send resolves when the server has confirmed all

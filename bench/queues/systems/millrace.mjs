@@ -1,3 +1,6 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { bundlePackages } from '../../../scripts/bundle-packages.mjs';
 import { Platform } from '../../webhooks/platform.mjs';
 import { JsonClient, pull } from '../clients.mjs';
 
@@ -11,20 +14,56 @@ const eventOf = (data) => ({
   data,
 });
 
+/** With `KAFKA_BROKERS` or `DATABASE_URL`, that server is not ours, and has no figure. */
+async function processesOf({ pid, dataDir }) {
+  const processes = { application: pid };
+  const files = { broker: 'broker.pid', Postgres: 'postgres/postmaster.pid' };
+  for (const [name, file] of Object.entries(files)) {
+    const text = await readFile(join(dataDir, file), 'utf8').catch(() => '');
+    if (text !== '') processes[name] = Number.parseInt(text, 10);
+  }
+  return processes;
+}
+
+/** Sends and receives as an application does: with `publish` and `work` of `@millrace/client`. */
+async function throughLibrary({ origin, apiKey }, name) {
+  const { Millrace } = await import('@millrace/client');
+  const client = new Millrace({ url: origin, apiKey });
+  return {
+    send: ([data]) => client.publish(name, { type: 'job', data }),
+    async work(concurrency, tally) {
+      const stop = new AbortController();
+      const handle = ({ event }) => {
+        tally.received(event.data.n);
+        tally.acknowledged(event.data.n);
+      };
+      const onError = (error) => {
+        throw error;
+      };
+      await Promise.all([
+        client.work(name, handle, { concurrency, signal: stop.signal, onError }),
+        tally.completed.finally(() => stop.abort()),
+      ]);
+    },
+  };
+}
+
 /** Millrace as `npm start` runs it: a topic of four partitions, and a queue with default settings. */
 export const millrace = {
   async start() {
+    await bundlePackages();
     const platform = await Platform.create();
     const { origin, authorization } = platform;
     return {
       title: 'Millrace',
-      target: { origin, authorization },
+      target: { origin, authorization, apiKey: platform.environment.MILLRACE_ADMIN_KEY },
+      processes: await processesOf(platform),
       platform,
       stop: () => platform.remove(),
     };
   },
 
-  async open({ origin, authorization }, name) {
+  async open({ origin, authorization, apiKey }, name, { viaLibrary }) {
     const client = new JsonClient(origin);
     const call = (method, path, body, type = 'application/json') =>
       client.send(method, path, { authorization, 'content-type': type }, JSON.stringify(body));
@@ -46,6 +85,7 @@ export const millrace = {
           : call('POST', `${topic}/events`, messages.map(eventOf), BATCH),
       work: (max, tally) =>
         pull(tally, { receive: () => receive(max), dataOf: ({ event }) => event.data, ack }),
+      ...(viaLibrary && (await throughLibrary({ origin, apiKey }, name))),
       async remove() {
         await client.send('DELETE', `/v1/subscriptions/${name}`, { authorization });
         await client.send('DELETE', `${topic}?data=delete`, { authorization });

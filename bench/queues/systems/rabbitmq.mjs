@@ -39,9 +39,14 @@ export const rabbitmq = {
     const args = ['-d', '-address', '127.0.0.1', '-port', epmdPort];
     const epmd = await startServer('epmd', args, { ready: /epmd running/ });
     try {
-      const { output, stop } = await startNode({ port, epmdPort, nodePort });
-      const title = /RabbitMQ \d[\d.]+/.exec(output)?.[0] ?? 'RabbitMQ';
-      return { title, target: { port }, stop: () => stop().finally(epmd.stop) };
+      const { output, pid, stop } = await startNode({ port, epmdPort, nodePort });
+      const title = `${/RabbitMQ \d[\d.]+/.exec(output)?.[0] ?? 'RabbitMQ'}, with ${CLIENT}`;
+      return {
+        title,
+        target: { port },
+        processes: { server: pid },
+        stop: () => stop().finally(epmd.stop),
+      };
     } catch (error) {
       await epmd.stop();
       throw error;
