@@ -117,8 +117,6 @@ export interface PartitionReadOptions {
    * removed these records, or they are damaged. For readers that must not miss a record.
    */
   readonly strict?: boolean;
-  /** Returned records leave the cache, unless the partition has other readers. For bulk reads. */
-  readonly once?: boolean;
 }
 
 /**

@@ -21,14 +21,23 @@ export interface Chunk {
  */
 export const FRESH_MS = 25_000;
 
+/** The newest chunks that readers have passed stay, for a reader that starts a little back. */
+export const PASSED_BYTES = 4 * 1024 * 1024;
+
 /**
  * Caches chunks of all partitions up to a size and for `FRESH_MS`, and evicts the least recently
  * used first. Readers of one partition share them, so records are fetched once.
+ *
+ * A chunk that its readers have passed leaves much earlier. Otherwise the cache would always be
+ * full, and every record would live long enough to reach V8's old generation.
  */
 export class ChunkCache {
   /** The least recently used chunk is first. */
   private readonly owners = new Map<Chunk, PartitionChunks>();
   heldBytes = 0;
+  /** Chunks that a reader has read to their end, in that order. Each tells whether it is needed. */
+  private readonly passed = new Map<Chunk, (chunk: Chunk) => boolean>();
+  private passedBytes = 0;
 
   /** @param now monotonic milliseconds */
   constructor(
@@ -52,8 +61,23 @@ export class ChunkCache {
   }
 
   /** @internal */
+  pass(chunk: Chunk, isNeeded: (chunk: Chunk) => boolean): void {
+    if (this.passed.has(chunk) || !this.owners.has(chunk)) return;
+    this.passed.set(chunk, isNeeded);
+    this.passedBytes += chunk.bytes;
+    for (const [oldest, isStillNeeded] of this.passed) {
+      if (this.passedBytes <= PASSED_BYTES) break;
+      this.passed.delete(oldest);
+      this.passedBytes -= oldest.bytes;
+      // The reader that needs it will pass it again.
+      if (!isStillNeeded(oldest)) this.owners.get(oldest)?.remove(oldest);
+    }
+  }
+
+  /** @internal */
   release(chunk: Chunk): void {
     if (this.owners.delete(chunk)) this.heldBytes -= chunk.bytes;
+    if (this.passed.delete(chunk)) this.passedBytes -= chunk.bytes;
   }
 }
 
@@ -88,6 +112,11 @@ export class PartitionChunks {
     } else this.chunks.splice(at + 1, 0, chunk);
     this.addedAt.set(chunk, this.cache.now());
     this.cache.touch(chunk, this);
+  }
+
+  /** A reader has read the chunk to its end. @param isNeeded is asked later, before it leaves */
+  pass(chunk: Chunk, isNeeded: (chunk: Chunk) => boolean): void {
+    this.cache.pass(chunk, isNeeded);
   }
 
   /** Size of the chunks that begin at or after `offset`. */

@@ -3,10 +3,10 @@ import type { LazyRecord } from '../protocol/decode-records.js';
 import type { FetchResult } from '../protocol/fetch.js';
 import { recordAt } from '../testing/log-record.js';
 import { fetched } from '../testing/stored-segment.js';
-import { ChunkCache } from './chunk-cache.js';
+import { ChunkCache, PASSED_BYTES } from './chunk-cache.js';
 import type { FetchedChunks } from './fetched.js';
 import { PulledReader, type ReaderHome } from './pulled-reader.js';
-import { SharedPartition } from './shared-partition.js';
+import { FOLLOWING_OFFSETS, SharedPartition } from './shared-partition.js';
 
 const empty = (endOffset: number): FetchResult => fetched(Buffer.alloc(0), endOffset);
 const nothing = (endOffset: number): FetchedChunks => ({ chunks: [], endOffset, startOffset: 0 });
@@ -64,21 +64,21 @@ describe('a pulled reader', () => {
 
 describe('a slice', () => {
   /** A partition with one chunk per record. `epochs` has the leader epoch of each. */
-  const singles = (epochs: readonly number[]): SharedPartition => {
+  const singles = (epochs: readonly number[], bytes = 100): SharedPartition => {
     const address = { topic: 't', topicId: 'id', partition: 0 };
-    const chunks = new ChunkCache(1_000_000).partition();
+    const chunks = new ChunkCache(Infinity).partition();
     epochs.forEach((leaderEpoch, offset) => {
       const records = [recordAt(offset, { leaderEpoch, bytes: 100 })] as unknown as LazyRecord[];
-      chunks.add({ from: offset, next: offset + 1, records, leaderEpoch, bytes: 100 });
+      chunks.add({ from: offset, next: offset + 1, records, leaderEpoch, bytes });
     });
     const shared = new SharedPartition(address, chunks, async () => nothing(epochs.length));
     shared.endOffset = epochs.length;
     return shared;
   };
-  const slicesOf = async (shared: SharedPartition, count: number, once = false) => {
+  const slicesOf = async (shared: SharedPartition, count: number) => {
     const { home, release } = heldHome(shared);
     release();
-    const reader = new PulledReader({ ...options, once }, home);
+    const reader = new PulledReader(options, home);
     const slices = [];
     for (let n = 0; n < count; n += 1) {
       const { records, nextOffset, leaderEpoch } = await reader.next();
@@ -94,19 +94,36 @@ describe('a slice', () => {
     ]);
   });
 
+  // Ten of 14 chunks are read, and two of them fit into the room for passed ones.
   it.each([
-    { once: true, others: 0, cached: 4 },
-    { once: true, others: 1, cached: 14 },
-    { once: false, others: 0, cached: 14 },
-  ])(
-    'leaves the cache only if a sole reader reads it once: %j',
-    async ({ once, others, cached }) => {
-      const shared = singles(Array.from({ length: 14 }, () => 0));
-      if (others > 0) shared.attach({ offset: 0 });
-      await slicesOf(shared, 1, once);
-      expect(shared.chunks.bytesAfter(0)).toBe(cached * 100);
-    },
-  );
+    { other: undefined, cached: 4 + 2 },
+    { other: 0, cached: 14 },
+    { other: 5, cached: 9 },
+    { other: 2 - FOLLOWING_OFFSETS, cached: 4 + 2 + 3 },
+    { other: 14, cached: 4 + 2 },
+  ])('leaves the cache unless a reader follows closely: %j', async ({ other, cached }) => {
+    const bytes = PASSED_BYTES / 2;
+    const shared = singles(
+      Array.from({ length: 14 }, () => 0),
+      bytes,
+    );
+    if (other !== undefined) shared.attach({ offset: other });
+    await slicesOf(shared, 1);
+    expect(shared.chunks.bytesAfter(0) / bytes).toBe(cached);
+  });
+
+  it('leaves the cache when the reader that followed has passed it too', async () => {
+    const shared = singles(
+      Array.from({ length: 10 }, () => 0),
+      PASSED_BYTES,
+    );
+    const follower = { offset: 0 };
+    shared.attach(follower);
+    await slicesOf(shared, 1);
+    shared.detach(follower);
+    await slicesOf(shared, 1);
+    expect(shared.chunks.bytesAfter(0)).toBe(PASSED_BYTES);
+  });
 
   it('ends where the leader epoch changes, so the caller can detect a truncated log', async () => {
     expect(await slicesOf(singles([1, 1, 2, 2]), 2)).toEqual([

@@ -149,7 +149,7 @@ export class PulledReader implements PartitionReader, ReaderPosition {
     while (chunk?.leaderEpoch === first.leaderEpoch && chunk.unreadable === undefined) {
       end = Math.max(end, chunk.next);
       if (!this.takeFrom(chunk, slice)) break;
-      if (this.options.once === true && shared.readerCount === 1) shared.chunks.remove(chunk);
+      shared.pass(chunk);
       chunk = shared.chunks.find(this.offset);
     }
     this.readAhead(shared);

@@ -2,7 +2,7 @@ import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { LogTopicGone } from '../log.errors.js';
 import type { FetchResult } from '../protocol/fetch.js';
 import type { PartitionAddress } from '../protocol/partition-address.js';
-import type { PartitionChunks } from './chunk-cache.js';
+import type { Chunk, PartitionChunks } from './chunk-cache.js';
 import { decodeFetched, isSuspicious, type FetchedChunks } from './fetched.js';
 
 /** The position of a reader. */
@@ -13,6 +13,8 @@ export interface ReaderPosition {
 
 /** How much of the tail is fetched ahead of the most advanced reader. */
 const AHEAD_BYTES = 512 * 1024;
+/** A reader that is further behind a chunk fetches it again. */
+export const FOLLOWING_OFFSETS = 10_000;
 
 /** A partition that all its readers in the process share: cached records, bounds, tail position. */
 export class SharedPartition {
@@ -53,6 +55,11 @@ export class SharedPartition {
 
   detach(reader: ReaderPosition): void {
     this.readers.delete(reader);
+  }
+
+  /** A reader has read the chunk to its end. It soon leaves the cache, unless another one follows. */
+  pass(chunk: Chunk): void {
+    this.chunks.pass(chunk, this.isFollowed);
   }
 
   /**
@@ -142,6 +149,12 @@ export class SharedPartition {
     this.startOffset = startOffset;
     for (const chunk of chunks) this.chunks.add(chunk);
   }
+
+  private readonly isFollowed = ({ from, next }: Chunk): boolean => {
+    for (const { offset } of this.readers)
+      if (offset < next && offset >= from - FOLLOWING_OFFSETS) return true;
+    return false;
+  };
 
   private mostAdvanced(): number {
     let highest = 0;

@@ -66,7 +66,6 @@ export class ReportReader implements LoopOwner, OnApplicationBootstrap, OnModule
       topicId,
       offset,
       maxBytes: SLICE_BYTES,
-      once: true,
     };
   }
 

@@ -67,7 +67,7 @@ async function* readIntact(
 ): AsyncGenerator<RangePart> {
   const { topic, topicId, partition, to } = range;
   let offset = range.from;
-  const reader = log.read({ topic, topicId, partition, offset, maxBytes: SLICE_BYTES, once: true });
+  const reader = log.read({ topic, topicId, partition, offset, maxBytes: SLICE_BYTES });
   try {
     let end = await intactEnd(log, range);
     while (offset < end) {

@@ -76,7 +76,7 @@ export class Collector implements LoopOwner {
     const { topicId, offset } = this.builder.position;
     const waitMs = Math.min(this.dueInMs, this.builder.isOpen ? LONGEST_OPEN_WAIT_MS : Infinity);
     // An empty slice shows that the end is reached, so the permit can go to another partition.
-    const limits = { maxBytes: SLICE_BYTES, once: true, maxWaitMs: this.atEnd ? waitMs : 0 };
+    const limits = { maxBytes: SLICE_BYTES, maxWaitMs: this.atEnd ? waitMs : 0 };
     return { topic: services.subscription.topic, partition, topicId, offset, ...limits };
   }
 
