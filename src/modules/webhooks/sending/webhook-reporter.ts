@@ -11,20 +11,24 @@ import { EndpointMonitor } from './endpoint-monitor.js';
 /** Counts deliveries for operators, and reports endpoints that are gone. */
 @Injectable()
 export class WebhookReporter implements DeliveryReporter {
-  private readonly attempts: Counter<'outcome'>;
   private readonly deadLetters: Counter;
-  private readonly byOutcome = new Map<string, Counter.Internal>();
+  /** Attempts since the last scrape, by outcome. A counter hashes its labels at each call. */
+  private readonly uncounted = new Map<string, number>();
 
   constructor(
     private readonly registry: MetricsRegistry,
 
     private readonly endpoints: EndpointMonitor,
   ) {
-    this.attempts = new Counter({
+    const attempts: Counter<'outcome'> = new Counter({
       name: 'millrace_webhook_attempts_total',
       help: 'Attempts to deliver an event to a webhook, by result.',
       labelNames: ['outcome'],
       registers: [registry],
+      collect: () => {
+        for (const [outcome, count] of this.uncounted) attempts.inc({ outcome }, count);
+        this.uncounted.clear();
+      },
     });
     this.deadLetters = new Counter({
       name: 'millrace_webhook_dead_letters_total',
@@ -62,10 +66,7 @@ export class WebhookReporter implements DeliveryReporter {
       outcome = 'failed';
       this.endpoints.failed(uid, result.rejected.error);
     } else this.endpoints.succeeded(uid);
-    let counter = this.byOutcome.get(outcome);
-    if (counter === undefined)
-      this.byOutcome.set(outcome, (counter = this.attempts.labels(outcome)));
-    counter.inc();
+    this.uncounted.set(outcome, (this.uncounted.get(outcome) ?? 0) + 1);
   }
 
   deadLettered(): void {

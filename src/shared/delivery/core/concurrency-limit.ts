@@ -45,7 +45,8 @@ class LimitSearch {
   constructor(private readonly range: { readonly from: number; readonly to: number }) {}
 
   /** @returns the limit from now on */
-  next(limit: number, { among, heldBack, ...attempt }: EndedAttempt): number {
+  next(limit: number, attempt: EndedAttempt): number {
+    const { among, heldBack } = attempt;
     const { from, to } = this.range;
     // Only an attempt that started at the full present limit shows what that limit does.
     if (from === to || among !== Math.floor(limit)) return limit;

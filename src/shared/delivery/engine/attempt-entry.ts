@@ -27,11 +27,12 @@ function triggerOf({ operationId, requestedRetry }: Delivery, isProbe: boolean):
 const topicIdOf = ({ topicId, ofFormerTopic }: Delivery): string =>
   ofFormerTopic ? topicId.replace(/#seek\d+$/, '') : topicId;
 
-/** The attempt of one event. Create it before the result changes the delivery. */
+/** The attempt of one event, or of a run of them. Create it before the result changes them. */
 export class AttemptEntry {
   private readonly trigger: AttemptTrigger;
   private readonly number: number;
   private readonly messageId: string | undefined;
+  private count = 1;
 
   /** @param error why the attempt failed, if it did */
   constructor(
@@ -46,6 +47,22 @@ export class AttemptEntry {
     this.messageId = (delivery.record ? end.owned.eventOf(delivery) : delivery.summary)?.messageId;
   }
 
+  /**
+   * Adds another event of the same attempt that ended without an error.
+   * @returns false if it does not continue this run, and needs its own entry
+   */
+  extend(next: Delivery): boolean {
+    const { delivery } = this;
+    const continues =
+      this.error === undefined &&
+      next.offset === delivery.offset + this.count &&
+      next.attempts + 1 === this.number &&
+      topicIdOf(next) === topicIdOf(delivery) &&
+      triggerOf(next, this.end.isProbe) === this.trigger;
+    if (continues) this.count += 1;
+    return continues;
+  }
+
   /** If the event may become a dead letter, call it after that is decided. */
   record(status = this.status): void {
     const { delivery, trigger, number, responseStatus, error, messageId } = this;
@@ -56,7 +73,7 @@ export class AttemptEntry {
     recorder.record(
       subscription,
       { topicId, partition, status, trigger, number, responseStatus, error, messageId },
-      { offset: delivery.offset, count: 1, at, durationMs },
+      { offset: delivery.offset, count: this.count, at, durationMs },
     );
   }
 
@@ -66,14 +83,20 @@ export class AttemptEntry {
   }
 }
 
-/** An entry for each event of a request. */
-export const entriesOfRequest = (
+/** The entries for the events of a request. */
+export function entriesOfRequest(
   end: AttemptEnd,
   members: readonly Delivery[],
   outcome: AttemptOutcome,
-): readonly AttemptEntry[] =>
-  members.map((member, index) => {
-    if (outcome.outcome !== 'delivered') return new AttemptEntry(end, member, outcome.error);
-    const error = outcome.rejected?.indexes.has(index) ? outcome.rejected.error : undefined;
-    return new AttemptEntry(end, member, error, outcome.status);
+): readonly AttemptEntry[] {
+  if (outcome.outcome !== 'delivered')
+    return members.map((member) => new AttemptEntry(end, member, outcome.error));
+  const { rejected, status } = outcome;
+  const entries: AttemptEntry[] = [];
+  members.forEach((member, index) => {
+    const error = rejected?.indexes.has(index) ? rejected.error : undefined;
+    if (error === undefined && entries.at(-1)?.extend(member)) return;
+    entries.push(new AttemptEntry(end, member, error, status));
   });
+  return entries;
+}

@@ -228,8 +228,10 @@ export class PushSubscriber extends Subscriber {
       if (ended !== undefined && (!ended.delivered || ended.tookMs > LONGEST_TURN_MS))
         this.services.shareQueues.passOn(this);
       const heldBack = this.pump() && wasFull;
-      const timeoutMs = this.attemptTimeoutMs;
-      if (ended !== undefined) this.limit.ended({ ...ended, timeoutMs, among, heldBack });
+      if (ended !== undefined) {
+        const { delivered, tookMs } = ended;
+        this.limit.ended({ delivered, tookMs, timeoutMs: this.attemptTimeoutMs, among, heldBack });
+      }
     }
   }
 
