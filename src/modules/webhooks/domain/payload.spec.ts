@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { parseHttpEvents } from '#common/events/codec/http-binding.js';
+import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { EventData } from '#common/events/event-data.js';
 import { webhookPayloads } from '#kafka/contracts/webhook-settings.js';
 import {
@@ -9,7 +10,14 @@ import {
   jsonText,
   textData,
 } from '../../../../test/support/event-arbitraries.js';
-import { payloadOf } from './payload.js';
+import {
+  batchFrameBytes,
+  batchIdOf,
+  batchItemBytes,
+  batchPayloadOf,
+  payloadOf,
+  type OutgoingEvent,
+} from './payload.js';
 
 const recordedAtMs = Date.parse('2026-11-28T10:00:00.123Z');
 
@@ -22,14 +30,20 @@ const event = (more: Partial<CloudEvent> = {}): CloudEvent => ({
   ...more,
 });
 
+const outgoing = (sent: CloudEvent, timestamp = recordedAtMs): OutgoingEvent => ({
+  event: sent,
+  messageId: 'msg_1',
+  timestamp,
+});
+
 const standard = (more: Partial<CloudEvent>, at = recordedAtMs) =>
-  payloadOf('standard', event(more), at).body.toString('utf8');
+  payloadOf('standard', outgoing(event(more), at)).body.toString('utf8');
 
 describe('the payload of Standard Webhooks', () => {
   it('contains the type, time and data of the event', () => {
     const data = EventData.received(Buffer.from('{ "n":1.0 }'), 'application/json');
     const time = '2026-11-28t09:00:00.123456+01:00';
-    expect(payloadOf('standard', event({ time, data }), recordedAtMs)).toEqual({
+    expect(payloadOf('standard', outgoing(event({ time, data })))).toEqual({
       contentType: 'application/json',
       headers: [],
       body: Buffer.from(`{"type":"order.placed","timestamp":"${time}","data":{ "n":1.0 }}`),
@@ -103,10 +117,10 @@ describe('the payloads of CloudEvents', () => {
   it('are parsed as the same event', () => {
     fc.assert(
       fc.property(anyEvent, (sent) => {
-        const structured = payloadOf('cloudevents-structured', sent, recordedAtMs);
+        const structured = payloadOf('cloudevents-structured', outgoing(sent));
         expect(structured.contentType).toBe('application/cloudevents+json');
         expect(essence(receive(structured))).toEqual(essence(withoutOuterBlanks(sent)));
-        const binary = payloadOf('cloudevents-binary', sent, recordedAtMs);
+        const binary = payloadOf('cloudevents-binary', outgoing(sent));
         expect(receive(binary)).toMatchObject({ id: sent.id, extensions: sent.extensions });
         expect(binary.body).toEqual(sent.data?.bytes ?? Buffer.alloc(0));
       }),
@@ -115,7 +129,7 @@ describe('the payloads of CloudEvents', () => {
 
   it('remove parameters of the content type that HTTP does not allow', () => {
     const contentTypeOf = (datacontenttype: string) =>
-      payloadOf('cloudevents-binary', event({ datacontenttype }), recordedAtMs).contentType;
+      payloadOf('cloudevents-binary', outgoing(event({ datacontenttype }))).contentType;
     expect(contentTypeOf('text/plain; charset=utf-8')).toBe('text/plain; charset=utf-8');
     expect(contentTypeOf('text/plain ; name=\u20ac')).toBe('text/plain');
   });
@@ -125,11 +139,65 @@ describe('any payload', () => {
   it.each(webhookPayloads)('%s has valid HTTP headers, and always the same bytes', (kind) => {
     fc.assert(
       fc.property(anyEvent, (sent) => {
-        const payload = payloadOf(kind, sent, recordedAtMs);
+        const payload = payloadOf(kind, outgoing(sent));
         for (const text of [payload.contentType ?? '', ...payload.headers])
           expect(text).toMatch(/^[\t\x20-\x7e]*$/);
-        expect(payloadOf(kind, sent, recordedAtMs)).toEqual(payload);
+        expect(payloadOf(kind, outgoing(sent))).toEqual(payload);
       }),
+    );
+  });
+});
+
+describe('the payloads of one event', () => {
+  it('are made once for each kind, however many subscriptions ask', () => {
+    const shared = outgoing(event({ data: textData('a') }));
+    const first = webhookPayloads.map((kind) => payloadOf(kind, shared));
+    webhookPayloads.forEach((kind, index) => {
+      expect(payloadOf(kind, shared)).toBe(first[index]);
+      expect(payloadOf(kind, outgoing(shared.event))).toEqual(first[index]);
+    });
+  });
+
+  it.each<[string, Partial<CloudEvent>]>([
+    ['data', { data: textData('a'.repeat(5_000)) }],
+    ['attributes', { type: 'a'.repeat(5_000) }],
+  ])('are not kept in memory with large %s', (_, more) => {
+    const shared = outgoing(event(more));
+    for (const kind of webhookPayloads)
+      expect(payloadOf(kind, shared)).not.toBe(payloadOf(kind, shared));
+  });
+});
+
+describe('a batch', () => {
+  it('has the size that its items announced', () => {
+    fc.assert(
+      fc.property(fc.array(anyEvent, { minLength: 1, maxLength: 4 }), (events) => {
+        const items = events.map((sent) => outgoing(sent));
+        const bytes = items.reduce((sum, item) => sum + batchItemBytes(item), batchFrameBytes);
+        expect(batchPayloadOf(items).body).toHaveLength(bytes);
+      }),
+    );
+  });
+
+  // Receivers detect a repeated batch by its id, also if Millrace was upgraded in between.
+  it('has the bytes and the id that earlier versions gave it', () => {
+    const records: (readonly [Record<string, string>, string])[] = [
+      [{ 'content-type': 'application/json', ce_tenant: 'acme', ce_z: 'ä"' }, '{ "n":\n1.0 }'],
+      [{ ce_millracemessageid: 'forged', ce_7: 'x', ce_a: 'b' }, 'plain\ttext'],
+      [{ 'content-type': 'application/json', ce_time: '2026-11-28T09:00:00+01:00' }, '{'],
+    ];
+    const items = records.map(([more, value], offset) => {
+      const required = { ce_specversion: '1.0', ce_id: '1', ce_source: '/s', ce_type: 't' };
+      const headers = Object.entries({ ...required, ...more }).map(([name, text]) => ({
+        name,
+        value: Buffer.from(text),
+      }));
+      const position = { topic: 't', topicId: 'id', partition: 0, offset, leaderEpoch: 0 };
+      const record = { key: Buffer.from('k'), value: Buffer.from(value), headers, timestamp: 0 };
+      return outgoing(fromRecord({ ...position, ...record }));
+    });
+    expect(batchIdOf(batchPayloadOf(items).body)).toBe(
+      'batch_427f41414e430d4aefb6fe0061f5cfe9fbe8df6b',
     );
   });
 });

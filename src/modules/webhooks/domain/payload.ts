@@ -2,11 +2,13 @@ import { hash } from 'node:crypto';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { toHttpBinary } from '#common/events/codec/http-binding.js';
-import { toJsonText } from '#common/events/codec/json-text.js';
+import { writeAttribute, writeData, writeEvent } from '#common/events/codec/write-event.js';
 import { recordTime } from '#common/events/record-time.js';
+import { traceHeadersOf } from '#common/events/trace-context.js';
+import { JsonWriter } from '#common/json/json-writer.js';
 import type { WebhookPayload } from '#kafka/contracts/webhook-settings.js';
 
-/** A webhook's body and its headers. */
+/** A webhook's body and its headers. Requests share it, so nobody may change it. */
 export interface Payload {
   /** Undefined: the event has no data. */
   readonly contentType?: string;
@@ -15,49 +17,46 @@ export interface Payload {
   readonly body: Buffer;
 }
 
-const none: readonly string[] = [];
+/** An event to send. All subscriptions that read it together get the same object. */
+export interface OutgoingEvent {
+  readonly event: CloudEvent;
+  /** `msg_…`, the same at every attempt. */
+  readonly messageId: string;
+  /** The record's timestamp, Unix milliseconds; negative: unknown. */
+  readonly timestamp: number;
+  /** Maintained by this file: the payloads that were made of it. */
+  prepared?: unknown;
+}
 
-const splice = (head: string, data: Buffer, tail: string): Buffer => {
-  const start = Buffer.byteLength(head);
-  const body = Buffer.allocUnsafe(start + data.length + tail.length);
-  body.write(head, 0, 'utf8');
-  data.copy(body, start);
-  body.write(tail, start + data.length, 'latin1');
-  return body;
-};
+const none: readonly string[] = [];
 
 /**
  * The body that Standard Webhooks proposes: `type`, `timestamp` and `data`, which keeps its exact
  * bytes. Text becomes a JSON string, other bytes become `data_base64`.
  */
-const standard = (event: CloudEvent, recordedAtMs: number): Payload => {
-  const { type, data } = event;
+function standard({ event, timestamp }: OutgoingEvent): Payload {
+  const out = new JsonWriter();
+  out.ascii('{"type":');
+  writeAttribute(out, event, 'type');
+  const withoutTime = out.length;
+  out.ascii(',"timestamp":');
   // The event's own time, or else the record's.
-  const timestamp = event.time ?? recordTime(recordedAtMs);
-  const about = JSON.stringify({ type, timestamp }).slice(0, -1);
-  const json = (body: Buffer): Payload => ({
-    contentType: 'application/json',
-    headers: none,
-    body,
-  });
-  switch (data?.detectKind()) {
-    case undefined:
-      return json(Buffer.from(`${about}}`));
-    case 'json':
-      return json(splice(`${about},"data":`, data!.bytes, '}'));
-    case 'text':
-      return json(Buffer.from(`${about},"data":${JSON.stringify(data!.value)}}`));
-    case 'bytes':
-      return json(Buffer.from(`${about},"data_base64":"${data!.bytes.toString('base64')}"}`));
+  if (!writeAttribute(out, event, 'time')) {
+    const time = recordTime(timestamp);
+    if (time === undefined) out.truncate(withoutTime);
+    else out.string(time);
   }
-};
+  writeData(out, event);
+  out.ascii('}');
+  return { contentType: 'application/json', headers: traceHeadersOf(event), body: out.take() };
+}
 
 /** A media type as a header value, without parameters that are not ASCII. */
 const asHeader = (mediaType: string): string =>
   /^[\t\x20-\x7e]*$/.test(mediaType) ? mediaType : (mediaType.split(';', 1)[0] ?? '').trimEnd();
 
 /** CloudEvents HTTP binding, binary mode: attributes as headers, the data as the body. */
-const binary = (event: CloudEvent): Payload => {
+function binary({ event }: OutgoingEvent): Payload {
   const message = toHttpBinary(event);
   const headers: string[] = [];
   let contentType: string | undefined;
@@ -66,58 +65,72 @@ const binary = (event: CloudEvent): Payload => {
     if (name === 'content-type') contentType = asHeader(value);
     else headers.push(name, value);
   }
+  headers.push(...traceHeadersOf(event));
   return { contentType, headers, body: message.body };
-};
+}
 
 /** CloudEvents HTTP binding, structured mode: the event in JSON format. */
-const structured = (event: CloudEvent): Payload => ({
-  contentType: 'application/cloudevents+json',
-  headers: none,
-  body: Buffer.from(toJsonText(event)),
-});
+function structured({ event }: OutgoingEvent): Payload {
+  const out = new JsonWriter();
+  writeEvent(out, event);
+  const headers = traceHeadersOf(event);
+  return { contentType: 'application/cloudevents+json', headers, body: out.take() };
+}
+
+/** One element of a batch. */
+function batchItem({ event, messageId }: OutgoingEvent): Payload {
+  const out = new JsonWriter();
+  writeEvent(out, event, { messageId });
+  return { headers: none, body: out.take() };
+}
+
+/** Each one sees only the event, so its result cannot carry anything of a subscription. */
+const formats = {
+  standard,
+  'cloudevents-binary': binary,
+  'cloudevents-structured': structured,
+  batchItem,
+} satisfies Record<WebhookPayload | 'batchItem', (event: OutgoingEvent) => Payload>;
+
+type Format = keyof typeof formats;
 
 /**
- * The body and headers for an event, the same at every attempt.
- * @param recordedAtMs the record's timestamp, Unix milliseconds; negative: unknown
+ * An event keeps a payload up to this size. It may wait long for a slow subscription, and copying a
+ * larger body again costs little beside signing it.
  */
-export const payloadOf = (
-  kind: WebhookPayload,
-  event: CloudEvent,
-  recordedAtMs: number,
-): Payload => {
-  switch (kind) {
-    case 'standard':
-      return standard(event, recordedAtMs);
-    case 'cloudevents-binary':
-      return binary(event);
-    case 'cloudevents-structured':
-      return structured(event);
-  }
-};
+const MOST_KEPT_BYTES = 4_096;
 
-/** The body of a batched webhook: CloudEvents' JSON batch format. */
+const bytesOf = ({ headers, body }: Payload): number =>
+  headers.reduce((bytes, text) => bytes + text.length, body.length);
 
-/** An event of a batch. */
-export interface BatchItem {
-  readonly event: CloudEvent;
-  readonly messageId: string;
+/** The body and headers for an event: the same at every attempt, and for every subscription. */
+export function payloadOf(format: Format, outgoing: OutgoingEvent): Payload {
+  const kept = (outgoing.prepared ??= {}) as Partial<Record<Format, Payload>>;
+  const known = kept[format];
+  if (known !== undefined) return known;
+  const payload = formats[format](outgoing);
+  if (bytesOf(payload) <= MOST_KEPT_BYTES) kept[format] = payload;
+  return payload;
 }
 
 /** A body has this many bytes more than the sizes of its items: the opening bracket. */
 export const batchFrameBytes = 1;
 
-const textOf = ({ event, messageId }: BatchItem): string =>
-  toJsonText({ ...event, extensions: { ...event.extensions, millracemessageid: messageId } });
-
 /** The bytes that an item adds to a body, with the comma or bracket after it. */
-export const batchItemBytes = (item: BatchItem): number => Buffer.byteLength(textOf(item)) + 1;
+export const batchItemBytes = (item: OutgoingEvent): number =>
+  payloadOf('batchItem', item).body.length + 1;
 
-/** The same items always give the same bytes. */
-export const batchPayloadOf = (items: readonly BatchItem[]): Payload => ({
-  contentType: 'application/cloudevents-batch+json',
-  headers: [],
-  body: Buffer.from(`[${items.map(textOf).join()}]`),
-});
+/** CloudEvents' JSON batch format. The same items always give the same bytes. */
+export function batchPayloadOf(items: readonly OutgoingEvent[]): Payload {
+  const out = new JsonWriter();
+  out.ascii('[');
+  for (const item of items) {
+    if (out.length > batchFrameBytes) out.ascii(',');
+    out.raw(payloadOf('batchItem', item).body);
+  }
+  out.ascii(']');
+  return { contentType: 'application/cloudevents-batch+json', headers: none, body: out.take() };
+}
 
 /** The `webhook-id` of a batch. It is a hash of the body, so it never names two bodies. */
 export const batchIdOf = (body: Buffer): string => `batch_${hash('sha256', body).slice(0, 40)}`;

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
-import { createSecretKey } from 'node:crypto';
+import { createHmac } from 'node:crypto';
+import { inspect } from 'node:util';
 import { Webhook } from 'standardwebhooks';
 import { parseSecret, sign } from './signature.js';
 import { SigningSecretInvalid } from './webhooks.errors.js';
@@ -56,7 +57,7 @@ describe('a signature', () => {
   });
 
   it('covers id, time and body', () => {
-    const key = createSecretKey(Buffer.alloc(24));
+    const key = parseSecret(secretOf(Buffer.alloc(24)));
     const signature = sign([key], 'msg_1', 1, Buffer.from('body'));
     expect(sign([key], 'msg_2', 1, Buffer.from('body'))).not.toBe(signature);
     expect(sign([key], 'msg_1', 2, Buffer.from('body'))).not.toBe(signature);
@@ -65,12 +66,22 @@ describe('a signature', () => {
 });
 
 describe('a secret', () => {
-  it('is parsed into a key of its bytes', () => {
+  it("signs like Node's HMAC with its bytes, whatever the size of the body", () => {
+    const anySize = fc.oneof(fc.nat(200), fc.integer({ min: 130_980, max: 131_080 }));
+    const anyKey = fc.uint8Array({ minLength: 24, maxLength: 64, size: 'max' });
     fc.assert(
-      fc.property(fc.uint8Array({ minLength: 24, maxLength: 64 }), (bytes) => {
-        expect(parseSecret(secretOf(bytes)).export()).toEqual(Buffer.from(bytes));
+      fc.property(anyKey, fc.string({ unit: 'grapheme' }), anySize, (bytes, head, size) => {
+        const body = Buffer.alloc(size, bytes);
+        expect(parseSecret(secretOf(bytes)).sign(head, body)).toBe(
+          createHmac('sha256', bytes).update(head).update(body).digest('base64'),
+        );
       }),
     );
+  });
+
+  it('shows nothing of its bytes in a log', () => {
+    const key = parseSecret(secretOf(Buffer.alloc(24)));
+    expect([inspect(key), JSON.stringify(key)]).toEqual(['SigningKey {}', '{}']);
   });
 
   it.each([

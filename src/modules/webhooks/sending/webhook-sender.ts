@@ -1,7 +1,3 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
-
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import { traceHeadersOf } from '#common/events/trace-context.js';
 import { ShuttingDown } from '#common/http/request-errors.js';
 import type { AddressGuard } from '#common/net/address-guard.js';
 import { ExpiringSet } from '#common/net/expiring-set.js';
@@ -12,7 +8,7 @@ import {
   batchIdOf,
   batchPayloadOf,
   payloadOf,
-  type BatchItem,
+  type OutgoingEvent,
   type Payload,
 } from '../domain/payload.js';
 import type { AttemptResult } from '../domain/response.js';
@@ -56,11 +52,7 @@ export class AttemptsUnderWay {
 /** An event for a target. */
 export interface WebhookRequest {
   readonly target: WebhookTarget;
-  /** `msg_…`, the same at every attempt. */
-  readonly messageId: string;
-  readonly event: CloudEvent;
-  /** The record's timestamp, Unix milliseconds; negative: unknown. */
-  readonly recordedAtMs: number;
+  readonly event: OutgoingEvent;
   /** Further headers of this request only, names and values in turn. */
   readonly headers?: readonly string[];
 }
@@ -68,7 +60,7 @@ export interface WebhookRequest {
 /** Events for a target, in one request. */
 export interface WebhookBatchRequest {
   readonly target: WebhookTarget;
-  readonly items: readonly BatchItem[];
+  readonly items: readonly OutgoingEvent[];
 }
 
 /**
@@ -131,7 +123,8 @@ export class WebhookSender {
       const batchEvents = 'items' in request ? request.items.length : 0;
       const attempt = new Attempt(target.timeoutMs, this.clock, listener, batchEvents);
       underWay?.add(attempt);
-      this.dispatch(this.postOf(request, attempt));
+      const connections = this.singleOrigins.has(target.origin) ? this.single : this.pooled;
+      connections.send(this.postOf(request, attempt));
     });
   }
 
@@ -141,8 +134,6 @@ export class WebhookSender {
   }
 
   private async closeConnections(): Promise<void> {
-    // Wait for the attempts that were started in this turn of the event loop.
-    await nextTurn();
     await this.pooled.close();
     // An attempt may have moved from a pooled connection to its own one.
     await this.single.close();
@@ -160,31 +151,19 @@ export class WebhookSender {
   private postOf(request: WebhookRequest | WebhookBatchRequest, attempt: Attempt): Post {
     const { target } = request;
     const payload =
-      'items' in request
-        ? batchPayloadOf(request.items)
-        : payloadOf(target.payload, request.event, request.recordedAtMs);
+      'items' in request ? batchPayloadOf(request.items) : payloadOf(target.payload, request.event);
     return {
       attempt,
       origin: target.origin,
       path: target.path,
-      method: 'POST',
       headers: this.headersOf(request, payload),
       body: payload.body,
     };
   }
 
-  private dispatch(post: Post): void {
-    const connections = this.singleOrigins.has(post.origin) ? this.single : this.pooled;
-    // A connection becomes free only after the turn of the event loop in which its response ended.
-    // Sending at once would open a second connection.
-    setImmediate(() => {
-      if (!post.attempt.ended) connections.send(post);
-    });
-  }
-
   private headersOf(request: WebhookRequest | WebhookBatchRequest, payload: Payload): string[] {
     const { target } = request;
-    const id = 'items' in request ? batchIdOf(payload.body) : request.messageId;
+    const id = 'items' in request ? batchIdOf(payload.body) : request.event.messageId;
     const timestamp = Math.floor(this.clock.now().getTime() / 1_000);
     const headers = [
       'webhook-id',
@@ -195,8 +174,8 @@ export class WebhookSender {
       sign(target.secrets, id, timestamp, payload.body),
     ];
     if (payload.contentType !== undefined) headers.push('content-type', payload.contentType);
-    if ('items' in request) return headers.concat(target.headers);
-    const { event, headers: more = [] } = request;
-    return headers.concat(target.headers, payload.headers, traceHeadersOf(event), more);
+    headers.push(...target.headers, ...payload.headers);
+    if ('headers' in request && request.headers !== undefined) headers.push(...request.headers);
+    return headers;
   }
 }

@@ -12,7 +12,12 @@ describe("a webhook's batch", () => {
   it("waits at most a third of the topic's present retention", () => {
     const topics = new Map<string, object>();
     const unused = undefined as never;
-    const subscription = { kind: 'webhook', topicUid: 'topic', settings } as unknown;
+    const subscription: unknown = {
+      kind: 'webhook',
+      topicUid: 'topic',
+      recordHeaders: [],
+      settings,
+    };
     const targets = new WebhookTargets(unused, unused, unused, topics as never);
     const { limits } = targets.prepare(subscription as SubscriptionState).batches!;
     const waits = [undefined, -1, 604_800, 30].map((retentionSeconds) => {

@@ -1,5 +1,4 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { KeyObject } from 'node:crypto';
 import { Cipher } from '#common/encryption/cipher.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { headersNamed } from '#common/events/record-headers.js';
@@ -28,7 +27,7 @@ import { causeOf, resultOfOnly } from '../domain/batch-response.js';
 import { passedHeaders } from '../domain/passed-headers.js';
 import { batchFrameBytes, batchItemBytes } from '../domain/payload.js';
 import type { AttemptResult } from '../domain/response.js';
-import { parseSecret } from '../domain/signature.js';
+import { parseSecret, type SigningKey } from '../domain/signature.js';
 import { WebhookSender } from './webhook-sender.js';
 import { prepareTarget, type WebhookTarget } from './webhook-target.js';
 
@@ -64,7 +63,7 @@ export function asWebhook(subscription: SubscriptionState): WebhookSubscription 
 
 /** A decrypted secret, and how long it signs: Unix milliseconds. */
 interface DecryptedSecret {
-  readonly key: KeyObject;
+  readonly key: SigningKey;
   readonly until: number;
 }
 
@@ -102,6 +101,7 @@ class PreparedWebhook implements DeliveryTarget {
   readonly batches: BatchTarget | undefined;
   private readonly secrets: readonly DecryptedSecret[] = [];
   private readonly headers: Readonly<Record<string, string>> = {};
+  private readonly recordHeaders: readonly string[];
   private readonly broken: MillraceError | undefined;
   private prepared: { readonly target: WebhookTarget; readonly until: number } | undefined;
 
@@ -112,7 +112,7 @@ class PreparedWebhook implements DeliveryTarget {
     private readonly clock: Clock,
     private readonly retentionSeconds: () => number | undefined,
   ) {
-    const { uid, settings } = subscription;
+    const { uid, settings, recordHeaders } = subscription;
     this.policy = policyOf(settings);
     this.batches = settings.batch ? this.batchTarget(settings.batch) : undefined;
     try {
@@ -131,16 +131,16 @@ class PreparedWebhook implements DeliveryTarget {
       if (!(error instanceof MillraceError)) throw error;
       this.broken = error;
     }
+    // Headers of the subscription take precedence over those of the record.
+    this.recordHeaders = recordHeaders.filter((name) => !Object.hasOwn(this.headers, name));
   }
 
   /** Makes one attempt, whatever the subscription's status. */
   deliver(deliverable: DeliverableEvent, signal: AbortSignal): Promise<AttemptResult> {
     if (this.batches !== undefined) return this.sendBatch([deliverable], signal).then(resultOfOnly);
     if (this.broken !== undefined) return failureOf(this.broken);
-    const { event, messageId, timestamp: recordedAtMs } = deliverable;
     const headers = passedHeaders(headersNamed(deliverable, this.recordHeaders));
-    const request = { target: this.target(), messageId, event, recordedAtMs, headers };
-    return this.sender.send(request, signal);
+    return this.sender.send({ target: this.target(), event: deliverable, headers }, signal);
   }
 
   private batchTarget({ maxEvents, maxBytes, maxSeconds }: WebhookBatch): BatchTarget {
@@ -165,12 +165,6 @@ class PreparedWebhook implements DeliveryTarget {
   ): Promise<AttemptResult> {
     if (this.broken !== undefined) return failureOf(this.broken);
     return this.sender.send({ target: this.target(), items }, signal);
-  }
-
-  /** Headers of the subscription take precedence over those of the record. */
-  private get recordHeaders(): readonly string[] {
-    const { recordHeaders } = this.subscription;
-    return recordHeaders.filter((name) => !Object.hasOwn(this.headers, name));
   }
 
   /** Prepares the target again after a former secret has expired. */

@@ -48,6 +48,8 @@ export interface DeliverableEvent {
   readonly timestamp: number;
   /** Headers of its Kafka record, decoded at each access. */
   readonly headers: readonly RecordHeader[];
+  /** What a target has made of the event. Subscriptions share it, so it depends on none of them. */
+  prepared?: unknown;
 }
 
 /** An event that was read from a partition. */

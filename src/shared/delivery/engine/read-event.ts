@@ -15,6 +15,7 @@ type Position = Pick<LogRecord, 'topic' | 'topicId' | 'partition' | 'offset'>;
 
 /** A record and its event, which is parsed at the first access. */
 export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
+  prepared: unknown;
   private known: CloudEvent | undefined;
   private isDetached = false;
 

@@ -58,7 +58,6 @@ describe.each([
         attempt: new Attempt(timeoutMs, systemClock, listener),
         origin,
         path: '/',
-        method: 'POST',
         headers: [],
         body: Buffer.from('{}'),
       });

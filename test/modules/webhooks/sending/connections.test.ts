@@ -7,7 +7,7 @@ import { Nameserver } from '#common/net/testing/nameserver.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import { eventually } from '../../../support/eventually.js';
 import { misbehave } from '../../../support/receiver.js';
-import { event, recordedAtMs, SendingHarness, targetAt } from './sending-harness.js';
+import { outgoing, SendingHarness, targetAt } from './sending-harness.js';
 
 describe('the connections of a sender', () => {
   let harness: SendingHarness;
@@ -35,6 +35,29 @@ describe('the connections of a sender', () => {
     }
   });
 
+  it('are closed if bytes arrive between two requests', async () => {
+    const sockets: Socket[] = [];
+    harness.receiver.respond(() => (socket) => {
+      sockets.push(socket);
+      return misbehave.say('HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n')(socket);
+    });
+    await harness.send();
+    sockets[0]!.write('HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n');
+    expect(await harness.send()).toMatchObject({ error: { status: 500 } });
+    expect([harness.receiver.connections, sockets.length]).toEqual([2, 2]);
+  });
+
+  it.each([
+    [2, 2],
+    [30, 1],
+  ])('that the receiver keeps for %d s serve two requests as %d', async (seconds, connections) => {
+    const headers = { 'Keep-Alive': `timeout=${seconds}` };
+    harness.receiver.respond(() => ({ status: 200, headers }));
+    await harness.send();
+    await harness.send();
+    expect(harness.receiver.connections).toBe(connections);
+  });
+
   it('are replaced after a minute, however busy, so that a receiver can move', async () => {
     let nowMs = 0;
     const clock = { now: () => new Date(), monotonicMs: () => nowMs };
@@ -42,7 +65,7 @@ describe('the connections of a sender', () => {
     const connectionsAt = async (ms: number) => {
       nowMs = ms;
       const target = targetAt(harness.receiver.url);
-      await sender.send({ target, messageId: 'msg_1', event, recordedAtMs });
+      await sender.send({ target, event: outgoing() });
       return harness.receiver.connections;
     };
     expect(await connectionsAt(0)).toBe(1);
@@ -56,7 +79,7 @@ describe('the connections of a sender', () => {
   it('stay open only up to a number, and make room when they end', async () => {
     const sender = new WebhookSender(new AddressGuard(['127.0.0.0/8']), undefined, 1);
     const target = targetAt(harness.receiver.url);
-    const send = () => sender.send({ target, messageId: 'msg_1', event, recordedAtMs });
+    const send = () => sender.send({ target, event: outgoing() });
     const kept = () =>
       harness.receiver.requests.filter(({ headers }) => headers.connection !== 'close').length;
     harness.receiver.respond(() => ({ status: 200, headers: { Connection: 'close' } }));
@@ -129,7 +152,7 @@ describe('the connections of a sender', () => {
     });
     const sender = new WebhookSender(guard);
     const target = targetAt(`http://hooks.test:${harness.receiver.port}/`, { timeoutSeconds: 1 });
-    const attempt = sender.send({ target, messageId: 'msg_1', event, recordedAtMs });
+    const attempt = sender.send({ target, event: outgoing() });
     expect(await attempt).toMatchObject({
       outcome: 'failed',
       error: { code: 'WEBHOOKS.TIMEOUT_CONNECT' },
@@ -156,7 +179,7 @@ describe('the connections of a sender', () => {
     );
     const target = targetAt(`http://hooks.test:${harness.receiver.port}/`, { timeoutSeconds: 20 });
     subscribe('net.client.socket', onSocket);
-    const result = await sender.send({ target, messageId: 'msg_1', event, recordedAtMs });
+    const result = await sender.send({ target, event: outgoing() });
     unsubscribe('net.client.socket', onSocket);
     expect(result).toMatchObject({ outcome: 'delivered' });
     await sender.close();
@@ -166,7 +189,7 @@ describe('the connections of a sender', () => {
     const lookUp = () => Promise.reject(Object.assign(new Error(`getaddrinfo ${code}`), { code }));
     const sender = new WebhookSender(new AddressGuard([], lookUp));
     const target = targetAt('https://hooks.test/');
-    const attempt = sender.send({ target, messageId: 'msg_1', event, recordedAtMs });
+    const attempt = sender.send({ target, event: outgoing() });
     expect(await attempt).toMatchObject({
       outcome: 'failed',
       error: { code: 'WEBHOOKS.NAME_UNRESOLVED' },
@@ -188,7 +211,7 @@ describe('the connections of a sender', () => {
     const send = (host: string) => {
       const url = `http://${host}:${harness.receiver.port}/`;
       const target = targetAt(url, { timeoutSeconds: 20 });
-      return sender.send({ target, messageId: 'msg_1', event, recordedAtMs });
+      return sender.send({ target, event: outgoing() });
     };
     let ended = 0;
     const hanging = Array.from({ length: 50 }, async (_, index) => {

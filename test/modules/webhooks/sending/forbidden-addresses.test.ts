@@ -2,7 +2,7 @@ import { AddressGuard } from '#common/net/address-guard.js';
 import type { LookUp } from '#common/net/name-resolver.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import { Receiver } from '../../../support/receiver.js';
-import { event, recordedAtMs, targetAt } from './sending-harness.js';
+import { outgoing, targetAt } from './sending-harness.js';
 
 const forbidden = { outcome: 'refused', error: { code: 'WEBHOOKS.ADDRESS_FORBIDDEN' } };
 const delivered = { outcome: 'delivered' };
@@ -32,7 +32,7 @@ describe('a webhook to a forbidden address', () => {
   const send = (guard: AddressGuard, host: string, scheme = 'http') => {
     sender = new WebhookSender(guard);
     const target = targetAt(`${scheme}://${host}:${receiver.port}/hook`);
-    return sender.send({ target, messageId: 'msg_1', event, recordedAtMs });
+    return sender.send({ target, event: outgoing() });
   };
 
   it.each([

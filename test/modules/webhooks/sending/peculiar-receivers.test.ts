@@ -1,7 +1,7 @@
 import { AddressGuard } from '#common/net/address-guard.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import { misbehave, verifySignature } from '../../../support/receiver.js';
-import { event, recordedAtMs, secret, SendingHarness, targetAt } from './sending-harness.js';
+import { outgoing, secret, SendingHarness, targetAt } from './sending-harness.js';
 
 const lines = (...text: readonly string[]): string => [...text, '', ''].join('\r\n');
 const ok = `${lines('HTTP/1.1 200 OK', 'Content-Length: 2')}ok`;
@@ -48,11 +48,11 @@ describe('a receiver that has the event and', () => {
   });
 });
 
-describe('a receiver whose responses undici cannot parse', () => {
+describe('a receiver whose responses are malformed', () => {
   let harness: SendingHarness;
   beforeEach(async () => {
     harness = await SendingHarness.start();
-    harness.receiver.respond(() => misbehave.say(goOn + ok));
+    harness.receiver.respond(() => misbehave.say(ok.replaceAll('\r', '')));
   });
   afterEach(() => harness.stop());
 
@@ -74,7 +74,7 @@ describe('a receiver whose responses undici cannot parse', () => {
     const sender = new WebhookSender(new AddressGuard(['127.0.0.0/8']), clock);
     const connectionsAfter = async () => {
       const target = targetAt(harness.receiver.url);
-      await sender.send({ target, messageId: 'msg_1', event, recordedAtMs });
+      await sender.send({ target, event: outgoing() });
       return harness.receiver.connections;
     };
     expect(await connectionsAfter()).toBe(2);

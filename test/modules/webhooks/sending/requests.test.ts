@@ -3,14 +3,7 @@ import pDefer from 'p-defer';
 import { EventData } from '#common/events/event-data.js';
 import { parseSecret } from '#modules/webhooks/domain/signature.js';
 import { verifySignature } from '../../../support/receiver.js';
-import {
-  event,
-  newSecret,
-  recordedAtMs,
-  secret,
-  SendingHarness,
-  targetAt,
-} from './sending-harness.js';
+import { event, newSecret, outgoing, secret, SendingHarness, targetAt } from './sending-harness.js';
 
 describe('a webhook request', () => {
   let harness: SendingHarness;
@@ -76,7 +69,7 @@ describe('a webhook request', () => {
   it('contains a CloudEvent without data and content type in binary mode', async () => {
     const bare = { ...event, datacontenttype: undefined, data: undefined };
     const target = targetAt(harness.receiver.url, { payload: 'cloudevents-binary' });
-    await harness.sender.send({ target, messageId: 'msg_1', event: bare, recordedAtMs });
+    await harness.sender.send({ target, event: outgoing(bare) });
     expect(onlyRequest().headers).toMatchObject({ 'content-length': '0', 'ce-id': 'e-1' });
     expect(onlyRequest().headers).not.toHaveProperty('content-type');
     expect(onlyRequest().path).toBe('/');
@@ -97,7 +90,7 @@ describe('a webhook request', () => {
     const data = EventData.received(Buffer.from(JSON.stringify('ä'.repeat(500_000))));
     const target = targetAt(harness.receiver.url, { payload: 'cloudevents-binary' });
     const large = { ...event, data };
-    await harness.sender.send({ target, messageId: 'msg_1', event: large, recordedAtMs });
+    await harness.sender.send({ target, event: outgoing(large) });
     expect(onlyRequest().body.equals(data.bytes)).toBe(true);
   });
 
@@ -122,7 +115,7 @@ describe('a webhook request', () => {
 
   it('keeps the query of the URL', async () => {
     const target = targetAt(`${harness.receiver.url}/a%20b?token=1&x`);
-    await harness.sender.send({ target, messageId: 'msg_1', event, recordedAtMs });
+    await harness.sender.send({ target, event: outgoing() });
     expect(onlyRequest().path).toBe('/a%20b?token=1&x');
   });
 

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { EventData } from '#common/events/event-data.js';
 import { AddressGuard } from '#common/net/address-guard.js';
+import type { OutgoingEvent } from '#modules/webhooks/domain/payload.js';
 import { parseSecret } from '#modules/webhooks/domain/signature.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
 import {
@@ -17,7 +18,7 @@ export const newSecret = (): string => `whsec_${randomBytes(32).toString('base64
 export const secret = newSecret();
 const key = parseSecret(secret);
 
-export const recordedAtMs = Date.parse('2026-11-28T10:00:00Z');
+const recordedAtMs = Date.parse('2026-11-28T10:00:00Z');
 
 export const event: CloudEvent = {
   specversion: '1.0',
@@ -28,6 +29,13 @@ export const event: CloudEvent = {
   extensions: { region: 'eu' },
   data: EventData.received(Buffer.from('{"n":9007199254740993, "x":1.0}'), 'application/json'),
 };
+
+/** An event as the engine hands it over. */
+export const outgoing = (sent = event): OutgoingEvent => ({
+  event: sent,
+  messageId: 'msg_1',
+  timestamp: recordedAtMs,
+});
 
 /** A target whose default timeout no slow machine reaches. */
 export const targetAt = (
@@ -58,12 +66,12 @@ export class SendingHarness {
   /** One attempt with the event above. */
   send(settings: Partial<WebhookTargetSettings> = {}, signal?: AbortSignal) {
     const target = targetAt(`${this.receiver.url}/hook`, settings);
-    return this.sender.send({ target, messageId: 'msg_1', event, recordedAtMs }, signal);
+    return this.sender.send({ target, event: outgoing() }, signal);
   }
 
-  /** Makes each later attempt use its own connection, because the receiver has sent a 100. */
+  /** Makes each later attempt use its own connection, because the receiver omits CR. */
   async haveSingleConnections(): Promise<void> {
-    this.receiver.respond(() => misbehave.say('HTTP/1.1 100 Go on\r\n\r\nHTTP/1.1 204 Ok\r\n\r\n'));
+    this.receiver.respond(() => misbehave.say('HTTP/1.1 204 Ok\n\n'));
     await this.send();
   }
 
