@@ -133,6 +133,14 @@ export function bodyOf<Of extends s.Fields>(
   return Body as new () => s.ObjectOf<Of>;
 }
 
+/**
+ * Like `bodyOf`, for frequent bodies with long lists. The compiled schema accepts a body, which then
+ * stays a plain object. class-validator only sees the others, and so words the errors.
+ */
+export function bulkBodyOf<Of extends s.Fields>(fields: Of): new () => s.ObjectOf<Of> {
+  return Object.assign(bodyOf(fields), { acceptedSchema: s.closed(fields) });
+}
+
 /** The base of a body with settings: each may be missing or null, which selects its default. */
 export function settingsBodyOf<Of extends s.Fields>(
   fields: Of,

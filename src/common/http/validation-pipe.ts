@@ -1,6 +1,7 @@
-import { ValidationPipe } from '@nestjs/common';
+import { ValidationPipe, type ArgumentMetadata } from '@nestjs/common';
 import type { ValidationError } from 'class-validator';
 
+import { validatorOf } from '#common/json/schema-validator.js';
 import { RequestInvalid, UnknownField, type FieldFault } from './request-errors.js';
 
 const UNKNOWN = 'whitelistValidation';
@@ -33,12 +34,21 @@ export function validationFailure(
   return new RequestInvalid(faults[0]?.message ?? 'The request is invalid.', faults);
 }
 
+/** Passes a body that fits the schema of its class: see `bulkBodyOf`. */
+class SchemaFirstPipe extends ValidationPipe {
+  override transform(value: unknown, metadata: ArgumentMetadata): Promise<unknown> {
+    const schema = (metadata.metatype as { acceptedSchema?: object } | undefined)?.acceptedSchema;
+    if (schema !== undefined && validatorOf(schema)(value)) return Promise.resolve(value);
+    return super.transform(value, metadata);
+  }
+}
+
 /**
  * Checks bodies and queries against their DTO classes. Rejects undeclared fields, also in nested
  * objects.
  */
 export function validationPipe(): ValidationPipe {
-  return new ValidationPipe({
+  return new SchemaFirstPipe({
     transform: true,
     whitelist: true,
     forbidNonWhitelisted: true,

@@ -85,6 +85,6 @@ function encode(
   ];
   if ('error' in outcome) return { headers, value: null };
   const { result = null } = outcome;
-  const text = result instanceof JsonReply ? result.text : JSON.stringify(result);
-  return { headers, value: Buffer.from(text) };
+  const value = result instanceof JsonReply ? result.json : Buffer.from(JSON.stringify(result));
+  return { headers, value };
 }

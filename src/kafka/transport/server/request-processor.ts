@@ -184,7 +184,7 @@ export class RequestProcessor {
 
 function assertReply(contract: RequestContract<unknown, unknown>, reply: unknown): void {
   if (reply === NO_REPLY) return;
-  const value: unknown = reply instanceof JsonReply ? JSON.parse(reply.text) : reply;
+  const value: unknown = reply instanceof JsonReply ? JSON.parse(reply.json.toString()) : reply;
   try {
     assertFits(contract.name, contract.replySchema, value ?? null);
   } catch (cause) {

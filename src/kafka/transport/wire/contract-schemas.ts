@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js';
+import type { ErrorObject } from 'ajv/dist/2020.js';
 
 import { parseJsonBody } from '#common/http/body-parsers.js';
 import {
@@ -8,25 +8,9 @@ import {
   RequestInvalid,
   UnknownField,
 } from '#common/http/request-errors.js';
+import { validatorOf } from '#common/json/schema-validator.js';
 import type { JsonSchema, RequestContract } from '#kafka/contracts/contract.js';
 import { ContractViolated } from '../transport.errors.js';
-
-const ajv = new Ajv2020({
-  strict: false,
-  allowUnionTypes: true,
-  allErrors: false,
-  validateFormats: false,
-});
-const compiled = new WeakMap<JsonSchema, ValidateFunction>();
-
-function validatorOf(schema: JsonSchema): ValidateFunction {
-  let validate = compiled.get(schema);
-  if (validate === undefined) {
-    validate = ajv.compile(schema);
-    compiled.set(schema, validate);
-  }
-  return validate;
-}
 
 /**
  * Checks a payload against a schema of its contract. Each schema is compiled once per process.

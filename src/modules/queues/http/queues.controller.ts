@@ -17,7 +17,7 @@ import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { MAX_RESPONSE_BYTES } from '../domain/message-text.js';
+import { MAX_RESPONSE_BYTES } from '../domain/message-list.js';
 import { QueueAccess } from '../owners/queue-access.js';
 import { PeekMessages } from '../use-cases/peek-messages.js';
 import { ReceiveMessages, type Received } from '../use-cases/receive-messages.js';
@@ -79,7 +79,7 @@ export class QueuesController {
     });
     const worker = { gone: gone.signal, maxBytes: MAX_RESPONSE_BYTES };
     received = await this.receiveMessages.execute(principal, id, body, worker);
-    void reply.type(JSON_TYPE).send(received.text);
+    void reply.type(JSON_TYPE).send(received.json);
   }
 
   @Post('ack')

@@ -1,6 +1,6 @@
 import type { ApiResponseOptions } from '@nestjs/swagger';
 
-import { bodyOf, QueryInteger } from '#common/http/fields.js';
+import { bulkBodyOf, QueryInteger } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import { envelopeFields } from '#kafka/contracts/event-shapes.js';
 import {
@@ -33,19 +33,19 @@ export const settleResults: ApiResponseOptions = {
 const { receipts, delaySeconds, leaseSeconds, reason } = settleFields;
 
 /** Body of POST /v1/queues/{id}/receive. */
-export class ReceiveBody extends bodyOf(receiveFields) {}
+export class ReceiveBody extends bulkBodyOf(receiveFields) {}
 
 /** Body of POST /v1/queues/{id}/ack and /release. */
-export class ReceiptsBody extends bodyOf({ receipts }) {}
+export class ReceiptsBody extends bulkBodyOf({ receipts }) {}
 
 /** Body of POST /v1/queues/{id}/nack. */
-export class NackBody extends bodyOf({ receipts, delaySeconds, reason }) {}
+export class NackBody extends bulkBodyOf({ receipts, delaySeconds, reason }) {}
 
 /** Body of POST /v1/queues/{id}/extend. */
-export class ExtendBody extends bodyOf({ receipts, leaseSeconds }) {}
+export class ExtendBody extends bulkBodyOf({ receipts, leaseSeconds }) {}
 
 /** Body of POST /v1/queues/{id}/reject. */
-export class RejectBody extends bodyOf({ receipts, reason }) {}
+export class RejectBody extends bulkBodyOf({ receipts, reason }) {}
 
 /** Query of GET /v1/queues/{id}/peek. */
 export class PeekQuery {

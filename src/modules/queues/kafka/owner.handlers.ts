@@ -6,6 +6,7 @@ import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { NO_REPLY } from '#kafka/transport/server/special-replies.js';
 import { OwnerUnavailable } from '../domain/queues.errors.js';
 import { QueueOwners } from '../owners/queue-owners.js';
+import type { SentMessages } from '../owners/remote-owner.js';
 
 /** Serves other processes whose workers use the queues of this one. */
 @Controller()
@@ -23,8 +24,10 @@ export class OwnerHandlers {
         return this.owners.processId;
       case 'watch':
         return owner.watch();
-      case 'receive':
-        return owner.receive(call.demand);
+      case 'receive': {
+        const { count, leases, list } = await owner.receive(call.demand);
+        return { count, leases, text: list.take().toString() } satisfies SentMessages;
+      }
       case 'settle':
         return owner.settle(call.leases, call.settlement);
       case 'peek':

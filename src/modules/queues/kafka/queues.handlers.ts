@@ -54,8 +54,8 @@ export class QueuesHandlers {
   ): Promise<JsonReply> {
     const leftMs = Math.min(deadline - Date.now() - TIME_TO_REPLY_MS, LONGEST_POLL_MS);
     const worker = { gone: AbortSignal.timeout(Math.max(0, leftMs)), maxBytes: MAX_REPLY_BYTES };
-    const { text } = await this.receiving.execute(principal, command.id, command, worker);
-    return new JsonReply(text);
+    const { json } = await this.receiving.execute(principal, command.id, command, worker);
+    return new JsonReply(json);
   }
 
   @HandlesRequest(settleMessages)

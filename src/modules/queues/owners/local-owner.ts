@@ -8,12 +8,17 @@ import type {
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
-import { markOf } from '#shared/delivery/engine/lane-leases.js';
 import type { PullSubscriber } from '#shared/delivery/engine/pull-subscriber.js';
-import { eventText, MAX_RESPONSE_BYTES, messageText } from '../domain/message-text.js';
+import {
+  addPeeked,
+  endList,
+  leasedMessages,
+  startList,
+  type LeasedMessages,
+} from '../domain/message-list.js';
 import { ResultsNotSaved } from '../domain/queues.errors.js';
 import type { Receipts } from '../domain/receipt.js';
-import type { LeasedMessage, QueueOwner } from './queue-owner.js';
+import type { QueueOwner } from './queue-owner.js';
 
 const WATCH_MS = 2_000;
 
@@ -25,32 +30,14 @@ export class LocalOwner implements QueueOwner {
     private readonly counter: Counter<'verb'>,
   ) {}
 
-  async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedMessage[]> {
+  async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
     if (!this.subscriber.saves) throw new ResultsNotSaved();
-    const leased = (await this.subscriber.receive(demand, signal)).flatMap((run) =>
-      run.events.map((event) => {
-        const name = { lease: run.name, offsets: [event.offset], marks: [markOf(event)] };
-        return { run, event, name };
-      }),
-    );
-    const { state } = this.subscriber;
-    const messages: LeasedMessage[] = [];
-    let bytes = 0;
-    for (const each of leased) {
-      const receipt = this.receipts.write(
-        state.uid,
-        each.name,
-        each.run.isKept ? -1 : each.event.timestamp,
-      );
-      const text = messageText(state, each.run, each.event, receipt);
-      bytes += Buffer.byteLength(text);
-      if (bytes > demand.maxBytes && messages.length > 0) break;
-      messages.push({ lease: each.name, text });
-    }
+    const runs = await this.subscriber.receive(demand, signal);
+    const messages = leasedMessages(this.subscriber.state, runs, this.receipts, demand.maxBytes);
     // The engine has counted the bytes of records, and their JSON is longer.
-    const surplus = leased.slice(messages.length).map(({ name }) => name);
+    const { surplus, count } = messages;
     if (surplus.length > 0) await this.subscriber.settle(surplus, { verb: 'release' });
-    this.counter.inc({ verb: 'receive' }, messages.length);
+    this.counter.inc({ verb: 'receive' }, count);
     return messages;
   }
 
@@ -71,16 +58,12 @@ export class LocalOwner implements QueueOwner {
     return results;
   }
 
-  async peek(limit: number): Promise<readonly string[]> {
-    const texts: string[] = [];
-    let bytes = 0;
-    for await (const event of this.subscriber.peek()) {
-      const text = eventText(this.subscriber.state, event, event);
-      bytes += Buffer.byteLength(text);
-      if (bytes > MAX_RESPONSE_BYTES && texts.length > 0) break;
-      if (texts.push(text) === limit) break;
-    }
-    return texts;
+  async peek(limit: number): Promise<string> {
+    const list = startList();
+    let count = 0;
+    for await (const event of this.subscriber.peek())
+      if (!addPeeked(list, this.subscriber.state, event) || (count += 1) === limit) break;
+    return endList(list).toString();
   }
 
   async hold(): Promise<Hold | null> {

@@ -6,13 +6,7 @@ import type {
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
-
-/** A message for a worker. */
-export interface LeasedMessage {
-  readonly lease: LeasedOffsets;
-  /** The message as JSON. */
-  readonly text: string;
-}
+import type { LeasedMessages } from '../domain/message-list.js';
 
 /**
  * The process that has a queue's messages and leases in memory: this one or another.
@@ -20,14 +14,14 @@ export interface LeasedMessage {
  */
 export interface QueueOwner {
   /** Leases messages. May return none before the demand's time is over. @throws ResultsNotSaved */
-  receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedMessage[]>;
-  /** @returns a result for each lease, in the same order */
+  receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages>;
+  /** @returns a result for each offset, in the same order */
   settle(
     leases: readonly LeasedOffsets[],
     settlement: Settlement,
   ): Promise<readonly SettleResult[]>;
-  /** Messages that wait for a worker, as JSON. */
-  peek(limit: number): Promise<readonly string[]>;
+  /** The response with the messages that wait for a worker, as JSON. */
+  peek(limit: number): Promise<string>;
   counts(): Promise<QueueCounts>;
   /** Why it hands out nothing although messages wait; null: it does not hold any back. */
   hold(): Promise<Hold | null>;

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { WaitQueue } from '#common/async/wait-queue.js';
+import { JsonWriter } from '#common/json/json-writer.js';
 import type {
   QueueCounts,
   Demand,
@@ -10,7 +11,13 @@ import type {
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { OwnerCall } from '#kafka/contracts/queues.contracts.js';
-import type { LeasedMessage, QueueOwner } from './queue-owner.js';
+import { noMessages, type LeasedMessages } from '../domain/message-list.js';
+import type { QueueOwner } from './queue-owner.js';
+
+/** Leased messages on their way from the owner. */
+export interface SentMessages extends Omit<LeasedMessages, 'list'> {
+  readonly text: string;
+}
 
 /**
  * Another process as the owner of a queue. Polls wait in this process, so the owner leases nothing to
@@ -23,16 +30,16 @@ export class RemoteOwner implements QueueOwner {
   /** @param send sends a call to the owner, and returns its reply */
   constructor(private readonly send: <Reply>(call: OwnerCall) => Promise<Reply>) {}
 
-  async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedMessage[]> {
+  async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
     if (!this.watches || demand.waitMs === 0) {
       const messages = await this.take(demand);
-      if (messages.length > 0 || demand.waitMs === 0) return messages;
+      if (messages.count > 0 || demand.waitMs === 0) return messages;
     }
     const waiting = this.polls.wait(null, demand.waitMs, signal);
     if (!this.watches) void this.watch();
     const woken = await waiting;
     if (woken?.error !== undefined) throw woken.error;
-    return woken === undefined ? [] : this.take(demand);
+    return woken === undefined ? noMessages() : this.take(demand);
   }
 
   settle(
@@ -42,7 +49,7 @@ export class RemoteOwner implements QueueOwner {
     return this.send({ name: 'settle', leases, settlement });
   }
 
-  peek(limit: number): Promise<readonly string[]> {
+  peek(limit: number): Promise<string> {
     return this.send({ name: 'peek', limit });
   }
 
@@ -54,14 +61,16 @@ export class RemoteOwner implements QueueOwner {
     return this.send({ name: 'counts' });
   }
 
-  private async take(demand: Demand): Promise<readonly LeasedMessage[]> {
-    const messages = await this.send<LeasedMessage[]>({
+  private async take(demand: Demand): Promise<LeasedMessages> {
+    const { count, leases, text } = await this.send<SentMessages>({
       name: 'receive',
       demand: { ...demand, waitMs: 0 },
     });
     // One message wakes few polls, and a backlog soon wakes all.
-    if (messages.length === demand.maxEvents) this.wake(2);
-    return messages;
+    if (count === demand.maxEvents) this.wake(2);
+    const list = new JsonWriter();
+    list.text(text);
+    return { count, leases, list };
   }
 
   private async watch(): Promise<void> {

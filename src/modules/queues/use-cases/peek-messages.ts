@@ -1,7 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
 import type { Principal } from '#shared/auth/principal.js';
-import { listText } from '../domain/message-text.js';
 import { QueueAccess } from '../owners/queue-access.js';
 import { QueueOwners } from '../owners/queue-owners.js';
 
@@ -16,6 +15,6 @@ export class PeekMessages {
   /** @returns JSON @throws SubscriptionNotFound, SubscriptionBroken, OwnerUnavailable */
   async execute(principal: Principal, id: string, limit: number): Promise<string> {
     const { uid } = await this.access.require(principal, id);
-    return listText(await this.owners.with(uid, (owner) => owner.peek(limit)));
+    return this.owners.with(uid, (owner) => owner.peek(limit));
   }
 }

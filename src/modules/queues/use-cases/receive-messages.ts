@@ -1,21 +1,22 @@
 import { Injectable, Logger } from '@nestjs/common';
 
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
-import type { Hold } from '#kafka/contracts/lease-shapes.js';
+import type { Hold, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
 import { receiveDefaults } from '#kafka/contracts/queue-settings.js';
-import type { ReceiveRequest } from '#kafka/contracts/queues.contracts.js';
+import type { ReceiveRequest, SettleReply } from '#kafka/contracts/queues.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { listText } from '../domain/message-text.js';
+import { endList, startList, whyEmpty, type LeasedMessages } from '../domain/message-list.js';
 import { millisecondsOf } from '../domain/queue-policy.js';
 import { QueueAccess } from '../owners/queue-access.js';
-import type { LeasedMessage } from '../owners/queue-owner.js';
 import { QueueOwners } from '../owners/queue-owners.js';
 import { SettleMessages, settleReply } from './settle-messages.js';
 
 /** A waiting poll checks its key, its queue and the queue's owner this often. */
 const CHECK_EVERY_MS = 1_000;
+/** A receipt's result takes less of a response than this, also with a problem. */
+const MAX_RESULT_BYTES = 320;
 
 /** The connection to a worker. */
 export interface Worker {
@@ -27,13 +28,12 @@ export interface Worker {
 
 /** The response for a worker. */
 export interface Received {
-  /** JSON. */
-  readonly text: string;
+  readonly json: Buffer;
   /** Returns the messages uncounted, because the worker did not get them. Never rejects. */
   readonly undo: () => Promise<void>;
 }
 
-/** Leases messages to a worker. Waits for the first one. */
+/** Leases messages to a worker. Waits for the first one, unless the request carries acks. */
 @Injectable()
 export class ReceiveMessages {
   private readonly logger = new Logger(ReceiveMessages.name);
@@ -53,48 +53,49 @@ export class ReceiveMessages {
     worker: Worker,
   ): Promise<Received> {
     const queue = await this.access.require(principal, id);
-    const results = await this.acknowledge(principal, id, request.ack ?? []);
+    const { ack = [] } = request;
+    const acked = ack.length > 0 ? await this.acknowledge(principal, id, ack) : undefined;
     const leave = this.quotas.of('readers').take(holderOf(principal));
     if (leave === undefined) throw new ShareUsedUp('readers');
-    // The worker waits for its results, so a request with acks takes only what is ready.
-    const asked = results === '' ? request : { ...request, waitSeconds: 0 };
-    const room = { gone: worker.gone, maxBytes: worker.maxBytes - results.length };
-    let messages = await this.poll(principal, queue, asked, room).finally(leave);
-    if (worker.gone.aborted) {
-      await this.release(queue, messages);
-      messages = [];
-    }
-    const texts = messages.map(({ text }) => text);
-    const { status } = texts.length > 0 ? queue : this.access.requireStill(principal, queue);
-    const isAsked = texts.length === 0 && !worker.gone.aborted && !this.owners.isEnding;
+    const { count, leases, list } = await this.poll(principal, queue, request, worker).finally(
+      leave,
+    );
+    if (count > 0 && !worker.gone.aborted)
+      return { json: endList(list, acked), undo: () => this.release(queue, leases) };
+    await this.release(queue, leases);
+    const { status } = this.access.requireStill(principal, queue);
+    const isAsked = !worker.gone.aborted && !this.owners.isEnding;
     const hold = isAsked && status === 'active' ? await this.holdOf(principal, queue) : null;
-    const text = `${listText(texts, status, hold).slice(0, -1)}${results}}`;
-    return { text, undo: () => this.release(queue, messages) };
+    const json = endList(startList(), { ...whyEmpty(status, hold), ...acked });
+    return { json, undo: async () => {} };
   }
 
   /**
    * Saves the acks before anything is leased: their keys are then free, and a failure strands no message.
-   * @returns the member `results` after a comma; empty without receipts
+   * @throws the error of an ack that the worker must send again, so all results are final
    */
   private async acknowledge(
     principal: Principal,
     id: string,
     receipts: readonly string[],
-  ): Promise<string> {
-    if (receipts.length === 0) return '';
+  ): Promise<SettleReply> {
     const errors = await this.settling.execute(principal, id, { verb: 'ack', receipts });
-    const passing = errors.find((error) => error?.kind === 'unavailable');
-    if (passing !== undefined) throw passing;
-    return `,"results":${JSON.stringify(settleReply(errors).results)}`;
+    const temporary = errors.find((error) => error?.kind === 'unavailable');
+    if (temporary !== undefined) throw temporary;
+    return settleReply(errors);
   }
 
   private async poll(
     principal: Principal,
     queue: SubscriptionState,
-    { max, waitSeconds, leaseSeconds }: ReceiveRequest,
-    { gone, maxBytes }: Worker,
-  ): Promise<readonly LeasedMessage[]> {
-    const until = performance.now() + (waitSeconds ?? receiveDefaults.waitSeconds) * 1_000;
+    { max, waitSeconds, leaseSeconds, ack = [] }: ReceiveRequest,
+    worker: Worker,
+  ): Promise<LeasedMessages> {
+    const { gone } = worker;
+    const maxBytes = worker.maxBytes - ack.length * MAX_RESULT_BYTES;
+    // A worker that waits for the results of its acks gets only what is ready.
+    const seconds = ack.length > 0 ? 0 : (waitSeconds ?? receiveDefaults.waitSeconds);
+    const until = performance.now() + seconds * 1_000;
     const maxEvents = max ?? receiveDefaults.max;
     const leaseMs = millisecondsOf(leaseSeconds);
     for (;;) {
@@ -104,7 +105,7 @@ export class ReceiveMessages {
         return owner.receive({ maxEvents, maxBytes, leaseMs, waitMs }, gone);
       });
       const isOver = gone.aborted || this.owners.isEnding || performance.now() >= until;
-      if (messages.length > 0 || isOver) return messages;
+      if (messages.count > 0 || isOver) return messages;
       // A deleted queue has no owner to wait for.
       this.access.requireStill(principal, queue);
     }
@@ -119,10 +120,9 @@ export class ReceiveMessages {
 
   private async release(
     { uid, id }: SubscriptionState,
-    messages: readonly LeasedMessage[],
+    leases: readonly LeasedOffsets[],
   ): Promise<void> {
-    if (messages.length === 0) return;
-    const leases = messages.map(({ lease }) => lease);
+    if (leases.length === 0) return;
     try {
       await this.owners.with(uid, (owner) => owner.settle(leases, { verb: 'release' }));
     } catch (error) {

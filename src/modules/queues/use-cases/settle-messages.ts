@@ -5,7 +5,12 @@ import { delayProblem } from '#common/events/delay.js';
 import { problemOf } from '#common/http/problem.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { LeasedOffsets, Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type {
+  LeasedOffsets,
+  LeaseName,
+  Settlement,
+  SettleResult,
+} from '#kafka/contracts/lease-shapes.js';
 import type { SettleReply, SettleRequest } from '#kafka/contracts/queues.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
@@ -21,7 +26,7 @@ import {
   ReceiptOutdated,
   ResultsNotSaved,
 } from '../domain/queues.errors.js';
-import { Receipts } from '../domain/receipt.js';
+import { Receipts, type Receipt } from '../domain/receipt.js';
 import { QueueAccess } from '../owners/queue-access.js';
 import { QueueOwners } from '../owners/queue-owners.js';
 
@@ -61,43 +66,58 @@ export class SettleMessages {
     const problem = delayProblem(delaySeconds, retentionSeconds);
     if (problem !== undefined) throw new DelayInvalid(`\`delaySeconds\` ${problem}`);
     const now = this.clock.now().getTime();
-    const leases = request.receipts.map((text): LeasedOffsets | MillraceError => {
-      const receipt = this.receipts.read(uid, text);
+    const checked = this.receipts.read(uid, request.receipts).map((receipt) => {
       if (receipt === undefined) return new ReceiptInvalid();
-      const ageMs = now - (receipt.timestamp ?? now);
+      const ageMs = receipt.timestamp < 0 ? 0 : now - receipt.timestamp;
       const tooLong = pauseProblem(delaySeconds, ageMs, retentionSeconds);
-      return tooLong === undefined ? receipt.lease : new DelayInvalid(tooLong);
+      return tooLong === undefined ? receipt : new DelayInvalid(tooLong);
     });
-    const valid = leases.filter((lease): lease is LeasedOffsets => !(lease instanceof Error));
+    const valid = checked.filter((each): each is Receipt => !(each instanceof Error));
     const results = await this.settle(uid, valid, settlementOf(request));
-    return leases.map((lease) => {
-      if (lease instanceof Error) return lease;
-      const result = results.get(lease) ?? 'elsewhere';
+    let next = 0;
+    return checked.map((each) => {
+      if (each instanceof Error) return each;
+      const result = results[next++]!;
       return result === 'done' ? undefined : new errorOfResult[result]();
     });
   }
 
-  /** Follows the queue to its next owner. Leases that no owner has answered for have no result. */
+  /**
+   * Follows the queue to its next owner.
+   * @returns a result for each receipt; `elsewhere` if no owner has answered for it
+   */
   private async settle(
     uid: string,
-    leases: readonly LeasedOffsets[],
+    receipts: readonly Receipt[],
     settlement: Settlement,
-  ): Promise<ReadonlyMap<LeasedOffsets, SettleResult>> {
-    const results = new Map<LeasedOffsets, SettleResult>();
-    if (leases.length === 0) return results;
+  ): Promise<readonly SettleResult[]> {
+    const results = receipts.map((): SettleResult => 'elsewhere');
+    if (receipts.length === 0) return results;
     try {
       await this.owners.with(uid, async (owner) => {
-        const open = leases.filter((lease) => !results.has(lease));
-        for (const [index, result] of (await owner.settle(open, settlement)).entries()) {
-          if (result !== 'elsewhere') results.set(open[index]!, result);
-        }
-        if (results.size < leases.length) throw new OwnerUnavailable();
+        const open = receipts.filter((_, index) => results[index] === 'elsewhere');
+        const answers = await owner.settle(runsOf(open), settlement);
+        for (let index = 0, next = 0; index < results.length; index += 1)
+          if (results[index] === 'elsewhere') results[index] = answers[next++]!;
+        if (answers.includes('elsewhere')) throw new OwnerUnavailable();
       });
     } catch (error) {
       if (!(error instanceof OwnerUnavailable)) throw error;
     }
     return results;
   }
+}
+
+/** Joins neighbours that have the same lease. Keeps their order, in which released messages return. */
+function runsOf(receipts: readonly Receipt[]): LeasedOffsets[] {
+  const runs: LeasedOffsets[] = [];
+  let run: { lease: LeaseName; offsets: number[]; marks: string[] } | undefined;
+  for (const { lease, offset, mark } of receipts) {
+    if (run?.lease !== lease) runs.push((run = { lease, offsets: [], marks: [] }));
+    run.offsets.push(offset);
+    run.marks.push(mark);
+  }
+  return runs;
 }
 
 /** The results of a settlement, the same over REST and Kafka. @param errors undefined: it counts */

@@ -1,0 +1,19 @@
+import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
+
+const ajv = new Ajv2020({
+  strict: false,
+  allowUnionTypes: true,
+  allErrors: false,
+  validateFormats: false,
+});
+const compiled = new WeakMap<object, ValidateFunction>();
+
+/** The check of one of Millrace's own JSON Schemas. It is compiled at the first call. */
+export function validatorOf(schema: object): ValidateFunction {
+  let validate = compiled.get(schema);
+  if (validate === undefined) {
+    validate = ajv.compile(schema);
+    compiled.set(schema, validate);
+  }
+  return validate;
+}

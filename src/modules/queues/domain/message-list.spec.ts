@@ -1,0 +1,71 @@
+import { EventData } from '#common/events/event-data.js';
+import type { Received } from '#kafka/contracts/queues.contracts.js';
+import type { LeasedRun } from '#shared/delivery/engine/lane-leases.js';
+import { endList, leasedMessages } from './message-list.js';
+import { Receipts } from './receipt.js';
+
+const receipts = new Receipts(Buffer.alloc(32));
+const queue = { uid: 'queue', topic: 'orders', recordHeaders: [] };
+
+const runOf = (partition: number, offsets: number[], isKept = false): LeasedRun => ({
+  name: {
+    incarnation: 'topic-id',
+    topicId: 'topic-id',
+    partition,
+    seek: 0,
+    ownerEpoch: 1,
+    number: 1,
+  },
+  events: offsets.map((offset) => ({
+    offset,
+    timestamp: 1_000 + offset,
+    messageId: `msg_${'a'.repeat(26)}`,
+    headers: [],
+    event: {
+      specversion: '1.0',
+      id: String(offset),
+      source: '/test',
+      type: 'test',
+      extensions: {},
+      data: EventData.json('é'.repeat(500)),
+    },
+  })),
+  deliveryCount: 1,
+  endsAt: 0,
+  leaseMs: 1_000,
+  alone: false,
+  isKept,
+});
+
+function respond(runs: LeasedRun[], maxBytes: number) {
+  const { list, ...leased } = leasedMessages(queue, runs, receipts, maxBytes);
+  const json = endList(list);
+  const texts = (JSON.parse(json.toString()) as Received).messages.map(({ receipt }) => receipt);
+  return { ...leased, bytes: json.length, texts };
+}
+
+describe('a list of leased messages', () => {
+  const runs = [runOf(0, [3, 1]), runOf(1, [5, 6, 7]), runOf(2, [0])];
+
+  it('ends at its limit of bytes, and its receipts cover nothing behind that', () => {
+    const fitting = respond([runs[0]!, runOf(1, [5])], Infinity);
+    expect(respond(runs, fitting.bytes + 100)).toMatchObject({
+      count: 3,
+      texts: fitting.texts,
+      leases: [{ offsets: [3, 1] }, { offsets: [5] }],
+      surplus: [{ offsets: [6, 7] }, { offsets: [0] }],
+    });
+  });
+
+  it('has a first message of any size', () => {
+    expect(respond(runs, 1)).toMatchObject({ count: 1, leases: [{ offsets: [3] }] });
+  });
+
+  it('puts no timestamp into the receipt of an event that a row keeps', () => {
+    const { texts } = respond([runOf(0, [1]), runOf(0, [2], true)], Infinity);
+    expect(receipts.read(queue.uid, texts)).toMatchObject([
+      { timestamp: 1_001 },
+      { timestamp: -1 },
+    ]);
+  });
+});

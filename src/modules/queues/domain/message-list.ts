@@ -1,0 +1,168 @@
+/** The JSON of a response with messages. Payloads keep their exact bytes. */
+import { writeEnvelope } from '#common/events/event-envelope.js';
+import { headersNamed } from '#common/events/record-headers.js';
+import { JsonWriter } from '#common/json/json-writer.js';
+import type { Hold, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
+import type {
+  SubscriptionState,
+  SubscriptionStatus,
+} from '#kafka/contracts/subscriptions.contracts.js';
+import { markOf, type LeasedRun } from '#shared/delivery/engine/lane-leases.js';
+import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
+import type { Receipts } from './receipt.js';
+
+/** Bytes of the messages in one response, which leaves space for the rest of 4 MiB. */
+export const MAX_RESPONSE_BYTES = 4 * 1024 * 1024 - 2_048;
+
+const COMMA = 0x2c;
+const OPEN = 0x7b;
+const CLOSE = 0x7d;
+const LIST_START = '{"messages":[';
+
+type Queue = Pick<SubscriptionState, 'uid' | 'topic' | 'recordHeaders'>;
+
+/** The messages for a worker. */
+export interface LeasedMessages {
+  readonly count: number;
+  /** Their leases, without marks. */
+  readonly leases: readonly LeasedOffsets[];
+  /** Holds the response up to its last message: see `endList`. */
+  readonly list: JsonWriter;
+}
+
+/** Starts a response. */
+export function startList(): JsonWriter {
+  const list = new JsonWriter();
+  list.ascii(LIST_START);
+  return list;
+}
+
+/** Ends a response. @param members follow `messages`; undefined ones are left out */
+export function endList(list: JsonWriter, members: object = {}): Buffer {
+  const more = JSON.stringify(members);
+  list.text(more === '{}' ? ']}' : `],${more.slice(1)}`);
+  return list.take();
+}
+
+/** What a worker gets if no message is ready. */
+export const noMessages = (): LeasedMessages => ({ count: 0, leases: [], list: startList() });
+
+/** The members that say why a response has no messages. */
+export function whyEmpty(status: SubscriptionStatus, hold: Hold | null): object {
+  if (status !== 'active') return { status };
+  const stalled = hold?.stalledSince == null ? undefined : 'stalled';
+  return { status: stalled, reason: hold?.reason, message: hold?.message };
+}
+
+/**
+ * Writes the first messages that fit into `maxBytes`, and at least one.
+ * @returns as `surplus` the leases of the others, which no receipt covers
+ */
+export function leasedMessages(
+  queue: Queue,
+  runs: readonly LeasedRun[],
+  receipts: Receipts,
+  maxBytes: number,
+): LeasedMessages & { readonly surplus: readonly LeasedOffsets[] } {
+  const list = startList();
+  const count = writeRuns(list, queue, runs, receipts, maxBytes);
+  const [given, surplus] = splitAt(runs, count);
+  if (surplus.length > 0) {
+    // The receipts so far also cover offsets that the worker does not get.
+    list.truncate(LIST_START.length);
+    writeRuns(list, queue, given, receipts, Infinity);
+  }
+  return { count, list, leases: given.map(offsetsOf), surplus: surplus.map(offsetsOf) };
+}
+
+/** Adds a message without a lease. @returns false if it does not fit, and so was not added */
+export function addPeeked(
+  list: JsonWriter,
+  queue: Queue,
+  event: LoggedEvent & { readonly partition: number },
+): boolean {
+  const start = openMessage(list);
+  return closeMessage(list, queue, event, event.partition, start, MAX_RESPONSE_BYTES);
+}
+
+/** @returns how many messages fit */
+function writeRuns(
+  list: JsonWriter,
+  queue: Queue,
+  runs: readonly LeasedRun[],
+  receipts: Receipts,
+  maxBytes: number,
+): number {
+  let count = 0;
+  for (const run of runs) {
+    const { name, events, isKept } = run;
+    const items = events.map((event) => {
+      return {
+        offset: event.offset,
+        mark: markOf(event),
+        timestamp: isKept ? -1 : event.timestamp,
+      };
+    });
+    const members = leaseMembers(run);
+    for (const [index, receipt] of receipts.write(queue.uid, name, items).entries()) {
+      const start = openMessage(list);
+      list.ascii(`"receipt":"${receipt}",${members}`);
+      if (!closeMessage(list, queue, events[index]!, name.partition, start, maxBytes)) return count;
+      count += 1;
+    }
+  }
+  return count;
+}
+
+function leaseMembers({ endsAt, leaseMs, deliveryCount, alone }: LeasedRun): string {
+  const until = new Date(endsAt).toISOString();
+  const members = `"deliveryCount":${deliveryCount},"leaseExpiresAt":"${until}","leaseSeconds":${leaseMs / 1_000},`;
+  return alone ? `${members}"alone":true,` : members;
+}
+
+/** @returns the length of the list before the message */
+function openMessage(list: JsonWriter): number {
+  const start = list.length;
+  if (start > LIST_START.length) list.byte(COMMA);
+  list.byte(OPEN);
+  return start;
+}
+
+/** Writes the event. @returns false if the message does not fit; it is then removed */
+function closeMessage(
+  list: JsonWriter,
+  { topic, recordHeaders }: Queue,
+  logged: LoggedEvent,
+  partition: number,
+  start: number,
+  maxBytes: number,
+): boolean {
+  const { event, offset, messageId } = logged;
+  const headers = headersNamed(logged, recordHeaders);
+  writeEnvelope(list, event, { topic, partition, offset, headers, messageId });
+  list.byte(CLOSE);
+  if (list.length <= maxBytes || start === LIST_START.length) return true;
+  list.truncate(start);
+  return false;
+}
+
+/** The runs of the first `count` events, and those of the rest. */
+function splitAt(runs: readonly LeasedRun[], count: number): [LeasedRun[], LeasedRun[]] {
+  const [first, rest]: [LeasedRun[], LeasedRun[]] = [[], []];
+  let left = count;
+  for (const run of runs) {
+    const { events } = run;
+    if (left >= events.length) first.push(run);
+    else if (left <= 0) rest.push(run);
+    else {
+      first.push({ ...run, events: events.slice(0, left) });
+      rest.push({ ...run, events: events.slice(left) });
+    }
+    left -= events.length;
+  }
+  return [first, rest];
+}
+
+function offsetsOf({ name, events }: LeasedRun): LeasedOffsets {
+  return { lease: name, offsets: events.map(({ offset }) => offset), marks: [] };
+}

@@ -1,0 +1,97 @@
+import * as fc from 'fast-check';
+
+import { cases } from '../../../../test/support/property-cases.js';
+import type { LeaseName } from '#kafka/contracts/lease-shapes.js';
+import { Receipts, type ReceiptItem } from './receipt.js';
+
+const receipts = new Receipts(Buffer.alloc(32, 1));
+const readOne = (text: string, queue = 'queue') => receipts.read(queue, [text])[0];
+
+const topicId = fc.stringMatching(/^[\w-]{22}$/);
+const leases: fc.Arbitrary<LeaseName> = fc
+  .tuple(topicId, fc.option(topicId), fc.nat(9_999), fc.nat(), fc.nat(), fc.maxSafeNat())
+  .map(([incarnation, former, partition, seek, ownerEpoch, number]) => {
+    return { incarnation, topicId: former ?? incarnation, partition, seek, ownerEpoch, number };
+  });
+const item = fc.record({
+  offset: fc.nat(99),
+  mark: fc.stringMatching(/^[a-z2-7]{8}$/),
+  timestamp: fc.oneof(fc.constant(-1), fc.integer({ min: 0, max: 2 ** 45 })),
+});
+/** Offsets near each other, with holes and in any order. */
+const runs: fc.Arbitrary<ReceiptItem[]> = fc
+  .tuple(
+    fc.constantFrom(0, 2 ** 31 - 50, 2 ** 32 - 50, 2 ** 53 - 101),
+    fc.uniqueArray(item, { selector: ({ offset }) => offset, minLength: 1, maxLength: 100 }),
+  )
+  .map(([first, items]) => items.map((each) => ({ ...each, offset: first + each.offset })));
+
+const forAllRuns = (
+  numRuns: number,
+  check: (texts: string[], lease: LeaseName, items: ReceiptItem[]) => void,
+) =>
+  fc.assert(
+    fc.property(leases, runs, (lease, items) =>
+      check(receipts.write('queue', lease, items), lease, items),
+    ),
+    { numRuns: cases(numRuns) },
+  );
+
+/** The unsigned end of a receipt, which anybody can make for any offset. */
+const OWN_LENGTH = 21;
+
+describe('a receipt', () => {
+  it('names its message, alone or beside others, in at most 160 plain characters', () => {
+    forAllRuns(100, (texts, lease, items) => {
+      const wanted = items.map((each) => ({ lease, ...each }));
+      expect(receipts.read('queue', texts)).toEqual(wanted);
+      expect(texts.map((text) => readOne(text))).toEqual(wanted);
+      expect(texts.filter((text) => !/^[\w~-]{1,160}$/.test(text))).toEqual([]);
+    });
+  });
+
+  it('is invalid in another queue, or under another key', () => {
+    const foreign = new Receipts(Buffer.alloc(32, 2));
+    forAllRuns(20, ([text]) => {
+      expect([readOne(text!, 'other'), ...foreign.read('queue', [text!])]).toEqual([
+        undefined,
+        undefined,
+      ]);
+    });
+  });
+
+  it('is invalid if it is cut, longer or changed, also beside the original', () => {
+    forAllRuns(20, ([text = '']) => {
+      const wrong = [...text].flatMap((_, at) => [
+        text.slice(0, at),
+        text.slice(at + 1),
+        ...[...'0z~é'].flatMap((letter) => [
+          text.slice(0, at) + letter + text.slice(at + 1),
+          text + letter,
+        ]),
+      ]);
+      const texts = wrong.filter((each) => each !== text).flatMap((each) => [text, each]);
+      const read = receipts.read('queue', texts);
+      expect(texts.filter((each, at) => (each === text) !== (read[at] !== undefined))).toEqual([]);
+    });
+  });
+
+  it('cannot be made to name an offset that was not leased with it', () => {
+    forAllRuns(50, (texts, lease, items) => {
+      const all = Array.from({ length: 32 }, (_, offset) => ({ ...items[0]!, offset }));
+      const ends = receipts.write('other', lease, all).map((text) => text.slice(-OWN_LENGTH));
+      const forged = texts.flatMap((text) => ends.map((end) => text.slice(0, -OWN_LENGTH) + end));
+      const named = receipts.read('queue', forged).flatMap((read) => (read ? [read.offset] : []));
+      expect(new Set(named)).toEqual(new Set(items.map(({ offset }) => offset)));
+    });
+  });
+
+  it('keeps its length for any timestamp of a producer', () => {
+    const [lease] = fc.sample(leases, 1);
+    const items = [-7, 2 ** 63].map((timestamp) => ({ offset: 0, mark: 'aaaaaaaa', timestamp }));
+    expect(receipts.read('queue', receipts.write('queue', lease!, items))).toMatchObject([
+      { timestamp: -1 },
+      { timestamp: 36 ** 9 - 2 },
+    ]);
+  });
+});
