@@ -47,11 +47,11 @@ export class Reading {
     private readonly selection: Selection,
   ) {}
 
-  /** Yields batches of JSON lines. It ends without an error only at the end of the range. */
-  async *lines(): AsyncGenerator<string[], void> {
+  /** Yields whole lines of NDJSON. It ends without an error only at the end of the range. */
+  async *chunks(): AsyncGenerator<Buffer, void> {
     const { client, signal } = this.session;
     const { from, to, key, partition } = this.selection;
-    yield* client.tailLines(this.topic, {
+    const chunks = client.tailBytes(this.topic, {
       from,
       to,
       key,
@@ -61,7 +61,14 @@ export class Reading {
       onRange: (range) => this.onRange(range),
       onGap: (gap) => this.onGap(gap),
     });
+    for await (const { buffer, byteOffset, length } of chunks)
+      yield Buffer.from(buffer, byteOffset, length);
     signal.throwIfAborted();
+  }
+
+  /** Like `chunks`, but yields batches of lines. */
+  async *lines(): AsyncGenerator<string[], void> {
+    for await (const chunk of this.chunks()) yield chunk.toString().slice(0, -1).split('\n');
   }
 
   /** @throws Failure if there was a gap */

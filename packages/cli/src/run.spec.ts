@@ -52,6 +52,26 @@ describe('millrace export', () => {
     expect(server.asked[1]!.get('last-event-id')).toBe('after-0');
   });
 
+  it.each([1, 7, 50, 1000])('passes events on unchanged from chunks of %d bytes', async (size) => {
+    const members = ['"offset":0,"data":"ä€😀"', '"controller":{"cursor":"x","control":"end"}'];
+    const [first, second] = members.map((text) => `{"cursor":"c",${text}}\n`) as [string, string];
+    const heartbeat = control('heartbeat', {});
+    const bytes = Buffer.from(range + first + second + heartbeat + first + end('complete'));
+    const body = new ReadableStream({
+      start(stream) {
+        for (let at = 0; at < bytes.length; at += size)
+          stream.enqueue(bytes.subarray(at, at + size));
+      },
+    });
+    const headers = { 'content-type': 'application/x-ndjson' };
+    const fetch = async () => new Response(body, { headers });
+    expect(await millrace('export t', { fetch })).toMatchObject({
+      code: 0,
+      stdout: [...members, members[0]].map((text) => `{${text}}\n`).join(''),
+      stderr: expect.stringContaining('Exported 3 events'),
+    });
+  });
+
   it.each([
     ['the topic is deleted', end('deleted'), 1],
     ['Millrace stays away', '', 3],

@@ -76,12 +76,16 @@ export class Session {
 
   /** Writes lines to standard output, and waits until it has accepted them. */
   print(lines: readonly string[]): Promise<void> {
-    if (lines.length === 0) return Promise.resolve();
+    return lines.length === 0 ? Promise.resolve() : this.write(`${lines.join('\n')}\n`);
+  }
+
+  /** Writes to standard output, and waits until it has accepted the data. */
+  write(data: string | Buffer): Promise<void> {
     const { signal } = this;
     return new Promise((resolve, reject) => {
       const abort = () => reject(signal.reason);
       signal.addEventListener('abort', abort);
-      this.host.stdout.write(`${lines.join('\n')}\n`, (error) => {
+      this.host.stdout.write(data, (error) => {
         signal.removeEventListener('abort', abort);
         if (error) reject(error);
         else resolve();

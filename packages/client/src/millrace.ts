@@ -11,7 +11,7 @@ import {
   type ResponseOf,
 } from './request.js';
 import { subscribe } from './subscribe.js';
-import { tail, tailLines, type StoredMessage, type TailOptions } from './tail.js';
+import { tail, tailBytes, tailLines, type StoredMessage, type TailOptions } from './tail.js';
 import { watch, type WatchOptions } from './watch.js';
 import type { WorkHandler, WorkOptions } from './work/handler.js';
 import { Worker } from './work/worker.js';
@@ -104,6 +104,11 @@ export class Millrace {
   /** Like `tail`, but yields batches of unparsed JSON lines, so long numbers keep their digits. */
   tailLines(topic: string, options: TailOptions = {}): AsyncGenerator<string[], void> {
     return tailLines(this.connection, topic, known(options, ...TAIL));
+  }
+
+  /** Like `tailLines`, but yields the lines as NDJSON in UTF-8, to pass them on without decoding. */
+  tailBytes(topic: string, options: TailOptions = {}): AsyncGenerator<Uint8Array, void> {
+    return tailBytes(this.connection, topic, known(options, ...TAIL));
   }
 
   /**

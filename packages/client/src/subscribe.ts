@@ -2,7 +2,7 @@ import { Committer } from './committer.js';
 import type { Call, Connection } from './connection.js';
 import { obey, type Line, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
-import { readLines } from './lines.js';
+import { linesOf, readLines } from './lines.js';
 import { onAbort } from './signals.js';
 
 /** See `Millrace.subscribe`. */
@@ -35,7 +35,7 @@ export async function* subscribe<Data>(
     if (reconnect) chunks = readLines(connection, call, closing.signal);
     const { value } = await chunks.next();
     if (reconnect) await old.return();
-    return value ?? [];
+    return value ? linesOf(value) : [];
   };
 
   try {

@@ -1,7 +1,7 @@
 import type { Call, Connection } from './connection.js';
 import { obey, type Control, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
-import { readLines } from './lines.js';
+import { LINE_FEED, linesOf, readLines, textOf } from './lines.js';
 
 /** The offsets that are left to read in a partition. */
 export interface PartitionRange {
@@ -35,13 +35,49 @@ export interface StoredMessage<Data = unknown> extends Message<Data> {
 
 /** Every line begins with its cursor. In a control message, `control` follows. */
 const CURSOR_AT = '{"cursor":"'.length;
+const CONTROL = new TextEncoder().encode('","control"');
+const QUOTE = 0x22;
+const OPEN_BRACE = 0x7b;
 
-/** See `Millrace.tailLines`. */
-export async function* tailLines(
+/** The index of the quote that ends the cursor of the line at `start`. */
+const cursorEnd = (lines: Uint8Array, start: number): number =>
+  lines.indexOf(QUOTE, start + CURSOR_AT);
+
+function lastCursorOf(lines: Uint8Array): string {
+  const start = lines.lastIndexOf(LINE_FEED, -2) + 1;
+  return textOf(lines.subarray(start + CURSOR_AT, cursorEnd(lines, start)));
+}
+
+type TailControl = Control & { partitions: PartitionRange[] };
+
+/** Separates runs of events from control messages. It removes the events' cursors in place. */
+function* partsOf(lines: Uint8Array): Generator<Uint8Array | TailControl, void> {
+  let runStart = 0;
+  let runEnd = 0;
+  for (let start = 0, end; start < lines.length; start = end) {
+    const quote = cursorEnd(lines, start);
+    end = lines.indexOf(LINE_FEED, start) + 1;
+    if (quote < 0 || quote >= end) throw new SyntaxError('A line of the stream has no cursor.');
+    if (CONTROL.every((byte, index) => lines[quote + index] === byte)) {
+      if (runEnd > runStart) yield lines.subarray(runStart, runEnd);
+      yield JSON.parse(textOf(lines.subarray(start, end))) as TailControl;
+      runStart = runEnd = end;
+    } else {
+      // The comma after the cursor becomes the start of the line.
+      lines[quote + 1] = OPEN_BRACE;
+      lines.copyWithin(runEnd, quote + 1, end);
+      runEnd += end - quote - 1;
+    }
+  }
+  if (runEnd > runStart) yield lines.subarray(runStart, runEnd);
+}
+
+/** See `Millrace.tailBytes`. */
+export async function* tailBytes(
   connection: Connection,
   topic: string,
   options: TailOptions,
-): AsyncGenerator<string[], void> {
+): AsyncGenerator<Uint8Array, void> {
   const {
     to,
     from = to === undefined ? 'latest' : 'earliest',
@@ -58,22 +94,24 @@ export async function* tailLines(
     headers: cursor ? { 'last-event-id': cursor } : {},
   });
   for await (const lines of readLines(connection, call, signal)) {
-    const events: string[] = [];
-    for (const line of lines) {
-      const end = line.indexOf('"', CURSOR_AT);
-      cursor = line.slice(CURSOR_AT, end);
-      if (!line.startsWith('","control"', end)) {
-        events.push(`{${line.slice(end + 2)}`);
+    cursor = lastCursorOf(lines);
+    for (const part of partsOf(lines)) {
+      if (part instanceof Uint8Array) {
+        yield part;
         continue;
       }
-      if (events.length > 0) yield events.splice(0);
-      const control = JSON.parse(line) as Control & { partitions: PartitionRange[] };
-      if (control.control === 'range') options.onRange?.(control.partitions);
-      if (control.reason === 'complete' || signal?.aborted) return;
-      await obey(control, topic, options);
+      if (part.control === 'range') options.onRange?.(part.partitions);
+      if (part.reason === 'complete' || signal?.aborted) return;
+      await obey(part, topic, options);
     }
-    if (events.length > 0) yield events;
   }
+}
+
+/** See `Millrace.tailLines`. */
+export async function* tailLines(
+  ...reading: Parameters<typeof tailBytes>
+): AsyncGenerator<string[], void> {
+  for await (const bytes of tailBytes(...reading)) yield linesOf(bytes);
 }
 
 /** See `Millrace.tail`. */

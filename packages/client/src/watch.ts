@@ -2,7 +2,7 @@ import type { Call, Connection } from './connection.js';
 import { obey, type Line, type ReadOptions } from './control.js';
 import { messageOf, MillraceError } from './errors.js';
 import type { Message } from './events.js';
-import { readLines } from './lines.js';
+import { linesOf, readLines } from './lines.js';
 import { abortable } from './signals.js';
 
 /** Options of `watch`. */
@@ -41,7 +41,7 @@ export async function* watch<Data>(
   while (!signal?.aborted) {
     let expired = false;
     for await (const lines of readLines(connection, call, signal)) {
-      for (const text of lines) {
+      for (const text of linesOf(lines)) {
         if (signal?.aborted) return;
         const line = JSON.parse(text) as Line<Data>;
         cursor = line.cursor;

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { lstatSync } from 'node:fs';
+import { appendFileSync, lstatSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
 
 import { Failure } from '../failure.js';
@@ -25,7 +25,16 @@ export function addExport(program: Command, session: () => Session): void {
     .action((topic, options) => exportRange(session(), topic, options));
 }
 
-type Write = (lines: readonly string[]) => Promise<void>;
+type Write = (lines: Buffer) => Promise<void> | void;
+
+const LINE_FEED = 10;
+
+function countLines(lines: Buffer): number {
+  let count = 0;
+  for (let at = lines.indexOf(LINE_FEED); at >= 0; at = lines.indexOf(LINE_FEED, at + 1))
+    count += 1;
+  return count;
+}
 
 async function intoFile(path: string, fill: (write: Write) => Promise<void>): Promise<void> {
   // Renaming would replace a device or a link, such as /dev/stdout.
@@ -36,7 +45,8 @@ async function intoFile(path: string, fill: (write: Write) => Promise<void>): Pr
     );
   const file = await open(`${path}.partial`, 'w');
   try {
-    await fill((lines) => file.appendFile(`${lines.join('\n')}\n`));
+    // The command has nothing else to do, and a trip to the thread pool costs more than the write.
+    await fill((lines) => appendFileSync(file.fd, lines));
     await file.sync();
   } finally {
     await file.close();
@@ -53,16 +63,16 @@ async function exportRange(
   const reading = new Reading(session, topic, { ...options, to });
   let events = 0;
   const copy = async (write: Write): Promise<void> => {
-    for await (const lines of reading.lines()) {
+    for await (const lines of reading.chunks()) {
       await write(lines);
-      events += lines.length;
+      events += countLines(lines);
     }
   };
   session.progress(() => {
     const most = reading.range.reduce((sum, part) => sum + part.toOffset! - part.fromOffset, 0);
     return most === 0 ? 'No events yet…' : `${events} of at most ${most} events…`;
   });
-  await (output === undefined ? copy((lines) => session.print(lines)) : intoFile(output, copy));
+  await (output === undefined ? copy((lines) => session.write(lines)) : intoFile(output, copy));
   const next = nextPlace(reading);
   const summary = session.json
     ? JSON.stringify({ events, gaps: reading.gaps, next })
