@@ -67,7 +67,8 @@ export class EventBuilder {
     return { ...event, ...this.known, specversion, datacontenttype, extensions };
   }
 
-  private keep(name: string, value: ExtensionValue): void {
+  /** Adds an attribute that is known to be valid. */
+  keep(name: string, value: ExtensionValue): void {
     if (isKnownAttribute(name)) this.known[name] = value as string;
     else (this.extensions ??= {})[name] = value;
   }

@@ -49,7 +49,8 @@ const shallowStack = new Uint8Array(256);
 const byteAt = (bytes: Uint8Array, at: number, end: number): number =>
   at < end ? bytes[at]! : INVALID;
 
-function spaceEnd(bytes: Uint8Array, from: number, end: number): number {
+/** The position of the first byte at or after `from` that is not white space. */
+export function spaceEnd(bytes: Uint8Array, from: number, end: number): number {
   let at = from;
   for (; at < end; at += 1) {
     const byte = bytes[at]!;

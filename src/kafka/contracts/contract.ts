@@ -65,6 +65,8 @@ export interface RequestContract<Request, Reply> extends ContractBase {
    * REST route, so both give the same errors.
    */
   readonly checkedSchema?: JsonSchema;
+  /** A member of a public command that its handler gets as a Buffer of valid JSON, not parsed. */
+  readonly unparsed?: string;
   /** Whether numbers keep all their digits: see `parseExactly`. */
   readonly exactNumbers?: true;
   /**

@@ -29,6 +29,7 @@ export const publishEvents = defineCommand({
     events: s.array(s.anyObject('CloudEvents 1.0, JSON format.'), { minItems: 1 }),
   }),
   checkedSchema: s.closed({ topic, events: {} }),
+  unparsed: 'events',
   replySchema: s.object({ events: s.array(publishedEventSchema) }),
   twin: ['POST /v1/topics/{topic}/events'],
   scopes: ['publish'],

@@ -14,7 +14,7 @@ import { EventBuilder } from '../event-builder.js';
 import { EventData } from '../event-data.js';
 import { AttributeInvalid, ContentTypeUnsupported, ParameterUnknown } from '../event.errors.js';
 import { withTrace } from '../trace-context.js';
-import { parseJsonBytes, sentData } from './json-body.js';
+import { requireJson, sentData } from './json-body.js';
 import { parseJsonBatchBytes, parseJsonEventBytes } from './json-format.js';
 
 /** Millrace's plain JSON: any JSON document is an event's data, with attributes in the query. */
@@ -68,7 +68,8 @@ const readPlainJson = (body: Buffer, query: Query, receipt: Receipt): CloudEvent
   builder.fallback('type', receipt.topic);
   builder.fallback('time', receipt.receivedAt.toISOString());
   builder.fallback('datacontenttype', 'application/json');
-  return builder.build(EventData.parsedJson(body, parseJsonBytes(body, 'The body')));
+  requireJson(body, 'The body');
+  return builder.build(EventData.provedJson(body));
 };
 
 const unquote = (value: string): string =>

@@ -1,15 +1,17 @@
-/** CloudEvents JSON event format 1.0.2: structured mode and batches. */
-import { isJsonObject, type JsonObject } from '#common/json/json-object.js';
-import type { CloudEvent } from '../cloud-event.js';
+/** CloudEvents JSON event format 1.0.2: structured mode and batches. See ADR 157. */
+import { spaceEnd } from '#common/json/json-check.js';
+import { JsonMembers, membersOf, type JsonMember } from '#common/json/json-members.js';
+import type { CloudEvent, ExtensionValue } from '../cloud-event.js';
 import { contentClassOf } from '../content-type.js';
 import { EventBuilder } from '../event-builder.js';
 import { EventData } from '../event-data.js';
-import { BatchEmpty, DataInvalid, mapBatch, NotAnEvent } from '../event.errors.js';
-import { parseJsonBytes, sentData } from './json-body.js';
-import { elementStarts, memberRange } from './json-scan.js';
+import { BatchEmpty, DataInvalid, EventError, NotAnEvent } from '../event.errors.js';
+import { requireJson, requireUtf8, sentData } from './json-body.js';
 
-/** Returns the bytes of the event's `data` as sent, if there are any. */
-type DataBytes = () => Buffer | undefined;
+const QUOTE = 0x22;
+const COMMA = 0x2c;
+const OPEN_BRACKET = 0x5b;
+const CLOSE_BRACKET = 0x5d;
 
 /** Whether a text is base64, with complete padding or none. */
 const isBase64 = (text: string): boolean => {
@@ -24,85 +26,119 @@ const decodeBase64 = (text: unknown, contentType: string): EventData => {
   return sentData(Buffer.from(text, 'base64'), contentType);
 };
 
-const jsonData = (value: unknown, bytes: Buffer | undefined): EventData =>
-  bytes === undefined ? EventData.json(value) : EventData.parsedJson(bytes, value);
-
 /** Whether a member of an event in JSON format is its payload. */
 export const isDataMember = (name: string): boolean => name === 'data' || name === 'data_base64';
 
+/** The JSON format defines the default content type; other bindings need it explicitly. */
+const contentTypeOr = (event: EventBuilder, implied: string): string => {
+  event.fallback('datacontenttype', implied);
+  return event.get('datacontenttype') ?? implied;
+};
+
 /**
  * Reads the payload of an event in JSON format. `event` must already have the attributes.
+ * @param data the text of the member `data`, which must be valid JSON
+ * @param base64 the value of the member `data_base64`
  * @throws DataInvalid, MalformedJson, InvalidUtf8
  */
 export const readData = (
-  json: JsonObject,
+  data: Buffer | undefined,
+  base64: unknown,
   event: EventBuilder,
-  bytes: DataBytes,
 ): EventData | undefined => {
-  // The JSON format defines the default content type; other bindings need it explicitly.
-  const contentTypeOr = (implied: string): string => {
-    event.fallback('datacontenttype', implied);
-    return event.get('datacontenttype') ?? implied;
-  };
   // A null `data_base64` means unset, as for attributes; a null `data` is JSON's null.
-  if (Object.hasOwn(json, 'data_base64') && json['data_base64'] !== null) {
-    if (Object.hasOwn(json, 'data'))
-      throw new DataInvalid('Send either "data" or "data_base64", not both.');
-    return decodeBase64(json['data_base64'], contentTypeOr('application/octet-stream'));
+  if (base64 !== undefined && base64 !== null) {
+    if (data !== undefined) throw new DataInvalid('Send either "data" or "data_base64", not both.');
+    return decodeBase64(base64, contentTypeOr(event, 'application/octet-stream'));
   }
-  if (!Object.hasOwn(json, 'data')) return undefined;
-  const value = json['data'];
-  const contentType = contentTypeOr('application/json');
-  if (contentClassOf(contentType) === 'json') return jsonData(value, bytes());
-  if (typeof value === 'string') return EventData.received(Buffer.from(value), contentType);
+  if (data === undefined) return undefined;
+  const contentType = contentTypeOr(event, 'application/json');
+  if (contentClassOf(contentType) === 'json') return EventData.provedJson(data);
+  if (data[0] === QUOTE)
+    return EventData.received(Buffer.from(JSON.parse(data.toString()) as string), contentType);
   throw new DataInvalid(
     `"data" of type ${contentType} must be a string. Send bytes in "data_base64".`,
   );
 };
 
-const readEvent = (json: unknown, bytes: DataBytes): CloudEvent => {
-  if (!isJsonObject(json)) throw new NotAnEvent('An event in JSON format must be a JSON object.');
-  const event = new EventBuilder();
-  for (const name of Object.keys(json)) {
-    const value = json[name];
-    if (value !== null && !isDataMember(name)) event.set(name, value);
-  }
-  return event.build(readData(json, event, bytes));
+const addAttribute = (event: EventBuilder, member: JsonMember): void => {
+  const { name, value } = member;
+  if (value === null) return;
+  if (member.isChecked) event.keep(name, value as ExtensionValue);
+  else event.set(name, value);
+  member.isChecked = true;
 };
 
-/** The bytes of `data` in the event that starts at `from`. */
-export const dataBytes =
-  (text: Buffer, from = 0): DataBytes =>
-  () => {
-    const range = memberRange(text, 'data', from);
-    return range && text.subarray(range.start, range.end);
-  };
+const eventOf = (members: readonly JsonMember[]): CloudEvent => {
+  const event = new EventBuilder();
+  let data: Buffer | undefined;
+  let base64: unknown;
+  for (const member of members) {
+    if (member.name === 'data') data = member.bytes;
+    else if (member.name === 'data_base64') base64 = member.value;
+    else addAttribute(event, member);
+  }
+  return event.build(readData(data, base64, event));
+};
 
-/**
- * Reads an event from a parsed JSON object and serialises its data again. If you have the text, use
- * `parseJsonEventBytes`, which keeps the bytes.
- * @throws EventError
- */
-export const parseJsonEvent = (value: unknown): CloudEvent => readEvent(value, () => undefined);
+const notAnObject = (): EventError =>
+  new NotAnEvent('An event in JSON format must be a JSON object.');
 
 /**
  * Reads a structured-mode body. The payload keeps its bytes, including numbers beyond 2^53, key
  * order and spaces.
  * @throws EventError
  */
-export const parseJsonEventBytes = (body: Buffer): CloudEvent =>
-  readEvent(parseJsonBytes(body, 'The body'), dataBytes(body));
+export const parseJsonEventBytes = (body: Buffer): CloudEvent => {
+  requireUtf8(body, 'The body');
+  const members = membersOf(body);
+  if (members !== undefined) return eventOf(members);
+  requireJson(body, 'The body');
+  throw notAnObject();
+};
 
 /**
- * Reads a batch (`application/cloudevents-batch+json`).
+ * Reads an event from a JSON object. If you have the text, use `parseJsonEventBytes`.
+ * @throws EventError
+ */
+export const parseJsonEvent = (value: unknown): CloudEvent =>
+  parseJsonEventBytes(Buffer.from(JSON.stringify(value ?? null)));
+
+/** @throws EventError at the first fault. If that is one of syntax, the error is a wrong one. */
+const readBatch = (body: Buffer): CloudEvent[] => {
+  const tokenFrom = (from: number): number => spaceEnd(body, from, body.length);
+  const notAnArray = () => new NotAnEvent('A batch must be a JSON array of events.');
+  let at = tokenFrom(0);
+  if (body[at] !== OPEN_BRACKET) throw notAnArray();
+  if (body[tokenFrom(at + 1)] === CLOSE_BRACKET)
+    throw new BatchEmpty('A batch must contain at least one event.');
+  const members = new JsonMembers(body);
+  const events: CloudEvent[] = [];
+  try {
+    do {
+      const end = members.read(tokenFrom(at + 1));
+      if (end < 0) throw notAnObject();
+      events.push(eventOf(members.list));
+      at = tokenFrom(end);
+    } while (body[at] === COMMA);
+  } catch (error) {
+    throw error instanceof EventError ? error.inBatch(events.length) : error;
+  }
+  if (body[at] !== CLOSE_BRACKET || tokenFrom(at + 1) !== body.length) throw notAnArray();
+  return events;
+};
+
+/**
+ * Reads a batch (`application/cloudevents-batch+json`) in one pass. It parses no payload.
  * @throws EventError with the `index` of the invalid event in its details
  */
 export const parseJsonBatchBytes = (body: Buffer): CloudEvent[] => {
-  const items = parseJsonBytes(body, 'The body');
-  if (!Array.isArray(items)) throw new NotAnEvent('A batch must be a JSON array of events.');
-  if (items.length === 0) throw new BatchEmpty('A batch must contain at least one event.');
-  const starts = elementStarts(body);
-  return mapBatch(items, (item: unknown, index) =>
-    readEvent(item, dataBytes(body, starts[index] ?? 0)),
-  );
+  requireUtf8(body, 'The body');
+  try {
+    return readBatch(body);
+  } catch (error) {
+    // A fault of syntax comes first, wherever it stands.
+    requireJson(body, 'The body');
+    throw error;
+  }
 };

@@ -6,8 +6,8 @@ import type { EventBuilder } from '../event-builder.js';
 import { EventData } from '../event-data.js';
 import { EventError } from '../event.errors.js';
 import { parseJsonBytes } from './json-body.js';
-import { dataBytes, isDataMember, readData } from './json-format.js';
-import { skipSpace } from './json-scan.js';
+import { isDataMember, readData } from './json-format.js';
+import { memberRange, skipSpace } from './json-scan.js';
 
 const OPEN_BRACE = 0x7b;
 /** Confluent's serialisers write a zero byte and a four-byte schema id before the payload. */
@@ -55,7 +55,9 @@ export const readStructured = (
       if (json[name] !== null && !isDataMember(name)) event.offer(name, attributeValue(json[name]));
     if (mustBeJson(json) && contentClassOf(event.get('datacontenttype')) !== 'json')
       event.offer('datacontenttype', 'application/json');
-    return { data: readData(json, event, dataBytes(value)) };
+    const range = memberRange(value, 'data');
+    const data = range && value.subarray(range.start, range.end);
+    return { data: readData(data, json['data_base64'], event) };
   } catch (error) {
     if (error instanceof EventError) return undefined;
     throw error;

@@ -15,8 +15,6 @@ export interface MessageInfo {
   /** `Bearer …` of a public command. */
   readonly authorization?: string;
   readonly transaction?: UnitOfWorkTransaction;
-  /** The bytes of a request. */
-  readonly value?: Buffer;
   /** See `MessageContext.claim`. */
   readonly claim?: () => Promise<void>;
 }
@@ -39,10 +37,6 @@ export class MessageContext extends BaseRpcContext<[MessageInfo]> {
   }
   get authorization(): string | undefined {
     return this.info.authorization;
-  }
-  /** The bytes of a request; undefined for events. */
-  get value(): Buffer | undefined {
-    return this.info.value;
   }
 
   /** Notes that a request has begun. @throws CommandRepeated, DatabaseUnavailable */

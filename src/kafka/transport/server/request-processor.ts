@@ -144,7 +144,6 @@ export class RequestProcessor {
       attempt: 1,
       deadline,
       authorization: headers[headerNames.authorization],
-      value: record.value ?? undefined,
       claim: () => this.claim(record),
     });
     const reply = await within(leftMs, invokeHandler(handler, payload, context), late);

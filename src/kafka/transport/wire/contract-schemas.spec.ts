@@ -1,5 +1,6 @@
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
-import { assertFits } from './contract-schemas.js';
+import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
+import { assertFits, payloadOf } from './contract-schemas.js';
 
 const state = {
   uid: 'u',
@@ -31,5 +32,28 @@ describe('the schema of subscriptions', () => {
 
   it('rejects an unknown kind', () => {
     expect(check('pigeon', { visibilityTimeoutSeconds: 30 })).toThrow('/kind');
+  });
+});
+
+const read = (text: string): unknown => payloadOf(publishEvents, Buffer.from(text, 'latin1'));
+
+describe('a command with a member that is not parsed', () => {
+  it('keeps the bytes of that member, the last one if it repeats', () => {
+    expect(read(' {"events":1,"topic":"t\\u0031","ev\\u0065nts" : [ 1.0 ] } ')).toEqual({
+      topic: 't1',
+      events: Buffer.from('[ 1.0 ]'),
+    });
+  });
+
+  it.each([
+    ['REQUEST.INVALID_UTF8', '{"topic":"t","events":["\xff"]}'],
+    ['REQUEST.MALFORMED_JSON', '{"topic":"t","events":[1,]}'],
+    ['REQUEST.MALFORMED_JSON', '{"topic":"t","events":[]}}'],
+    ['REQUEST.INVALID', '[]'],
+    ['REQUEST.INVALID', '{"topic":"t"}'],
+    ['REQUEST.INVALID', '{"topic":1,"events":[]}'],
+    ['REQUEST.UNKNOWN_FIELD', '{"topic":"t","events":[],"__proto__":{}}'],
+  ])('is rejected with %s: %s', (code, text) => {
+    expect(() => read(text)).toThrow(expect.objectContaining({ code }));
   });
 });

@@ -9,6 +9,7 @@ import {
   UnknownField,
 } from '#common/http/request-errors.js';
 import { validatorOf } from '#common/json/schema-validator.js';
+import { membersOf } from '#common/json/json-members.js';
 import type { JsonSchema, RequestContract } from '#kafka/contracts/contract.js';
 import { ContractViolated } from '../transport.errors.js';
 
@@ -39,9 +40,18 @@ export function parseValue(contract: string, value: Buffer | null): unknown {
 }
 
 /** Only definitions must not have keys such as `__proto__`: the data of an event may. */
-function parseCommand({ exactNumbers }: RequestContract<unknown, unknown>, value: Buffer): unknown {
+function parseCommand(contract: RequestContract<unknown, unknown>, value: Buffer): unknown {
+  const { exactNumbers, unparsed } = contract;
   if (exactNumbers) return parseJsonBody(value, { exactNumbers });
   if (!isUtf8(value)) throw new BodyNotUtf8('The command is not valid UTF-8.');
+  const members = unparsed === undefined ? undefined : membersOf(value);
+  if (members !== undefined)
+    return Object.fromEntries(
+      members.map((member) => [
+        member.name,
+        member.name === unparsed ? member.bytes : member.value,
+      ]),
+    );
   try {
     return JSON.parse(value.toString('utf8'));
   } catch (cause) {

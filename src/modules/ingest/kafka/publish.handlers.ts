@@ -2,7 +2,6 @@ import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
 import { parseJsonBatchBytes } from '#common/events/codec/json-format.js';
-import { memberRange } from '#common/events/codec/json-scan.js';
 import { withTrace } from '#common/events/trace-context.js';
 import { publishEvents, type PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
@@ -21,13 +20,11 @@ export class PublishHandlers {
   @HandlesRequest(publishEvents)
   async handle(
     @Payload('topic') topic: string,
+    @Payload('events') batch: Buffer,
     @CurrentPrincipal() principal: Principal,
-    @Ctx() { headers, value }: MessageContext,
+    @Ctx() { headers }: MessageContext,
   ): Promise<{ readonly events: readonly PublishedEvent[] }> {
-    // From the bytes, as over REST: parsed JSON has lost the digits of long numbers.
-    const { start, end } = memberRange(value!, 'events')!;
-    const parsed = parseJsonBatchBytes(value!.subarray(start, end));
-    const events = parsed.map((event) => withTrace(event, headers));
+    const events = parseJsonBatchBytes(batch).map((event) => withTrace(event, headers));
     return { events: await this.publish.execute({ topic, events, batch: true, principal }) };
   }
 }
