@@ -121,6 +121,27 @@ export class JsonWriter {
     this.ascii(bytes.toString('base64'));
   }
 
+  /** Writes four bytes, little-endian: for a binary format that frames its values by length. */
+  int32(value: number): void {
+    this.reserve(4);
+    this.end += 4;
+    this.setInt32(this.end - 4, value);
+  }
+
+  /** Replaces what `int32` wrote at a position. */
+  setInt32(at: number, value: number): void {
+    const { buffer } = this;
+    buffer[at] = value;
+    buffer[at + 1] = value >> 8;
+    buffer[at + 2] = value >> 16;
+    buffer[at + 3] = value >> 24;
+  }
+
+  /** What was written, without a copy. It is valid until the next write or `take`. */
+  view(): Buffer {
+    return this.buffer.subarray(0, this.end);
+  }
+
   /** Discards all that was written after the first `length` bytes. */
   truncate(length: number): void {
     this.end = Math.min(this.end, length);

@@ -5,8 +5,9 @@ import { messageId } from '#common/events/message-id.js';
 import type { FileEncoding } from '#kafka/contracts/batch-settings.js';
 import type { FileEvent } from '#modules/batches/domain/ports.js';
 import { worstCase } from '#modules/batches/pipeline/formats/format.js';
-import { rowOf } from '#modules/batches/pipeline/formats/row.js';
+import { RowBuffer } from '#modules/batches/pipeline/spool/row-buffer.js';
 import { headerOf } from '../../support/foreign-record.js';
+import { rowOf } from '../../support/row-oracle.js';
 import {
   eventOf,
   eventsOf,
@@ -150,8 +151,8 @@ describe.each(encodings)('a file in $format with $compression', (encoding) => {
       ...upTo(2000).map((n) => headerOf(`ce_${n.toString(36)}`, noise(n, 1).toString('hex'))),
     ];
     for (const event of [eventOf({}), eventOf({ headers })]) {
-      const lineBytes = JSON.stringify(rowOf(event, [])).length;
-      expect((await write([event])).bytes).toBeLessThan(worstCase(encoding.format, lineBytes));
+      const { rows } = new RowBuffer().write([event], optionsOf(encoding));
+      expect((await write([event])).bytes).toBeLessThan(worstCase(encoding.format, rows.length));
     }
   });
 });

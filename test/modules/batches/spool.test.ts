@@ -105,7 +105,7 @@ describe("the spool's directory", () => {
 
   it.each([
     ['blocks', 0],
-    ['lines', 1],
+    ['rows', 1],
   ])('never yields a file that has lost its %s', async (_, index) => {
     const draft = await draftWith(harness.spool(), 40, undefined, 30_000);
     await draft.append(eventsOf(1));
@@ -140,7 +140,7 @@ describe("the encoder's thread", () => {
       3,
     );
     expect(threads).toHaveLength(0);
-    await writeFile((await harness.files())[0]!.replace('.lines', ''), 'half a block');
+    await writeFile((await harness.files())[0]!.replace('.rows', ''), 'half a block');
     expect(await offsetsIn(await draft.finish())).toEqual(upTo(3));
     await eventually(() => threads[1]!.threadId === -1, Boolean);
     expect(crashes).toHaveLength(1);

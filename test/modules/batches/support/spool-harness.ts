@@ -5,14 +5,13 @@ import { join } from 'node:path';
 import zlib from 'node:zlib';
 
 import { Logger } from '@nestjs/common';
-import { parquetReadObjects } from 'hyparquet';
 
-import { zstdDecompress } from '@millrace/kafka-protocol/compression/zstd/zstd.js';
 import { Quota } from '#common/quota/quota.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { DraftOptions, FileEvent, LocalFile } from '#modules/batches/domain/ports.js';
 import { DiskSpool } from '#modules/batches/pipeline/spool/disk-spool.js';
 import type { Encoder } from '#modules/batches/pipeline/spool/encoder.js';
+import { parquetRowsOf } from '../../../support/file-rows.js';
 import { place, readForeign } from '../../../support/foreign-record.js';
 
 /** The event of a record; the parts that are not given are empty. */
@@ -42,13 +41,6 @@ export const optionsOf = (more: Partial<DraftOptions> = {}): DraftOptions => ({
   ...more,
 });
 
-function asInNdjson(name: string, value: unknown): unknown {
-  if (typeof value === 'bigint') return Number(value);
-  if (name === 'extensions') return value ?? {};
-  if (name === 'headers') return value ?? [];
-  return ArrayBuffer.isView(value) ? Buffer.from(value as Uint8Array).toString('base64') : value;
-}
-
 /** Checks a file's size and hash. @returns its rows in the form of NDJSON */
 export async function rowsIn({
   path,
@@ -70,14 +62,7 @@ export async function rowsIn({
       .slice(0, -1)
       .map((line) => JSON.parse(line));
   }
-  const rows = await parquetReadObjects({
-    file: new Uint8Array(content).buffer,
-    utf8: false,
-    compressors: {
-      ZSTD: (input, length) => new Uint8Array(zstdDecompress(Buffer.from(input), length)),
-    },
-  });
-  return JSON.parse(JSON.stringify(rows, asInNdjson).replaceAll('_bytes":', '_base64":'));
+  return parquetRowsOf(content);
 }
 
 /** The offsets of a file's rows. */

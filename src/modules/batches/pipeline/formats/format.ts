@@ -1,5 +1,4 @@
 import type { FileFormat } from '#kafka/contracts/batch-settings.js';
-import { lineEnds } from './row.js';
 
 /** The encoded part of a file. It is all that a format needs to continue the file. */
 export interface Encoded {
@@ -21,8 +20,10 @@ export interface Block {
 
 /** Encodes a file block by block. It has no state, so a block can be tried and dropped. */
 export interface Format {
-  /** The first block includes the file's header. @param lines rows as NDJSON; may be empty */
-  block(lines: Buffer, before: Encoded): Block;
+  /** The position after the row that starts at `start`. */
+  rowEnd(rows: Buffer, start: number): number;
+  /** The first block includes the file's header. @param rows as the spool has them; may be empty */
+  block(rows: Buffer, before: Encoded): Block;
   footer(encoded: Encoded): Uint8Array;
 }
 
@@ -34,36 +35,36 @@ export const isNear = (encoded: Encoded, maxBytes: number): boolean =>
   sizeOf(encoded) >= 0.95 * maxBytes;
 
 /**
- * The most that lines add to a file as one block, header and footer included. Deflate stores what
- * it cannot compress. Parquet is larger than JSON only for very short extensions, but it describes
- * each column of each block.
+ * The most that rows add to a file as one block, header and footer included. Deflate stores what
+ * it cannot compress. Snappy may add a sixth, and Parquet describes each column of each block.
  */
-export const worstCase = (format: FileFormat, lineBytes: number): number =>
-  format === 'ndjson' ? 1.01 * lineBytes + 64 : 1.5 * lineBytes + 8192;
+export const worstCase = (format: FileFormat, rowBytes: number): number =>
+  format === 'ndjson' ? 1.01 * rowBytes + 64 : 1.5 * rowBytes + 8192;
 
 /** The limits of a block. */
 export interface Fit {
-  /** The block takes the lines before this position in any case. */
+  /** The block takes the rows before this position in any case. */
   readonly promisedBytes: number;
   /** Of the finished file. */
   readonly maxBytes: number;
 }
 
 /**
- * Encodes the promised lines and as many others as the file has space for.
+ * Encodes the promised rows and as many others as the file has space for.
  * @returns `taken`: the number of those others
  */
 export function fittingBlock(
   format: Format,
-  lines: Buffer,
+  rows: Buffer,
   before: Encoded,
   { promisedBytes, maxBytes }: Fit,
 ): Block & { readonly taken: number } {
-  const ends = [promisedBytes, ...lineEnds(lines, promisedBytes)];
+  const ends = [promisedBytes];
+  for (let end = promisedBytes; end < rows.length;) ends.push((end = format.rowEnd(rows, end)));
   const blockOf = (taken: number): Block =>
     ends[taken] === 0 && before.bytes > 0
       ? { content: new Uint8Array(), encoded: before }
-      : format.block(lines.subarray(0, ends[taken]), before);
+      : format.block(rows.subarray(0, ends[taken]), before);
   let best: Block | undefined;
   let [taken, tooMany] = [0, ends.length];
   for (let count = tooMany - 1; count > taken; count = (taken + tooMany) >>> 1) {

@@ -8,6 +8,7 @@ const HEADER = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff]);
 const EMPTY_FOOTER = '03000000000000000000';
 const CHECKSUM_AT = 2;
 const LENGTH_AT = 6;
+const NEWLINE = 0x0a;
 
 const footer = ({ notes }: Encoded): Buffer => Buffer.from(notes[0] ?? EMPTY_FOOTER, 'hex');
 
@@ -16,6 +17,7 @@ const footer = ({ notes }: Encoded): Buffer => Buffer.from(notes[0] ?? EMPTY_FOO
  * at a whole byte, so a new compressor can continue the stream.
  */
 export const ndjson: Format = {
+  rowEnd: (lines, start) => lines.indexOf(NEWLINE, start) + 1 || lines.length,
   block(lines, before) {
     const deflated = deflateRawSync(lines, { level: 4, finishFlush: constants.Z_SYNC_FLUSH });
     const content = before.bytes === 0 ? Buffer.concat([HEADER, deflated]) : deflated;

@@ -7,6 +7,7 @@ import type { Quota } from '#common/quota/quota.js';
 import type { Draft, DraftOptions, Spool } from '../../domain/ports.js';
 import { DiskDraft, type SpoolParts } from './disk-draft.js';
 import { Encoder } from './encoder.js';
+import { RowBuffer } from './row-buffer.js';
 import { SpoolDirectory } from './spool-directory.js';
 import { SpoolQuota } from './spool-quota.js';
 
@@ -25,9 +26,6 @@ function tuneHeaps(): void {
   setFlagsFromString('--initial-old-space-size=16');
 }
 
-/** A draft writes this much in one turn. It bounds the event loop's delay. */
-const PIECE_BYTES = 512 * 1024;
-
 const logger = new Logger('Spool');
 const onFailure = (error: unknown): void => logger.warn(`The spool failed: ${messageOf(error)}`);
 
@@ -42,7 +40,7 @@ export class DiskSpool implements Spool, OnModuleInit, OnApplicationShutdown {
       quota: new SpoolQuota(bytes),
       encoder,
       writes: pLimit(1),
-      piece: Buffer.alloc(PIECE_BYTES),
+      buffer: new RowBuffer(),
       onFailure,
     };
   }

@@ -42,10 +42,10 @@ function* partsOf(path: string): Generator<Buffer> {
   }
 }
 
-function readLines({ linesPath, lineBytes }: EncoderTask): Buffer {
-  if (lineBytes >= scratch.length) return readFileSync(linesPath);
-  const [lines = Buffer.alloc(0)] = lineBytes === 0 ? [] : partsOf(linesPath);
-  return lines;
+function readRows({ rowsPath, rowBytes }: EncoderTask): Buffer {
+  if (rowBytes >= scratch.length) return readFileSync(rowsPath);
+  const [rows = Buffer.alloc(0)] = rowBytes === 0 ? [] : partsOf(rowsPath);
+  return rows;
 }
 
 function sha256Of(path: string): string {
@@ -55,11 +55,11 @@ function sha256Of(path: string): string {
 }
 
 async function run(task: EncoderTask): Promise<EncoderResult> {
-  const { path, lineBytes, before, isLast } = task;
+  const { path, rowBytes, before, isLast } = task;
   const format = await formatOf(task);
-  const lines = readLines(task);
-  requireSize(lines.length, lineBytes);
-  const { content, encoded, taken } = fittingBlock(format, lines, before, task);
+  const rows = readRows(task);
+  requireSize(rows.length, rowBytes);
+  const { content, encoded, taken } = fittingBlock(format, rows, before, task);
   const added = isLast ? Buffer.concat([content, format.footer(encoded)]) : content;
   // A thread that crashed may have done a part of this task.
   if (sizeOnDisk(path) > before.bytes) truncateSync(path, before.bytes);

@@ -5,10 +5,10 @@ import type { FileEncoding } from '#kafka/contracts/batch-settings.js';
 import type { LocalFile } from '../../domain/ports.js';
 import type { Encoded, Fit } from '../formats/format.js';
 
-/** Adds the lines of one file to another as a block. Repeating a task does no harm. */
+/** Adds the rows of one file to another as a block. Repeating a task does no harm. */
 export interface EncoderTask extends FileEncoding, Fit {
-  readonly linesPath: string;
-  readonly lineBytes: number;
+  readonly rowsPath: string;
+  readonly rowBytes: number;
   readonly path: string;
   readonly before: Encoded;
   /** Whether the footer follows. */
@@ -18,7 +18,7 @@ export interface EncoderTask extends FileEncoding, Fit {
 /** A file after a task. */
 export interface EncoderResult {
   readonly encoded: Encoded;
-  /** The number of encoded lines beyond the promised ones. */
+  /** The number of encoded rows beyond the promised ones. */
   readonly taken: number;
   /** Set after the last task. */
   readonly file?: LocalFile;

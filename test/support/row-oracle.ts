@@ -1,10 +1,11 @@
+/** The plain way to make a row of a file. The writers of rows must agree with it. */
 import { isUtf8 } from 'node:buffer';
 
 import { contentTypeOf } from '#common/events/cloud-event.js';
 import { messageId } from '#common/events/message-id.js';
 import { headersNamed } from '#common/events/record-headers.js';
 import { recordTime } from '#common/events/record-time.js';
-import type { FileEvent } from '../../domain/ports.js';
+import type { FileEvent } from '#modules/batches/domain/ports.js';
 
 /** JSON needs up to six characters for a byte of text, and the length of a string is limited. */
 const MAX_TEXT_BYTES = 16 * 1024 * 1024;
@@ -24,14 +25,6 @@ function payloadOf({ record, event: { data } }: FileEvent): TextOrBase64 {
   return [null, record.value?.length === 0 ? '' : null];
 }
 
-let latest = { timestamp: -1, time: null as string | null };
-
-/** Formatting is slow, and neighbours often have the same timestamp. */
-function timeOf(timestamp: number): string | null {
-  if (timestamp !== latest.timestamp) latest = { timestamp, time: recordTime(timestamp) ?? null };
-  return latest.time;
-}
-
 /** An event in the columns of docs/file-formats.md. Its JSON is a line of an NDJSON file. */
 export function rowOf(fileEvent: FileEvent, recordHeaders: readonly string[]) {
   const { record, event } = fileEvent;
@@ -42,7 +35,7 @@ export function rowOf(fileEvent: FileEvent, recordHeaders: readonly string[]) {
     topic: record.topic,
     partition: record.partition,
     offset: record.offset,
-    timestamp: timeOf(record.timestamp),
+    timestamp: recordTime(record.timestamp) ?? null,
     specversion: event.specversion,
     id: event.id,
     source: event.source,
@@ -69,34 +62,3 @@ export function rowOf(fileEvent: FileEvent, recordHeaders: readonly string[]) {
 
 /** One event of a file. */
 export type Row = ReturnType<typeof rowOf>;
-
-/**
- * Writes the rows of the first events as NDJSON: as many as fit into `buffer`. If the first one may
- * not fit, it is returned alone, in other memory.
- */
-export function linesOf(
-  events: readonly FileEvent[],
-  recordHeaders: readonly string[],
-  buffer: Buffer,
-): { readonly lines: Buffer; readonly count: number } {
-  let [end, count] = [0, 0];
-  for (const event of events) {
-    const line = `${JSON.stringify(rowOf(event, recordHeaders))}\n`;
-    // UTF-8 needs at most three bytes for each unit of a string.
-    if (end + 3 * line.length > buffer.length) {
-      if (count === 0) return { lines: Buffer.from(line), count: 1 };
-      break;
-    }
-    end += buffer.write(line, end);
-    count += 1;
-  }
-  return { lines: buffer.subarray(0, end), count };
-}
-
-/** The position after each line of rows, from the position `from` on. */
-export function lineEnds(lines: Buffer, from = 0): number[] {
-  const ends: number[] = [];
-  for (let at = lines.indexOf(0x0a, from); at >= 0; at = lines.indexOf(0x0a, at + 1))
-    ends.push(at + 1);
-  return ends;
-}
