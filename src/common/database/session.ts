@@ -15,6 +15,22 @@ const TIMEOUT_MESSAGE = 'Query read timeout';
 const poolerRejection =
   /unsupported startup parameter|authentication failed|no such (?:database|user)|does not exist|SSL required/;
 
+const PREPARED = /^\/\* prepared as ([\w-]+) \*\//;
+
+/**
+ * Marks a statement that each connection parses and plans only once. For a short one that runs
+ * hundreds of times a second, that is most of Postgres's work. The mark is a comment, because
+ * TypeORM passes on nothing but the text.
+ * @param name belongs to this one text
+ */
+export const prepared = (name: string, sql: string): string => `/* prepared as ${name} */ ${sql}`;
+
+/** Gives a statement that `prepared` has marked the form in which pg prepares it. */
+function named(statement: unknown): unknown {
+  const name = typeof statement === 'string' ? PREPARED.exec(statement)?.[1] : undefined;
+  return name === undefined ? statement : { name, text: statement };
+}
+
 /** One connection to Postgres. TypeORM's query runners are sessions too. */
 export interface Session {
   query<Rows>(sql: string, parameters?: unknown[]): Promise<Rows>;
@@ -40,8 +56,8 @@ export class TimelyClient extends Client {
     // next query of the connection reports the loss.
     this.on('error', () => undefined);
     const query = this.query as (...parts: unknown[]) => unknown;
-    this.query = ((...parts: unknown[]) =>
-      this.closeOnTimeout(query.apply(this, parts))) as Client['query'];
+    this.query = ((statement: unknown, ...rest: unknown[]) =>
+      this.closeOnTimeout(query.call(this, named(statement), ...rest))) as Client['query'];
   }
 
   private closeOnTimeout(result: unknown): unknown {

@@ -39,6 +39,8 @@ export interface KeptRecord {
   readonly timestamp: number;
   /** The event's ids at its first failure, if its row has them. */
   readonly names?: EventNames | undefined;
+  /** Copies it out of Kafka's response, which it would otherwise keep in memory. */
+  detach?(): void;
 }
 
 /** Identifies a pending record of a partition. */

@@ -48,6 +48,15 @@ describe('the floor', () => {
           expect(floor.value).toBe(naive.value);
           expect(floor.nextOffset).toBe(naive.next);
         }
+        const offsetsOf = (isSettled: boolean): number[] =>
+          naive.offsets.flatMap(({ offset, settled }) => (settled === isSettled ? [offset] : []));
+        const until = Math.max(naive.value, ...offsetsOf(true).map((offset) => offset + 1));
+        expect(floor.settledUntil).toBe(until);
+        expect(floor.unsettledBefore(until)).toEqual(offsetsOf(false).filter((at) => at < until));
+        for (let offset = from; offset <= naive.next; offset += 1) {
+          const isSettled = offset < naive.value || offsetsOf(true).includes(offset);
+          expect(floor.isSettled(offset)).toBe(isSettled);
+        }
       }),
     );
   });

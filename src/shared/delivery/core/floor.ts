@@ -6,8 +6,10 @@
 export class Floor {
   /** Offsets read at or above the floor, ascending. Entries before `head` are obsolete. */
   private open: number[] = [];
+  /** For each entry of `open`, whether it is settled. */
+  private settled: boolean[] = [];
   private head = 0;
-  private readonly settled = new Set<number>();
+  private highestSettled = -1;
   private position: number;
 
   /**
@@ -30,18 +32,19 @@ export class Floor {
     return this.position;
   }
 
-  /** Offsets that were read but not settled, ascending. */
-  get unsettled(): readonly number[] {
-    return this.open.slice(this.head).filter((offset) => !this.settled.has(offset));
+  /** Offsets before `end` that were read but not settled, ascending. */
+  unsettledBefore(end: number): number[] {
+    const { open, settled } = this;
+    const offsets: number[] = [];
+    for (let at = this.head; at < open.length && open[at]! < end; at += 1) {
+      if (!settled[at]) offsets.push(open[at]!);
+    }
+    return offsets;
   }
 
-  /** The offset after the highest settled one. All lower ones are settled, except `unsettled`. */
+  /** The offset after the highest settled one; at least the floor. */
   get settledUntil(): number {
-    for (let at = this.open.length - 1; at >= this.head; at -= 1) {
-      const offset = this.open[at];
-      if (offset !== undefined && this.settled.has(offset)) return offset + 1;
-    }
-    return this.value;
+    return Math.max(this.highestSettled + 1, this.value);
   }
 
   /** Number of offsets read at or above the floor. */
@@ -64,6 +67,7 @@ export class Floor {
     }
     if (this.full) throw new RangeError(`The window of ${this.capacity} offsets is full.`);
     this.open.push(offset);
+    this.settled.push(false);
     this.position = offset + 1;
   }
 
@@ -79,41 +83,45 @@ export class Floor {
    */
   settle(offset: number): boolean {
     if (offset < this.value) return false;
-    if (!this.holds(offset)) throw new RangeError(`Offset ${offset} was not read.`);
-    this.settled.add(offset);
-    return this.advance();
+    const at = this.indexOf(offset);
+    if (at < 0) throw new RangeError(`Offset ${offset} was not read.`);
+    this.settled[at] = true;
+    this.highestSettled = Math.max(this.highestSettled, offset);
+    if (at > this.head) return false;
+    this.advance();
+    return true;
   }
 
   /** Whether the event at `offset` is settled or lies below the floor. */
   isSettled(offset: number): boolean {
-    return offset < this.value || this.settled.has(offset);
+    if (offset < this.value) return true;
+    if (offset > this.highestSettled) return false;
+    const at = this.indexOf(offset);
+    return at >= 0 && this.settled[at]!;
   }
 
-  private advance(): boolean {
-    const before = this.head;
-    for (;;) {
-      const lowest = this.open[this.head];
-      if (lowest === undefined || !this.settled.delete(lowest)) break;
-      this.head += 1;
-    }
-    const moved = this.head > before;
-    if (this.head > this.open.length / 2) {
-      this.open = this.open.slice(this.head);
-      this.head = 0;
-    }
-    return moved;
+  private advance(): void {
+    while (this.head < this.open.length && this.settled[this.head]) this.head += 1;
+    if (this.head <= this.open.length / 2) return;
+    this.open = this.open.slice(this.head);
+    this.settled = this.settled.slice(this.head);
+    this.head = 0;
   }
 
-  private holds(offset: number): boolean {
+  /** The index in `open` of an offset at or above the floor; -1: it was not read. */
+  private indexOf(offset: number): number {
+    // Without gaps, the distance from the floor gives the place.
+    const guess = this.head + offset - this.value;
+    if (guess < this.open.length && this.open[guess] === offset) return guess;
     let low = this.head;
     let high = this.open.length - 1;
     while (low <= high) {
       const middle = (low + high) >>> 1;
       const found = this.open[middle] ?? Infinity;
-      if (found === offset) return true;
+      if (found === offset) return middle;
       if (found < offset) low = middle + 1;
       else high = middle - 1;
     }
-    return false;
+    return -1;
   }
 }

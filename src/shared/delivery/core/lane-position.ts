@@ -1,6 +1,6 @@
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import { Floor } from './floor.js';
-import { settledOffsets, type FormerlySettled, type SettledOffsets } from './settled-offsets.js';
+import type { FormerlySettled, SettledOffsets } from './settled-offsets.js';
 
 /** The lane and its window already limit the offsets in memory. */
 const UNBOUNDED = Number.MAX_SAFE_INTEGER;
@@ -88,9 +88,11 @@ export class LanePosition {
 
   /** The settled events beyond this position. A new owner reads them again, but sends none. */
   settledOffsets(former: FormerlySettled | undefined): SettledOffsets {
-    const { settledUntil, unsettled, nextOffset } = this.floor;
-    const own = settledOffsets(settledUntil, unsettled);
-    return former?.and(own, unsettled, nextOffset) ?? own;
+    const { floor } = this;
+    const { settledUntil: until, nextOffset } = floor;
+    const own = { until, except: floor.unsettledBefore(until) };
+    if (former === undefined || nextOffset >= former.until) return own;
+    return former.and(until, floor.unsettledBefore(nextOffset), nextOffset);
   }
 
   isSettled(offset: number): boolean {
@@ -99,8 +101,8 @@ export class LanePosition {
 
   /** Records that an event to deliver was read. Reading it again changes nothing. */
   read(offset: number): void {
-    this.dropped.delete(offset);
     if (offset >= this.floor.nextOffset) this.floor.read(offset);
+    else this.dropped.delete(offset);
   }
 
   /** Records that an event was read that a former owner has settled. */

@@ -38,6 +38,7 @@ export interface LaneLimits {
 
 /** An estimate of the memory of a delivery, without its record and texts. */
 const DELIVERY_BYTES = 1024;
+const DETACH_EVERY_MS = 500;
 
 export const defaultLaneLimits: LaneLimits = {
   maxWaiting: 1_000,
@@ -84,7 +85,7 @@ export interface Offer {
   /** When it may be delivered, Unix milliseconds; null or missing: at once. */
   readonly due?: number | null;
   /** Queues only: why its delay cannot be obeyed. */
-  readonly fault?: AttemptFault;
+  readonly fault?: AttemptFault | undefined;
 }
 
 /**
@@ -110,6 +111,7 @@ export class Lane {
   private unsaved: number[] = [];
   protected haltedAt: number | null;
   private hasTenants = false;
+  private detachedBefore = -Infinity;
   private storedFrom: number | null | undefined;
 
   constructor(protected readonly options: LaneOptions) {
@@ -396,14 +398,15 @@ export class Lane {
     if (!this.hasCaughtUp(liveOffset)) return false;
     // Otherwise the next review would leave live again.
     if (this.hasTenants && this.overflows) return false;
+    const oldest = this.queue.first;
+    if (oldest?.rowState === 'none' && oldest.readAt < readBefore) return false;
     for (const delivery of this.withoutRow) {
       if (this.startedLate(delivery) && !this.rows.has(delivery)) return false;
       // The next in turn may not be the oldest.
       const isOld = this.hasTenants && delivery.state === 'ready' && delivery.readAt < readBefore;
       if (isOld && !this.rows.has(delivery)) return false;
     }
-    const oldest = this.queue.first;
-    return oldest === undefined || oldest.rowState !== 'none' || oldest.readAt >= readBefore;
+    return true;
   }
 
   protected hasCaughtUp(liveOffset: number): boolean {
@@ -525,6 +528,19 @@ export class Lane {
   }
 
   /**
+   * Copies records that wait long out of Kafka's responses, which they keep in memory. A delivery
+   * that gets a row does so then.
+   */
+  detachOld(readBefore: number): void {
+    if (readBefore < this.detachedBefore + DETACH_EVERY_MS) return;
+    this.detachedBefore = readBefore;
+    for (const { readAt, record } of this.withoutRow) {
+      if (readAt > readBefore) return;
+      record?.detach?.();
+    }
+  }
+
+  /**
    * Prepares a checkpoint: deliveries that wait too long become rows, or are read again later.
    * @param readBefore deliveries that were read earlier have waited too long
    */
@@ -554,7 +570,7 @@ export class Lane {
    * Returns the changes for a checkpoint.
    * @param floor the partition's floor in the same checkpoint
    */
-  collect({ floor, ...moment }: CheckpointMoment): LaneChanges {
+  collect({ floor, sequence, inFlightDue }: CheckpointMoment): LaneChanges {
     const { fromOffset } = this.position;
     // This reason tells the next owner to hold the rows too.
     const reason = this.queue.held.isEmpty ? this.position.reason : 'filter';
@@ -573,7 +589,7 @@ export class Lane {
       putEpoch: this.position.putEpoch,
     });
     const { topicId } = this.options;
-    const changes = this.journal.collect(row, { ...moment, coveredBelow, topicId });
+    const changes = this.journal.collect(row, { sequence, inFlightDue, coveredBelow, topicId });
     for (const delivery of changes.written)
       if (delivery.rowState === 'none') delivery.rowState = 'writing';
     return changes;
@@ -589,6 +605,7 @@ export class Lane {
       this.release(delivery);
       if (write?.state === 'dead' && delivery.state === 'dead-lettering') this.leaveToRow(delivery);
       else if (this.mayUnload(delivery)) this.queue.unload(delivery);
+      else delivery.record?.detach?.();
     });
     this.stopSkipping(coveredBelow);
   }
@@ -698,6 +715,7 @@ export class Lane {
     if (this.queue.held.has(delivery)) this.queue.held.add(delivery, true);
     this.withoutRow.delete(delivery);
     this.release(delivery);
+    delivery.record?.detach?.();
   }
 
   /** Restarts a delivery whose dead letter was redriven before the lane knew that it is stored. */

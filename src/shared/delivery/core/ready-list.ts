@@ -2,7 +2,8 @@ import type { Delivery } from './delivery.js';
 
 /** Deliveries that may be sent, first in, first out. Pure. */
 export class ReadyList {
-  private items: Delivery[] = [];
+  /** The places before `start` are empty: a taken delivery would keep its response in memory. */
+  private items: (Delivery | undefined)[] = [];
   private start = 0;
   private heldBytes = 0;
 
@@ -36,6 +37,7 @@ export class ReadyList {
   take(): Delivery | undefined {
     const delivery = this.items[this.start];
     if (delivery === undefined) return undefined;
+    this.items[this.start] = undefined;
     this.start += 1;
     if (this.start > 256 && this.start * 2 > this.items.length) this.compact();
     this.heldBytes -= delivery.bytes;
@@ -56,9 +58,10 @@ export class ReadyList {
 
   /** Keeps only the deliveries for which `stays` returns true. */
   prune(stays: (delivery: Delivery) => boolean): void {
-    this.items = this.items.slice(this.start).filter(stays);
+    const kept = this.items.filter((item): item is Delivery => item !== undefined && stays(item));
+    this.items = kept;
     this.start = 0;
-    this.heldBytes = this.items.reduce((sum, { bytes }) => sum + bytes, 0);
+    this.heldBytes = kept.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
   *[Symbol.iterator](): IterableIterator<Delivery> {

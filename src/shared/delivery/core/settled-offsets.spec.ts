@@ -18,9 +18,7 @@ describe('settled offsets', () => {
           const former = new FormerlySettled(settledOffsets(until, except));
           // This owner has read all offsets before `read`, and settled those that are not open.
           const unsettled = open.filter((offset) => offset < read);
-          const joined = new FormerlySettled(
-            former.and({ until: read, except: unsettled }, unsettled, read),
-          );
+          const joined = new FormerlySettled(former.and(read, unsettled, read));
           for (let offset = 0; offset < 31; offset += 1) {
             const isSettled = offset < read ? !unsettled.includes(offset) : former.has(offset);
             expect(joined.has(offset)).toBe(isSettled);

@@ -45,10 +45,12 @@ export class FormerlySettled {
     return new FormerlySettled(settledOffsets(this.until, except));
   }
 
-  /** Adds what is left of it to what this owner has settled before `read`. */
-  and(own: SettledOffsets, unsettled: readonly number[], read: number): SettledOffsets {
-    if (read >= this.until) return own;
+  /**
+   * Adds what is left of it to what this owner has settled.
+   * @param read how far this owner has read
+   */
+  and(ownUntil: number, unsettled: readonly number[], read: number): SettledOffsets {
     const left = this.stored.except.filter((offset) => offset >= read);
-    return settledOffsets(Math.max(own.until, this.until), [...unsettled, ...left]);
+    return settledOffsets(Math.max(ownUntil, this.until), [...unsettled, ...left]);
   }
 }

@@ -28,6 +28,8 @@ function conditionOf(filters: readonly FilterRevision[]): IndexCondition | undef
  */
 export class SubscriptionIndex<Item extends Indexed> {
   private readonly unconditional = new Set<Item>();
+  /** The same as a list, which most events get as it is; undefined: it has changed. */
+  private always: readonly Item[] | undefined;
   private readonly byAttribute = new Map<string, Map<string, Set<Item>>>();
   private readonly conditions = new Map<Item, IndexCondition | undefined>();
 
@@ -47,6 +49,7 @@ export class SubscriptionIndex<Item extends Indexed> {
     const condition = this.conditions.get(item);
     this.conditions.delete(item);
     this.unconditional.delete(item);
+    this.always = undefined;
     const values = this.byAttribute.get(condition?.name ?? '');
     for (const value of condition?.values ?? []) {
       const bucket = values?.get(value);
@@ -56,12 +59,14 @@ export class SubscriptionIndex<Item extends Indexed> {
   }
 
   /** Returns each candidate once. It reads the event only if a filter requires an attribute. */
-  *candidates(read: { readonly event: CloudEvent }): IterableIterator<Item> {
-    yield* this.unconditional;
+  candidates(read: { readonly event: CloudEvent }): readonly Item[] {
+    let found = (this.always ??= [...this.unconditional]);
     for (const [name, values] of this.byAttribute) {
       const value = attributeOf(read.event, name);
-      if (value !== undefined) yield* values.get(value) ?? [];
+      const items = value === undefined ? undefined : values.get(value);
+      if (items !== undefined) found = [...found, ...items];
     }
+    return found;
   }
 
   private bucket(name: string, value: string): Set<Item> {

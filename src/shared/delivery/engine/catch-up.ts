@@ -9,6 +9,7 @@ import {
 import { skippedAfter } from '#kafka/client/position.js';
 import { nameOf } from '../core/checkpoint.js';
 import type { Lane } from '../core/lane.js';
+import { detachIfFew } from './detach-if-few.js';
 import type { LaneOwner } from './lane-owner.js';
 import { ReadEvent } from './read-event.js';
 
@@ -54,9 +55,8 @@ export class CatchUp implements LoopOwner {
   /** Starts reading if the lane is behind. A running reader continues. */
   begin(): void {
     const { lane, owner, subscriber } = this.owned;
-    this.wakeUp.wake();
-    if (this.loop !== undefined || this.closed || lane.position.followsLive || subscriber.rests)
-      return;
+    if (this.loop !== undefined) return this.wake();
+    if (this.closed || lane.position.followsLive || subscriber.rests) return;
     this.loop = new PartitionLoop(owner.services.eventLog, this);
     void this.loop.run().then(() => {
       this.loop = undefined;
@@ -64,11 +64,13 @@ export class CatchUp implements LoopOwner {
     });
   }
 
-  /** An attempt ended: there may be room to continue, or nothing left before the live offset. */
+  /** Wakes a waiting reader if it can read, rejoin or end. Each request of a worker calls this. */
   wake(): void {
-    const { lane, owner } = this.owned;
-    if (this.loop === undefined || this.owned.lane.position.followsLive) return;
-    if (lane.position.nextOffset >= owner.liveOffset || this.mayRead()) this.wakeUp.wake();
+    if (this.loop === undefined) return;
+    const { lane, owner, subscriber } = this.owned;
+    const { followsLive, nextOffset } = lane.position;
+    const mayEnd = followsLive || nextOffset >= owner.liveOffset || subscriber.rests;
+    if (mayEnd || this.mayRead()) this.wakeUp.wake();
   }
 
   /** Ignores the response to a read that is under way. */
@@ -83,9 +85,15 @@ export class CatchUp implements LoopOwner {
 
   get next(): ReadFrom {
     const { name, topicId } = this.owned.owner;
-    const offset = this.owned.lane.position.nextOffset;
-    const limits = { maxRecords: SLICE_RECORDS, maxBytes: SLICE_BYTES, maxWaitMs: EMPTY_AFTER_MS };
-    return { ...name, topicId, offset, ...limits };
+    return {
+      topic: name.topic,
+      partition: name.partition,
+      topicId,
+      offset: this.owned.lane.position.nextOffset,
+      maxRecords: SLICE_RECORDS,
+      maxBytes: SLICE_BYTES,
+      maxWaitMs: EMPTY_AFTER_MS,
+    };
   }
 
   async ready(signal: AbortSignal): Promise<boolean> {
@@ -105,10 +113,13 @@ export class CatchUp implements LoopOwner {
     const { lane, owner, subscriber } = this.owned;
     const at = lane.position.nextOffset;
     const readAt = owner.services.clock.monotonicMs();
+    const taken: ReadEvent[] = [];
     for (const record of slice.records) {
       if (record.offset >= owner.liveOffset) break;
-      this.owned.offer(ReadEvent.of(record), readAt);
+      const read = ReadEvent.of(record);
+      if (this.owned.offer(read, readAt)) taken.push(read);
     }
+    detachIfFew(taken);
     const next = Math.min(Math.max(slice.nextOffset, at), owner.liveOffset);
     lane.position.passTo(next);
     this.owned.countLookAhead();

@@ -110,7 +110,9 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   /** The event of a delivery. Its record must be in memory. */
   eventOf({ record, topicId, offset }: Delivery): ReadEvent {
     if (record === undefined) throw new Error('The record is not loaded.');
-    return ReadEvent.at(record, { ...this.owner.name, topicId, offset });
+    if (record instanceof ReadEvent) return record;
+    const { topic, partition } = this.owner.name;
+    return ReadEvent.at(record, { topic, partition, topicId, offset });
   }
 
   dropStaleRecord(delivery: Delivery, now: number): void {
@@ -123,22 +125,18 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     if (delivery.record === undefined) delivery.loadedAt = now;
   }
 
-  /** Offers an event if the subscription wants it. @returns whether it does */
+  /**
+   * Offers an event if the subscription wants it. Call `detachIfFew` after the slice.
+   * @returns whether it does
+   */
   offer(read: ReadEvent, readAt: number): boolean {
     if (!this.subscriber.matches(this.owner.topicId, read)) return false;
-    read.detach();
     const { offset, orderKey: recordKey } = read;
     const tenant = this.subscriber.takesTurns ? read.event.tenant : undefined;
-    const due = this.subscriber.firstDue(read);
-    const offer = {
-      offset,
-      recordKey,
-      tenant,
-      record: read,
-      due: typeof due === 'number' ? due : null,
-    };
-    const isFault = due !== null && typeof due === 'object';
-    this.lane.offer(isFault ? { ...offer, fault: due } : offer, readAt);
+    const first = this.subscriber.firstDue(read);
+    const due = typeof first === 'number' ? first : null;
+    const fault = typeof first === 'number' ? undefined : (first ?? undefined);
+    this.lane.offer({ offset, recordKey, tenant, record: read, due, fault }, readAt);
     return true;
   }
 

@@ -22,6 +22,7 @@ import {
 import type { ReconciledClaim } from '../core/claim.js';
 import type { LaneChanges } from '../core/lane-journal.js';
 import { ReadWindow, type WindowLimits } from '../core/read-window.js';
+import { detachIfFew } from './detach-if-few.js';
 import type { LaneOwner, LaneServices } from './lane-owner.js';
 import { OwnedLane } from './owned-lane.js';
 import { ReadEvent } from './read-event.js';
@@ -30,7 +31,8 @@ import type { Subscriber, TopicSubscribers } from './subscriber.js';
 /** Sequence of the checkpoint that the claim writes. */
 export const CLAIM_SEQUENCE = 1;
 
-const SLICE = { maxRecords: 500, maxBytes: 1024 * 1024 };
+const SLICE_RECORDS = 500;
+const SLICE_BYTES = 1024 * 1024;
 
 /** The result of a claim. */
 export interface PartitionClaim {
@@ -250,7 +252,9 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   }
 
   get next(): ReadFrom {
-    return { ...this.name, ...SLICE, topicId: this.topicId, offset: this.reads };
+    const { topic, partition } = this.name;
+    const { topicId, reads: offset } = this;
+    return { topic, partition, topicId, offset, maxRecords: SLICE_RECORDS, maxBytes: SLICE_BYTES };
   }
 
   async ready(signal: AbortSignal): Promise<boolean> {
@@ -261,17 +265,22 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   take(slice: LogSlice): void {
     const readAt = this.services.clock.monotonicMs();
     const touched = new Set<Subscriber>();
+    const taken: ReadEvent[] = [];
     let bytes = 0;
     for (const record of slice.records) {
-      bytes += (record.value?.length ?? 0) + (record.key?.length ?? 0);
+      bytes += record.bytes;
       const read = ReadEvent.of(record);
+      let isTaken = false;
       for (const subscriber of this.services.subscribers.candidates(read)) {
         const lane = this.lanes.get(subscriber.state.uid);
         if (lane?.followsLive !== true || !lane.offer(read, readAt)) continue;
         this.active.add(lane);
         touched.add(subscriber);
+        isTaken = true;
       }
+      if (isTaken) taken.push(read);
     }
+    detachIfFew(taken);
     this.reads = Math.max(this.reads, slice.nextOffset);
     this.window.add({ nextOffset: this.reads, records: slice.records.length, bytes });
     for (const subscriber of touched) subscriber.pump();
@@ -309,6 +318,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     const readBefore = clock.monotonicMs() - laneLimits.settleWithinMs;
     for (const lane of this.active) {
       lane.lane.review(readBefore, this.reads);
+      lane.lane.detachOld(readBefore);
       lane.countLookAhead();
       if (!lane.followsLive && lane.subscriber.readsOn) lane.progressed();
     }
@@ -425,7 +435,8 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     }
     const changes = parts.map(([, part]) => part);
     const checkpoint: PartitionCheckpoint = {
-      ...this.name,
+      topic: this.name.topic,
+      partition: this.name.partition,
       topicId: this.topicId,
       ownerEpoch: this.ownerEpoch,
       sequence,

@@ -330,9 +330,13 @@ export class PullSubscriber extends Subscriber {
 
   /** Whether so many events are leased, returned or delayed with a key that new ones must wait. */
   private get isFull(): boolean {
+    return this.outstanding >= this.policy.maxOutstanding;
+  }
+
+  private get outstanding(): number {
     let outstanding = this.busy;
     for (const { lane } of this.partitions.values()) outstanding += lane.scheduled;
-    return outstanding >= this.policy.maxOutstanding;
+    return outstanding;
   }
 
   private canTake(now: number, mono: number): boolean {
@@ -343,17 +347,22 @@ export class PullSubscriber extends Subscriber {
   }
 
   private take({ maxEvents, maxBytes }: Demand, now: number, mono: number): Taken[] | undefined {
+    if (!this.mayGive(mono)) return undefined;
     const taken: Taken[] = [];
     let bytes = 0;
-    let room = maxEvents;
+    // Both counts visit all lanes, so they are not repeated for each delivery.
+    const most = Math.min(maxEvents, this.policy.maxOutstanding - this.busy);
+    const mayFill = this.outstanding + most > this.policy.maxOutstanding;
+    let room = most;
     for (const [partition, leases] of this.turns()) {
+      if (room === 0) break;
       if (!leases.owned.mayDeliver) continue;
       const deliveries: Delivery[] = [];
-      while (room > 0 && bytes < maxBytes && this.mayGive(mono)) {
-        const delivery = this.takeFrom(leases, now);
+      while (room > 0 && bytes < maxBytes && mono >= this.rate.nextAt) {
+        const delivery = this.takeFrom(leases, now, mayFill && this.isFull);
         if (delivery === undefined) break;
         const alone = comesAlone(delivery, this.policy);
-        const isFirst = room === maxEvents;
+        const isFirst = room === most;
         room = alone ? 0 : room - 1;
         if (alone && !isFirst) {
           leases.lane.putBack(delivery, delivery.due ?? now);
@@ -384,10 +393,10 @@ export class PullSubscriber extends Subscriber {
   }
 
   /** A delivery that was passed over goes first. Otherwise new ones could hold it up for ever. */
-  private takeFrom(leases: LaneLeases, now: number): Delivery | undefined {
-    if (leases !== this.passedOver) return leases.lane.take(now, this.isFull);
+  private takeFrom(leases: LaneLeases, now: number, isFull: boolean): Delivery | undefined {
+    if (leases !== this.passedOver) return leases.lane.take(now, isFull);
     this.passedOver = undefined;
-    return leases.lane.take(now, true) ?? leases.lane.take(now, this.isFull);
+    return leases.lane.take(now, true) ?? leases.lane.take(now, isFull);
   }
 
   private async give(

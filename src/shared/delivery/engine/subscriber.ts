@@ -234,7 +234,7 @@ export class TopicSubscribers {
   }
 
   /** The subscribers that may want the event. It reads the event only for a tenant or a filter. */
-  candidates(read: { readonly event: CloudEvent }): Iterable<Subscriber> {
+  candidates(read: { readonly event: CloudEvent }): readonly Subscriber[] {
     const common = this.byTenant.get(null)?.candidates(read) ?? [];
     const hasTenants = this.byTenant.size > (this.byTenant.has(null) ? 1 : 0);
     const tenant = hasTenants ? read.event.tenant : undefined;

@@ -1,6 +1,7 @@
 import type { EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
+import { prepared } from '#common/database/session.js';
 import {
   nameOf,
   type ClaimedPartition,
@@ -17,6 +18,8 @@ export type StoredBefore = ReadonlyMap<string, number>;
 
 /** SQL, and the values of its parameters from $1 on. */
 export interface Statement {
+  /** Belongs to this one text. */
+  readonly name: string;
   readonly sql: string;
   readonly parameters: readonly unknown[];
 }
@@ -31,13 +34,12 @@ export interface Statement {
 export async function storeFloors(
   manager: EntityManager,
   checkpoints: readonly PartitionCheckpoint[],
-  also: Statement = { sql: '', parameters: [] },
+  also: Statement = { name: 'only', sql: '', parameters: [] },
 ): Promise<StoredBefore> {
   const arrays = ['text', 'int', 'bigint', 'text', 'bigint', 'int', 'bigint'].map(
     (type, index) => `$${also.parameters.length + index + 1}::${type}[]`,
   );
-  const [rows] = await manager.query<[(PartitionName & { readonly before: string })[], number]>(
-    `WITH owned AS (
+  const sql = `WITH owned AS (
        SELECT topic, partition, c.topic_id, c.floor, c.leader_epoch, c.sequence,
          f.sequence AS before
        FROM partition_floors f
@@ -50,7 +52,9 @@ export async function storeFloors(
      UPDATE partition_floors f SET topic_id = o.topic_id, floor = o.floor,
        leader_epoch = o.leader_epoch, sequence = o.sequence, updated_at = clock_timestamp()
      FROM owned o WHERE f.topic = o.topic AND f.partition = o.partition
-     RETURNING f.topic, f.partition, o.before`,
+     RETURNING f.topic, f.partition, o.before`;
+  const [rows] = await manager.query<[(PartitionName & { readonly before: string })[], number]>(
+    prepared(`floors-${also.name}`, sql),
     [
       ...also.parameters,
       ...columnsOf(

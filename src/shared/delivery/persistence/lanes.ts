@@ -33,15 +33,19 @@ export function storeFloorsAndLanes(
     '(topic, partition) IN (SELECT topic, partition FROM owned)',
   );
   return storeFloors(manager, checkpoints, {
+    name: 'and-lanes',
     sql: `, kept AS (${KEEP_SUBSCRIPTIONS}), moved AS (${sql})`,
     parameters,
   });
 }
 
-function upsertOf(checkpoints: readonly PartitionLanes[], condition: string): Statement {
+function upsertOf(
+  checkpoints: readonly PartitionLanes[],
+  condition: string,
+): Omit<Statement, 'name'> {
   const lanes = lastOfEach(
     checkpoints.flatMap(({ topic, partition, lanes: rows }) =>
-      rows.map((row) => ({ ...row, topic, partition })),
+      rows.map((row) => ({ topic, partition, ...row })),
     ),
     ({ subscriptionUid, partition }) => `${subscriptionUid}/${partition}`,
   );

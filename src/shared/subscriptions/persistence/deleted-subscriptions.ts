@@ -19,7 +19,8 @@ export async function keepSubscriptions(manager: EntityManager): Promise<void> {
 
 /**
  * `keepSubscriptions` as a part of a statement. Postgres takes the table's lock while it parses the
- * statement, and the snapshot after that. So the statement sees a deletion that it has waited for.
+ * statement or checks a prepared one, and the snapshot after that. So the statement sees a deletion
+ * that it has waited for.
  */
 export const KEEP_SUBSCRIPTIONS = `SELECT FROM deleted_subscriptions WHERE false FOR SHARE`;
 

@@ -352,7 +352,15 @@ describe('a checkpoint', () => {
     const { uid, write } = await owned();
     const { logger } = schema.dataSource;
     const sent: string[] = [];
-    logger.logQuery = (sql) => void sent.push(sql.trim().split(/\s+/).slice(0, 2).join(' '));
+    logger.logQuery = (sql) =>
+      void sent.push(
+        sql
+          .replace(/^\/\*.*?\*\//, '')
+          .trim()
+          .split(/\s+/)
+          .slice(0, 2)
+          .join(' '),
+      );
     try {
       await write({ floor: 1 });
       expect(sent.splice(0)).toEqual(['WITH owned']);

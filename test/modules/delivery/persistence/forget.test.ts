@@ -139,10 +139,13 @@ describe('a deleted subscription', () => {
 
   it('gets no new lane by a single statement that has waited for the deletion', async () => {
     const { uid, partition, ownerEpoch } = await subscription();
+    const move = () => store.write([checkpoint(partition, ownerEpoch, { lanes: [lane(uid)] })]);
+    // Postgres parses the prepared statement once, and keeps a plan from its sixth run on.
+    for (let run = 0; run < 10; run += 1) await move();
     let writing;
     await schema.dataSource.transaction(async (manager) => {
       await forget(manager, laneTables, uid);
-      writing = store.write([checkpoint(partition, ownerEpoch, { lanes: [lane(uid)] })]);
+      writing = move();
       await eventually(
         () => waitingSessions(schema.dataSource),
         (count) => count === 1,
