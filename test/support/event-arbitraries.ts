@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { isAttributeName } from '#common/events/attribute-rules.js';
 import { isPlainText } from '#common/events/attribute-values.js';
-import { isKnownAttribute, type CloudEvent } from '#common/events/cloud-event.js';
+import { plainEvent, isKnownAttribute, type CloudEvent } from '#common/events/cloud-event.js';
 import { EventData } from '#common/events/event-data.js';
 
 const text = fc.string({ minLength: 1, maxLength: 20, unit: 'binary' }).filter(isPlainText);
@@ -79,6 +79,6 @@ export const anyEvent: fc.Arbitrary<CloudEvent> = fc
 
 /** Everything that must survive a round trip, in a form that compares. */
 export const essence = (event: CloudEvent): unknown => ({
-  ...event,
+  ...plainEvent(event),
   data: event.data && { kind: event.data.kind, hex: event.data.bytes.toString('hex') },
 });

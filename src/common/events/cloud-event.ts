@@ -3,16 +3,28 @@ import type { EventData } from './event-data.js';
 /** An extension attribute's value: String (also URI and Timestamp), Integer or Boolean. */
 export type ExtensionValue = string | number | boolean;
 
+/** The `extensions` of all events that have none. */
+export const noExtensions: Readonly<Record<string, ExtensionValue>> = Object.freeze({});
+
+/**
+ * What every event has. An event may be a view whose fields are getters, and a spread would lose
+ * them, the tenant included. TypeScript knows this of a class's getters, so it rejects `{...event}`
+ * wherever an event is needed. Use `plainEvent`.
+ */
+declare abstract class RequiredFields {
+  get specversion(): '1.0';
+  get id(): string;
+  /** URI-reference; (source, id) identifies the event within its tenant. */
+  get source(): string;
+  get type(): string;
+  get extensions(): Readonly<Record<string, ExtensionValue>>;
+}
+
 /**
  * A CloudEvents 1.0 event. Millrace uses the extension attributes `partitionkey` and `tenant`; it
  * passes on all others in `extensions`.
  */
-export interface CloudEvent {
-  readonly specversion: '1.0';
-  readonly id: string;
-  /** URI-reference; (source, id) identifies the event within its tenant. */
-  readonly source: string;
-  readonly type: string;
+export interface CloudEvent extends RequiredFields {
   readonly subject?: string;
   /** RFC 3339, exactly as the producer wrote it, with its precision and offset. */
   readonly time?: string;
@@ -24,9 +36,27 @@ export interface CloudEvent {
   readonly partitionkey?: string;
   /** The event's owner, if it has one. */
   readonly tenant?: string;
-  readonly extensions: Readonly<Record<string, ExtensionValue>>;
   readonly data?: EventData;
 }
+
+/** An event that is a plain object, so it may be spread. Never give a view this type. */
+export type PlainEvent = { readonly [Field in keyof CloudEvent]: CloudEvent[Field] };
+
+/** A copy of any event as a plain object. It shares the data. */
+export const plainEvent = (event: CloudEvent): PlainEvent => ({
+  specversion: event.specversion,
+  id: event.id,
+  source: event.source,
+  type: event.type,
+  subject: event.subject,
+  time: event.time,
+  datacontenttype: event.datacontenttype,
+  dataschema: event.dataschema,
+  partitionkey: event.partitionkey,
+  tenant: event.tenant,
+  extensions: event.extensions,
+  data: event.data,
+});
 
 /** Attributes that are fields of CloudEvent, in the order in which the formats write them. */
 export const knownAttributes = [

@@ -1,19 +1,18 @@
 import { attributeFault } from './attribute-rules.js';
 import {
   isKnownAttribute,
-  type CloudEvent,
+  noExtensions,
   type ExtensionValue,
   type KnownAttribute,
+  type PlainEvent,
 } from './cloud-event.js';
 import type { EventData } from './event-data.js';
 import { AttributeMissing } from './event.errors.js';
 
-const noExtensions: Readonly<Record<string, ExtensionValue>> = Object.freeze({});
-
 /** Collects the attributes of one event and checks each against CloudEvents' rules. */
 export class EventBuilder {
   private readonly known: Partial<Record<KnownAttribute, string>> = {};
-  private extensions: Record<string, ExtensionValue> | undefined;
+  private others: Record<string, ExtensionValue> | undefined;
 
   /** @throws EventError if the name or the value breaks a rule */
   set(name: string, value: unknown): void {
@@ -36,8 +35,12 @@ export class EventBuilder {
     return this.known[name];
   }
 
+  get extensions(): Readonly<Record<string, ExtensionValue>> {
+    return this.others ?? noExtensions;
+  }
+
   /** @throws AttributeMissing if id, source, type or specversion is missing */
-  build(data?: EventData): CloudEvent {
+  build(data?: EventData): PlainEvent {
     const { id, source, type, specversion, subject, time } = this.known;
     const { datacontenttype, dataschema, partitionkey, tenant } = this.known;
     if (id === undefined) throw missing('id');
@@ -55,22 +58,15 @@ export class EventBuilder {
       dataschema,
       partitionkey,
       tenant,
-      extensions: this.extensions ?? noExtensions,
+      extensions: this.extensions,
       data,
     };
-  }
-
-  /** A copy of an event in which the collected attributes replace its own; its data stays. */
-  over(event: CloudEvent): CloudEvent {
-    const { specversion, datacontenttype } = event;
-    const extensions = { ...event.extensions, ...this.extensions };
-    return { ...event, ...this.known, specversion, datacontenttype, extensions };
   }
 
   /** Adds an attribute that is known to be valid. */
   keep(name: string, value: ExtensionValue): void {
     if (isKnownAttribute(name)) this.known[name] = value as string;
-    else (this.extensions ??= {})[name] = value;
+    else (this.others ??= {})[name] = value;
   }
 }
 

@@ -1,4 +1,5 @@
-import { isUtf8 } from 'node:buffer';
+import { checkJson } from '#common/json/json-check.js';
+import { ByteRange } from './byte-range.js';
 import { skipSpace } from './codec/json-scan.js';
 import { contentClassOf } from './content-type.js';
 
@@ -11,26 +12,23 @@ const impliedTypes: Readonly<Record<DataKind, string>> = {
   bytes: 'application/octet-stream',
 };
 
-interface Reading {
-  readonly kind: DataKind;
-  readonly value: unknown;
+/** A payload's kind, and for JSON whether it may contain a line break. */
+export type DataForm = 'one-line-json' | DataKind;
+
+/** Keeps the form of a payload. Events that are read from the same record share it. */
+export interface DataMemo {
+  dataForm: DataForm | undefined;
 }
 
 /** The largest body of a publish request. Parsing much more would block the whole process. */
 const MAX_JSON_BYTES = 16 * 1024 * 1024;
 
-const parseJson = (bytes: Buffer): Reading | undefined => {
-  if (bytes.length > MAX_JSON_BYTES || !isUtf8(bytes)) return undefined;
-  try {
-    return { kind: 'json', value: JSON.parse(bytes.toString('utf8')) as unknown };
-  } catch {
-    // The caller represents the same bytes as text or base64.
-    return undefined;
-  }
-};
-
-const asText = (bytes: Buffer): { kind: 'text'; value: string } | undefined =>
-  isUtf8(bytes) ? { kind: 'text', value: bytes.toString('utf8') } : undefined;
+function asJson({ buffer, start, length }: ByteRange): DataForm | undefined {
+  if (length > MAX_JSON_BYTES) return undefined;
+  const verdict = checkJson(buffer, start, start + length);
+  if (verdict === 'invalid') return undefined;
+  return verdict === 'one-line' ? 'one-line-json' : 'json';
+}
 
 /** Whether text begins like a JSON object or array. */
 const startsDocument = (bytes: Buffer): boolean => {
@@ -42,27 +40,26 @@ const startsDocument = (bytes: Buffer): boolean => {
 // oxlint-disable-next-line no-control-regex -- the pattern searches for them
 const unreadable = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 
-/** Detects the kind of bytes without a content type: a JSON object or array, or readable text. */
-const detect = (bytes: Buffer): Reading | undefined => {
-  const document = startsDocument(bytes) ? parseJson(bytes) : undefined;
+/** Detects the form of bytes without a content type: a JSON object or array, or readable text. */
+function detect(range: ByteRange): DataForm {
+  const { bytes } = range;
+  const document = startsDocument(bytes) ? asJson(range) : undefined;
   if (document !== undefined) return document;
-  const text = asText(bytes);
-  return text === undefined || unreadable.test(text.value) ? undefined : text;
-};
+  return range.isUtf8() && !unreadable.test(bytes.toString('latin1')) ? 'text' : 'bytes';
+}
 
-const read = (bytes: Buffer, contentType: string | undefined): Reading => {
-  const raw: Reading = { kind: 'bytes', value: bytes };
+function formOf(range: ByteRange, contentType: string | undefined): DataForm {
   switch (contentClassOf(contentType)) {
     case 'json':
-      return parseJson(bytes) ?? raw;
+      return asJson(range) ?? 'bytes';
     case 'text':
-      return asText(bytes) ?? raw;
+      return range.isUtf8() ? 'text' : 'bytes';
     case 'unknown':
-      return detect(bytes) ?? raw;
+      return detect(range);
     default:
-      return raw;
+      return 'bytes';
   }
-};
+}
 
 /** A number with this many digits and points may not fit a double exactly. */
 const LONG_RUN = 16;
@@ -83,19 +80,17 @@ const hasLongRun = (json: Buffer): boolean => {
   return false;
 };
 
-/**
- * An event's payload: unchanged bytes, which are parsed at the first access to `kind` or `value`.
- * A payload that nobody accesses is never parsed.
- */
+/** An event's payload: unchanged bytes. Only an access to `value` parses them. */
 export class EventData {
-  private detected: DataKind | undefined;
+  /** The JSON value or the text, once it is needed. */
+  private parsed: unknown;
   private longNumbers: boolean | undefined;
 
   private constructor(
-    /** The payload exactly as sent. */
-    readonly bytes: Buffer,
+    /** Where the payload is. */
+    readonly range: ByteRange,
     private readonly contentType: string | undefined,
-    private reading: Reading | undefined,
+    private readonly memo: DataMemo,
   ) {}
 
   /**
@@ -103,18 +98,30 @@ export class EventData {
    * is `bytes`. Without a content type, a JSON object or array is `json` and other text is `text`.
    */
   static received(bytes: Buffer, contentType?: string): EventData {
-    return new EventData(bytes, contentType, undefined);
+    return EventData.at(ByteRange.of(bytes), contentType);
   }
 
-  /** JSON text that was already parsed: `value` must be the result of parsing `bytes`. */
-  static parsedJson(bytes: Buffer, value: unknown): EventData {
-    return new EventData(bytes, undefined, { kind: 'json', value });
+  /**
+   * Like `received`, for bytes in a record.
+   * @param memo share it only between payloads with the same bytes and the same content type
+   */
+  static at(
+    range: ByteRange,
+    contentType: string | undefined,
+    memo: DataMemo = { dataForm: undefined },
+  ): EventData {
+    return new EventData(range, contentType, memo);
   }
 
   /** Bytes that the caller has proved to be JSON in UTF-8. */
   static provedJson(bytes: Buffer): EventData {
-    const data = new EventData(bytes, 'application/json', undefined);
-    data.detected = 'json';
+    return new EventData(ByteRange.of(bytes), undefined, { dataForm: 'json' });
+  }
+
+  /** JSON text that was already parsed: `value` must be the result of parsing `bytes`. */
+  static parsedJson(bytes: Buffer, value: unknown): EventData {
+    const data = EventData.provedJson(bytes);
+    data.parsed = value;
     return data;
   }
 
@@ -123,31 +130,44 @@ export class EventData {
     return EventData.parsedJson(Buffer.from(JSON.stringify(value)), value);
   }
 
-  /** The same payload in other memory. @param bytes equal to the current ones */
-  movedTo(bytes: Buffer): EventData {
-    const { reading } = this;
-    const kept = reading?.kind === 'bytes' ? undefined : reading;
-    return new EventData(bytes, this.contentType, kept);
+  /** The payload exactly as sent. Each access may create a slice. */
+  get bytes(): Buffer {
+    return this.range.bytes;
+  }
+
+  /** The payload's size in bytes. */
+  get length(): number {
+    return this.range.length;
   }
 
   /** How a format that must choose represents this payload. */
   get kind(): DataKind {
-    return this.read().kind;
+    const { form } = this;
+    return form === 'one-line-json' ? 'json' : form;
   }
 
-  /** Like `kind`, but does not keep the parsed value in memory. */
+  /** The same as `kind`. */
   detectKind(): DataKind {
-    return this.reading?.kind ?? (this.detected ??= read(this.bytes, this.contentType).kind);
+    return this.kind;
+  }
+
+  /** Whether the payload is JSON that is known to contain no line break. */
+  get isOneLineJson(): boolean {
+    return this.form === 'one-line-json';
   }
 
   /** The media type of data that was sent without one. */
   get impliedType(): string {
-    return impliedTypes[this.detectKind()];
+    return impliedTypes[this.kind];
   }
 
   /** The parsed JSON value, the string or the bytes, depending on `kind`. */
   get value(): unknown {
-    return this.read().value;
+    const { kind } = this;
+    if (kind === 'bytes') return this.bytes;
+    if (this.parsed !== undefined) return this.parsed;
+    const text = this.bytes.toString('utf8');
+    return (this.parsed = kind === 'json' ? (JSON.parse(text) as unknown) : text);
   }
 
   /** Whether the JSON may contain numbers that lose digits in `value`, which has doubles. */
@@ -155,7 +175,7 @@ export class EventData {
     return (this.longNumbers ??= hasLongRun(this.bytes));
   }
 
-  private read(): Reading {
-    return (this.reading ??= read(this.bytes, this.contentType));
+  private get form(): DataForm {
+    return (this.memo.dataForm ??= formOf(this.range, this.contentType));
   }
 }

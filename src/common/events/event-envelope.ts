@@ -1,10 +1,11 @@
-import type { JsonWriter } from '#common/json/json-writer.js';
+import { JsonWriter } from '#common/json/json-writer.js';
 import type { CloudEvent } from './cloud-event.js';
-import { toJsonText } from './codec/json-text.js';
 import type { KafkaHeader } from './codec/kafka-binding.js';
-import { messageId } from './message-id.js';
+import { isLineBreak, writeEvent, writeMessageId } from './codec/write-event.js';
 import { headersNamed, showHeaders } from './record-headers.js';
 import { recordTime } from './record-time.js';
+
+const SINGLE_LINE = { singleLine: true } as const;
 
 /** An event's position in Kafka, and the headers of its record to deliver with it. */
 export interface EventPosition {
@@ -33,12 +34,9 @@ export function positionOf(
  * @param members further members as JSON text, with a comma at the end: `"cursor":"…",`
  */
 export function envelopeOf(event: CloudEvent, position: EventPosition, members = ''): string {
-  const { topic, partition, offset, headers = [] } = position;
-  const id = position.messageId ?? messageId(topic, event);
-  const text = toJsonText(event, { singleLine: true });
-  const more = headers.length === 0 ? '' : `"headers":${JSON.stringify(showHeaders(headers))},`;
-  const stored = position.storedAtMs === undefined ? '' : storedMembers(event, position.storedAtMs);
-  return `{${members}"messageId":"${id}","topic":"${topic}","partition":${partition},"offset":${offset},${stored}${more}"event":${text}}`;
+  const out = new JsonWriter();
+  writeEnvelope(out, event, position);
+  return `{${members}${out.take().toString()}}`;
 }
 
 /**
@@ -47,26 +45,30 @@ export function envelopeOf(event: CloudEvent, position: EventPosition, members =
  * are none. The payload keeps its exact bytes.
  */
 export function writeEnvelope(out: JsonWriter, event: CloudEvent, position: EventPosition): void {
-  out.text(envelopeOf(event, position).slice(1, -1));
-}
-
-const LINE_FEED = 10;
-const CARRIAGE_RETURN = 13;
-
-/** The records of a batch share their time, and formatting a time is slow. */
-let lastStored = { ms: Number.NaN, member: '' };
-
-function storedAtMember(ms: number): string {
-  if (ms !== lastStored.ms)
-    lastStored = { ms, member: `"storedAt":${JSON.stringify(recordTime(ms) ?? null)},` };
-  return lastStored.member;
+  const { topic, partition, offset, headers, storedAtMs } = position;
+  out.ascii('"messageId":"');
+  if (position.messageId === undefined) writeMessageId(out, topic, event);
+  else out.ascii(position.messageId);
+  out.ascii('","topic":');
+  out.string(topic);
+  out.ascii(',"partition":');
+  out.integer(partition);
+  out.ascii(',"offset":');
+  out.integer(offset);
+  if (storedAtMs !== undefined) writeStored(out, event, storedAtMs);
+  if (headers !== undefined && headers.length > 0)
+    out.text(`,"headers":${JSON.stringify(showHeaders(headers))}`);
+  out.ascii(',"event":');
+  writeEvent(out, event, SINGLE_LINE);
 }
 
 /** `storedAt`, and `dataText` if the payload is JSON whose line breaks the envelope replaces. */
-function storedMembers({ data }: CloudEvent, storedAtMs: number): string {
-  const storedAt = storedAtMember(storedAtMs);
-  if (data?.detectKind() !== 'json') return storedAt;
-  const { bytes } = data;
-  if (!bytes.includes(LINE_FEED) && !bytes.includes(CARRIAGE_RETURN)) return storedAt;
-  return `${storedAt}"dataText":${JSON.stringify(bytes.toString('utf8'))},`;
+function writeStored(out: JsonWriter, { data }: CloudEvent, storedAtMs: number): void {
+  const time = recordTime(storedAtMs);
+  out.ascii(',"storedAt":');
+  if (time === undefined) out.ascii('null');
+  else out.string(time);
+  if (data?.kind !== 'json' || data.isOneLineJson || !data.bytes.some(isLineBreak)) return;
+  out.ascii(',"dataText":');
+  out.stringOfBytes(data.bytes);
 }

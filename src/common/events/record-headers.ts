@@ -1,14 +1,12 @@
 /** A record's headers that are not part of its event: applications add them for their own use. */
 import { isUtf8 } from 'node:buffer';
-import type { KafkaHeader } from './codec/kafka-binding.js';
+import { hasOnlyAttributes, holdsAttribute } from './codec/read-headers.js';
+import { headersRange, type KafkaHeader } from './codec/record-bytes.js';
 
 /** A header in JSON: its value as text, or as base64 if the bytes are not UTF-8. */
 export type ShownHeader =
   | { readonly name: string; readonly value: string }
   | { readonly name: string; readonly valueBase64: string };
-
-const isAttribute = ({ name }: KafkaHeader): boolean =>
-  name.startsWith('ce_') || name.toLowerCase() === 'content-type';
 
 /** Converts headers to JSON in their order; names may repeat. */
 export const showHeaders = (headers: readonly KafkaHeader[]): readonly ShownHeader[] =>
@@ -18,11 +16,15 @@ export const showHeaders = (headers: readonly KafkaHeader[]): readonly ShownHead
       : { name, valueBase64: value.toString('base64') },
   );
 
-/** All headers except those that hold attributes of the event. */
-export const applicationHeaders = (headers: readonly KafkaHeader[]): readonly KafkaHeader[] =>
-  headers.filter((header) => !isAttribute(header));
-
 const none: readonly KafkaHeader[] = [];
+
+/** All headers of a record except those that hold attributes of the event. Most have none. */
+export const applicationHeaders = (record: {
+  readonly headers: readonly KafkaHeader[];
+}): readonly KafkaHeader[] =>
+  hasOnlyAttributes(headersRange(record))
+    ? none
+    : record.headers.filter(({ name }) => !holdsAttribute(name));
 
 /**
  * The headers of a record that have one of the names, in any case.

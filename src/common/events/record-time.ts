@@ -7,9 +7,16 @@ export const millisecondsOf = (timestamp: number): number => {
   return timestamp / (timestamp / 1_000 <= LAST_MS ? 1_000 : 1_000_000);
 };
 
+/** The records of a batch share their time, and formatting a time is slow. */
+let last = { timestamp: -1, text: '' };
+
 /**
  * The time at which a record was written, in RFC 3339.
  * @param timestamp the record's timestamp; a negative one means none and returns undefined
  */
-export const recordTime = (timestamp: number): string | undefined =>
-  timestamp >= 0 ? new Date(millisecondsOf(timestamp)).toISOString() : undefined;
+export function recordTime(timestamp: number): string | undefined {
+  if (!(timestamp >= 0)) return undefined;
+  if (timestamp !== last.timestamp)
+    last = { timestamp, text: new Date(millisecondsOf(timestamp)).toISOString() };
+  return last.text;
+}

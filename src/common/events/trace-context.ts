@@ -2,7 +2,7 @@
  * Converts between W3C Trace Context, which HTTP and Kafka carry in headers, and CloudEvents'
  * distributed tracing extension, which carries it in the event.
  */
-import type { CloudEvent, ExtensionValue } from './cloud-event.js';
+import { plainEvent, type CloudEvent } from './cloud-event.js';
 
 /** Headers of a message that may identify its trace. */
 export interface TraceHeaders {
@@ -18,18 +18,23 @@ const matches = (value: unknown, rule: RegExp): value is string =>
   typeof value === 'string' && rule.test(value);
 
 /**
- * Adds the trace of the carrying message to an event that has none. An event's own trace wins,
- * because the extension describes the event's origin. An invalid context is ignored.
+ * The extensions that an event gets from the trace of the carrying message; undefined: none. An
+ * event's own trace wins, because the extension describes the event's origin. An invalid context is
+ * ignored.
  */
-export const withTrace = (
-  event: CloudEvent,
+export function traceExtensions(
+  own: Readonly<Record<string, unknown>>,
   { traceparent, tracestate }: TraceHeaders,
-): CloudEvent => {
-  if (!matches(traceparent, TRACEPARENT) || event.extensions['traceparent'] !== undefined)
-    return event;
-  const extensions: Record<string, ExtensionValue> = { ...event.extensions, traceparent };
-  if (matches(tracestate, TRACESTATE)) extensions['tracestate'] = tracestate;
-  return { ...event, extensions };
+): Readonly<Record<string, string>> | undefined {
+  if (!matches(traceparent, TRACEPARENT) || own['traceparent'] !== undefined) return undefined;
+  return matches(tracestate, TRACESTATE) ? { traceparent, tracestate } : { traceparent };
+}
+
+/** Adds the trace of the carrying message to an event that has none. */
+export const withTrace = (event: CloudEvent, headers: TraceHeaders): CloudEvent => {
+  const trace = traceExtensions(event.extensions, headers);
+  if (trace === undefined) return event;
+  return { ...plainEvent(event), extensions: { ...event.extensions, ...trace } };
 };
 
 const none: readonly string[] = [];

@@ -1,7 +1,7 @@
 /** In every codec, readers must see the same event that the publish checks saw. */
 import * as fc from 'fast-check';
 
-import type { CloudEvent } from '../cloud-event.js';
+import { plainEvent, type CloudEvent } from '../cloud-event.js';
 import { EventError } from '../event.errors.js';
 import { parseHttpEvents, toHttpBinary, type HttpEventRequest } from './http-binding.js';
 import { parseJsonEvent, parseJsonEventBytes } from './json-format.js';
@@ -106,9 +106,9 @@ const readers: Readonly<Record<string, (event: CloudEvent) => CloudEvent>> = {
   },
 };
 
-const checked = ({ data, ...event }: CloudEvent): unknown => ({
-  ...event,
-  data: data && { kind: data.kind, text: data.bytes.toString('latin1') },
+const checked = (event: CloudEvent): unknown => ({
+  ...plainEvent(event),
+  data: event.data && { kind: event.data.kind, text: event.data.bytes.toString('latin1') },
 });
 
 describe.each(Object.entries(readers))('an event that is read back from %s', (_, readBack) => {

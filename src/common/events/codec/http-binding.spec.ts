@@ -1,4 +1,5 @@
 import * as fc from 'fast-check';
+import { plainEvent } from '../cloud-event.js';
 import { anyEvent, essence } from '../../../../test/support/event-arbitraries.js';
 import { parseHttpEvents, toHttpBinary, type HttpEventRequest } from './http-binding.js';
 
@@ -28,7 +29,8 @@ describe('HTTP binding', () => {
         const { headers, body } = toHttpBinary(event);
         const contentType = headers['content-type'];
         const [read] = parseHttpEvents(request({ contentType, headers, body })).events;
-        const sent = event.data?.bytes.length === 0 ? { ...event, data: undefined } : event;
+        const sent =
+          event.data?.bytes.length === 0 ? { ...plainEvent(event), data: undefined } : event;
         expect(essence(read!)).toEqual(essence(sent));
       }),
     );

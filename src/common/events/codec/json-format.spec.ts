@@ -1,4 +1,5 @@
 import * as fc from 'fast-check';
+import { plainEvent } from '../cloud-event.js';
 import { anyEvent, essence, jsonText } from '../../../../test/support/event-arbitraries.js';
 import { EventData } from '../event-data.js';
 import type { EventError } from '../event.errors.js';
@@ -141,7 +142,7 @@ describe('JSON format', () => {
   it('writes a single line on request without changing values', () => {
     const data = EventData.received(Buffer.from('{\r\n "a": "x\\ny"\n}'), 'application/json');
     const attributes = { ...base, datacontenttype: 'application/json' };
-    const event = { ...parseJsonEvent(attributes), data };
+    const event = { ...plainEvent(parseJsonEvent(attributes)), data };
     const line = toJsonText(event, { singleLine: true });
     expect(line).not.toMatch(/[\r\n]/);
     expect(JSON.parse(line)).toEqual({ ...attributes, data: { a: 'x\ny' } });

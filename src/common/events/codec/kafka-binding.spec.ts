@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { anyEvent, essence } from '../../../../test/support/event-arbitraries.js';
 import { headerOf, readForeign } from '../../../../test/support/foreign-record.js';
-import { contentTypeOf } from '../cloud-event.js';
+import { plainEvent, contentTypeOf } from '../cloud-event.js';
 import type { DataKind } from '../event-data.js';
 import { toHttpBinary } from './http-binding.js';
 import { parseJsonEventBytes } from './json-format.js';
@@ -111,7 +111,7 @@ describe('Kafka binding', () => {
 
   it('partitions events without a key by source and id', () => {
     const [a] = fc.sample(anyEvent, 1);
-    const event = { ...a!, partitionkey: undefined };
+    const event = { ...plainEvent(a!), partitionkey: undefined };
     expect(toRecord(event).key).toBeNull();
     expect(toRecord(event).partitionBy).toEqual(toRecord({ ...event }).partitionBy);
     expect(toRecord(event).partitionBy).not.toEqual(toRecord({ ...event, id: 'x' }).partitionBy);

@@ -1,53 +1,16 @@
 /** CloudEvents Kafka protocol binding 1.0.2: reads binary and structured mode. */
-import { isUtf8 } from 'node:buffer';
-import type { CloudEvent } from '../cloud-event.js';
-import { isEventFormat } from '../content-type.js';
+import type { ByteRange } from '../byte-range.js';
+import { knownAttributes, noExtensions, type CloudEvent } from '../cloud-event.js';
 import { EventBuilder } from '../event-builder.js';
 import { EventData } from '../event-data.js';
 import { recordTime } from '../record-time.js';
-import { withTrace, type TraceHeaders } from '../trace-context.js';
+import { traceExtensions } from '../trace-context.js';
+import { EventView, indexOf, type StoredAttributes, type StoredExtensions } from './event-view.js';
 import { readStructured, resemblesEvent, withoutFrame } from './kafka-value.js';
+import { isValidText, readHeaders, type HeaderReading } from './read-headers.js';
+import { headersRange, isStored, keyRange, valueRange, type ReadRecord } from './record-bytes.js';
 
-/** A header of a Kafka record. */
-export interface KafkaHeader {
-  readonly name: string;
-  readonly value: Buffer;
-}
-
-/** A record that was read; the log's LogRecord is assignable to it. */
-export interface ReadRecord {
-  readonly topic: string;
-  /** Kafka's id of the topic. */
-  readonly topicId: string;
-  readonly partition: number;
-  /** Epoch of the leader that accepted the record. */
-  readonly leaderEpoch: number;
-  readonly offset: number;
-  /** The id of its event if that has none; default: derived from the position. */
-  readonly fallbackId?: string | undefined;
-  /** Unix milliseconds; negative for none. */
-  readonly timestamp: number;
-  readonly key: Buffer | null;
-  readonly value: Buffer | null;
-  readonly headers: readonly KafkaHeader[];
-}
-
-const prefix = 'ce_';
-
-const textOf = (bytes: Buffer): string | undefined =>
-  isUtf8(bytes) ? bytes.toString('utf8') : undefined;
-
-const addKey = (builder: EventBuilder, key: Buffer | null): void => {
-  const text = key === null ? undefined : textOf(key);
-  if (text !== undefined && builder.get('partitionkey') === undefined)
-    builder.offer('partitionkey', text);
-};
-
-/** Some producers write an event without data as an empty value without a content type. */
-const dataOf = (value: Buffer | null, contentType: string | undefined): EventData | undefined =>
-  value === null || (value.length === 0 && contentType === undefined)
-    ? undefined
-    : EventData.received(value, contentType);
+export type { KafkaHeader, ReadRecord } from './record-bytes.js';
 
 /**
  * The id of an event that was stored without one. Offsets alone are not unique: a topic that is
@@ -56,80 +19,79 @@ const dataOf = (value: Buffer | null, contentType: string | undefined): EventDat
 const positionId = ({ topicId, partition, leaderEpoch, offset }: ReadRecord): string =>
   `${topicId}-${partition}-${leaderEpoch}-${offset}`;
 
-/** Completes a record that is not a full CloudEvent. Its position becomes its id. */
-const addFallbacks = (builder: EventBuilder, record: ReadRecord): void => {
-  const { topic, timestamp } = record;
-  const foreign = builder.get('specversion') === undefined;
-  builder.fallback('specversion', '1.0');
-  if (builder.get('id') === undefined)
-    builder.fallback('id', record.fallbackId ?? positionId(record));
-  builder.fallback('source', `/topics/${topic}`);
-  builder.fallback('type', topic);
-  const time = foreign ? recordTime(timestamp) : undefined;
-  if (time !== undefined) builder.fallback('time', time);
-};
-
-/** Reads the record's value as a whole event; undefined if the value is data. */
-const structured = (
-  value: Buffer,
-  contentType: string | undefined,
-  record: ReadRecord,
-): CloudEvent | undefined => {
-  const event = new EventBuilder();
-  // Python's SDK puts the data's type into this header; `offer` ignores the type of an event.
-  if (contentType !== undefined) event.offer('datacontenttype', contentType);
-  const payload = readStructured(value, event);
-  if (payload === undefined) return undefined;
-  addKey(event, record.key);
-  addFallbacks(event, record);
-  return event.build(payload.data);
-};
-
-/** The content of a record's headers. */
-interface HeaderReading {
-  /** The valid attributes. */
-  readonly attributes: EventBuilder;
-  readonly isBinary: boolean;
-  /** All other headers by lower-case name. */
-  readonly others: { readonly 'content-type'?: string } & TraceHeaders;
+function keyOf(record: ReadRecord): ByteRange | undefined {
+  const key = keyRange(record);
+  return key !== undefined && isValidText('partitionkey', key) ? key : undefined;
 }
 
-const readHeaders = (headers: readonly KafkaHeader[]): HeaderReading => {
-  const attributes = new EventBuilder();
-  const others: Record<string, string> = {};
-  let isBinary = false;
-  for (const { name, value } of headers) {
-    const text = textOf(value);
-    if (text === undefined) continue;
-    if (name.startsWith(prefix)) {
-      isBinary = true;
-      attributes.offer(name.slice(prefix.length), text);
-    } else others[name.toLowerCase()] = text;
-  }
-  return { attributes, isBinary, others };
-};
+/** Completes a record that is not a full CloudEvent. Its position becomes its id. */
+function addFallbacks(attributes: StoredAttributes, record: ReadRecord): void {
+  if (attributes[indexOf.specversion] === undefined)
+    attributes[indexOf.time] ??= recordTime(record.timestamp);
+  attributes[indexOf.specversion] = '1.0';
+  attributes[indexOf.id] ??= record.fallbackId ?? positionId(record);
+  attributes[indexOf.source] ??= `/topics/${record.topic}`;
+  attributes[indexOf.type] ??= record.topic;
+  attributes[indexOf.partitionkey] ??= keyOf(record);
+}
 
-const eventOf = (record: ReadRecord, headers: HeaderReading): CloudEvent => {
-  const { attributes, isBinary, others } = headers;
-  const contentType = others['content-type'];
-  const value = record.value && withoutFrame(record.value, contentType);
-  const isMarked = contentType !== undefined && isEventFormat(contentType);
-  if (value !== null && (isMarked || (!isBinary && resemblesEvent(value)))) {
-    const event = structured(value, contentType, record);
-    if (event !== undefined) return attributes.over(event);
-  }
-  if (contentType !== undefined) attributes.offer('datacontenttype', contentType);
-  addKey(attributes, record.key);
-  addFallbacks(attributes, record);
-  return attributes.build(dataOf(value, attributes.get('datacontenttype')));
-};
+function viewOf(
+  record: ReadRecord,
+  headers: HeaderReading,
+  extensions: StoredExtensions,
+  data: EventData | undefined,
+): CloudEvent {
+  addFallbacks(headers.attributes, record);
+  const trace = traceExtensions(extensions, headers);
+  return new EventView(headers.attributes, trace ? { ...extensions, ...trace } : extensions, data);
+}
+
+/** Reads the record's value as a whole event; undefined if the value is data. */
+function structured(
+  record: ReadRecord,
+  headers: HeaderReading,
+  value: Buffer,
+): CloudEvent | undefined {
+  const { attributes, contentType } = headers;
+  const envelope = new EventBuilder();
+  // Python's SDK puts the data's type into this header; `offer` ignores the type of an event.
+  if (contentType !== undefined) envelope.offer('datacontenttype', contentType.text);
+  const payload = readStructured(value, envelope);
+  if (payload === undefined) return undefined;
+  for (const name of knownAttributes) attributes[indexOf[name]] ??= envelope.get(name);
+  attributes[indexOf.datacontenttype] = envelope.get('datacontenttype');
+  return viewOf(record, headers, { ...envelope.extensions, ...headers.extensions }, payload.data);
+}
+
+function binary(
+  record: ReadRecord,
+  headers: HeaderReading,
+  value: ByteRange | undefined,
+): CloudEvent {
+  const { attributes, contentType, extensions = noExtensions } = headers;
+  if (contentType?.isValid === true) attributes[indexOf.datacontenttype] = contentType.text;
+  const type = attributes[indexOf.datacontenttype]?.toString();
+  // Some producers write an event without data as an empty value without a content type.
+  const hasData = value !== undefined && (value.length > 0 || type !== undefined);
+  const memo = isStored(record) ? record : undefined;
+  return viewOf(record, headers, extensions, hasData ? EventData.at(value, type, memo) : undefined);
+}
 
 /**
  * Reads a record of any producer as an event. Never throws: it omits invalid attributes and sets
  * defaults for required ones (id: its position, source `/topics/{topic}`, type: the topic). `ce_`
  * headers override the envelope of a structured record, because they hold the checked tenant.
+ * @returns a view of the record's bytes. It stays valid when the record is detached, but the data
+ *   of a structured record then still keeps the whole response in memory.
  */
-export const fromRecord = (record: ReadRecord): CloudEvent => {
-  const headers = readHeaders(record.headers);
-  return withTrace(eventOf(record, headers), headers.others);
-};
+export function fromRecord(record: ReadRecord): CloudEvent {
+  const headers = readHeaders(headersRange(record));
+  const { contentType, isBinary } = headers;
+  const framed = valueRange(record);
+  const value = framed && withoutFrame(framed, contentType?.text);
+  const mayBeEvent =
+    value !== undefined &&
+    (contentType?.isEvent === true || (!isBinary && resemblesEvent(value.bytes)));
+  const event = mayBeEvent ? structured(record, headers, value.bytes) : undefined;
+  return event ?? binary(record, headers, value);
+}

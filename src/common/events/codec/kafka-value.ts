@@ -1,6 +1,7 @@
 /** Values that other producers write: a whole event, or a payload in a frame. */
 import { isJsonObject, type JsonObject } from '#common/json/json-object.js';
 import { isInteger } from '../attribute-values.js';
+import type { ByteRange } from '../byte-range.js';
 import { contentClassOf } from '../content-type.js';
 import type { EventBuilder } from '../event-builder.js';
 import { EventData } from '../event-data.js';
@@ -14,12 +15,12 @@ const OPEN_BRACE = 0x7b;
 const FRAME_BYTES = 5;
 
 /** Removes Confluent's frame from JSON; returns any other value unchanged. */
-export const withoutFrame = (value: Buffer, contentType: string | undefined): Buffer => {
-  if (value[0] !== 0 || value.length <= FRAME_BYTES) return value;
+export const withoutFrame = (value: ByteRange, contentType: string | undefined): ByteRange => {
+  if (value.length <= FRAME_BYTES || value.buffer[value.start] !== 0) return value;
   const type = contentClassOf(contentType);
   if (type !== 'json' && type !== 'unknown') return value;
-  const payload = value.subarray(FRAME_BYTES);
-  return EventData.received(payload).detectKind() === 'json' ? payload : value;
+  const payload = value.part(FRAME_BYTES, value.length - FRAME_BYTES);
+  return EventData.at(payload, undefined).kind === 'json' ? payload : value;
 };
 
 /** Whether a value may be an event in JSON format. Cheap, because it runs for many records. */

@@ -6,7 +6,7 @@ import {
   anyFilter as tree,
   filteredEvent as anyEvent,
 } from '../../../../test/support/filter-arbitraries.js';
-import type { CloudEvent } from '../cloud-event.js';
+import { plainEvent, type CloudEvent } from '../cloud-event.js';
 import { parseJsonEvent } from '../codec/json-format.js';
 import { EventData } from '../event-data.js';
 import { compileFilter } from './compile-filter.js';
@@ -115,7 +115,7 @@ describe('filters', () => {
 
   /** An event with this payload. */
   const sent = (json: string) => ({
-    ...event,
+    ...plainEvent(event),
     data: EventData.received(Buffer.from(json), 'application/json'),
   });
   const passes = (wanted: string, json: string): boolean =>
@@ -144,7 +144,7 @@ describe('filters', () => {
 
   it('compares a number that a double cannot hold with the text of an attribute', () => {
     const filter = parseExactly('{"exact":{"account":1234567890123456789}}');
-    const of = (account: string) => ({ ...event, extensions: { account } });
+    const of = (account: string) => ({ ...plainEvent(event), extensions: { account } });
     expect(compileFilter(filter)(of('1234567890123456789'))).toBe(true);
     expect(compileFilter(filter)(of('1234567890123456800'))).toBe(false);
   });
@@ -155,7 +155,7 @@ describe('filters', () => {
   });
 
   it('finds no field in data that is not JSON', () => {
-    const text = { ...event, data: textData('{"action":"opened"}') };
+    const text = { ...plainEvent(event), data: textData('{"action":"opened"}') };
     expect(compileFilter({ data: { exact: { action: 'opened' } } })(text)).toBe(false);
     expect(compileFilter({ data: { exists: { action: false } } })(text)).toBe(true);
   });
@@ -165,7 +165,7 @@ describe('filters', () => {
     let reads = 0;
     Object.defineProperty(data, 'kind', { get: () => (reads += 1) });
     const filter = { all: [{ data: { exists: { a: true } } }, { exact: { type: 'other' } }] };
-    expect(compileFilter(filter)({ ...event, data })).toBe(false);
+    expect(compileFilter(filter)({ ...plainEvent(event), data })).toBe(false);
     expect(reads).toBe(0);
   });
 

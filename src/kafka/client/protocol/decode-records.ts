@@ -11,6 +11,8 @@ import {
 } from '@millrace/kafka-protocol/records/batch-header.js';
 import type { BatchView } from '@millrace/kafka-protocol/records/batches.js';
 import { RecordReader } from '@millrace/kafka-protocol/records/record-reader.js';
+import type { StoredRecord } from '#common/events/codec/record-bytes.js';
+import type { DataForm } from '#common/events/event-data.js';
 import type { LogRecord, RecordHeader } from '../event-log.js';
 import type { PartitionAddress } from './partition-address.js';
 
@@ -72,19 +74,19 @@ const skipHeaders = (reader: RecordReader): void => {
  * each access. A record may wait for a long time, and a dozen objects per record would cost more in
  * garbage collection than the decoding.
  */
-export class LazyRecord implements LogRecord {
+export class LazyRecord implements LogRecord, StoredRecord {
   readonly offset: number;
   readonly timestamp: number;
   readonly leaderEpoch: number;
   readonly bytes: number;
-  private source: Buffer;
-  /** Position in `source`. The other positions are relative to it. */
-  private start: number;
-  private readonly keyLength: number;
-  private readonly keyEnd: number;
-  private readonly valueLength: number;
-  /** Also the start of the headers. */
-  private readonly valueEnd: number;
+  /** It has other tenants' records too, so no spread, log line or JSON text may reach it. */
+  #buffer: Buffer;
+  start: number;
+  readonly keyLength: number;
+  readonly keyAt: number;
+  readonly valueLength: number;
+  readonly headersAt: number;
+  dataForm: DataForm | undefined = undefined;
 
   /** Reads the next record. @throws CorruptRecords if it is damaged */
   constructor(
@@ -93,15 +95,15 @@ export class LazyRecord implements LogRecord {
     reader: RecordReader,
   ) {
     const length = reader.varint();
-    this.source = reader.bytes;
+    this.#buffer = reader.bytes;
     this.start = reader.position;
     reader.skip(1); // attributes: none are defined
     const timestampDelta = reader.varlong();
     this.offset = header.baseOffset + reader.varint();
     this.keyLength = skipBytes(reader);
-    this.keyEnd = reader.position - this.start;
+    this.keyAt = reader.position - this.start - Math.max(0, this.keyLength);
     this.valueLength = skipBytes(reader);
-    this.valueEnd = reader.position - this.start;
+    this.headersAt = reader.position - this.start;
     skipHeaders(reader);
     // Fields may exceed the record's stated length, because not every broker checks it.
     this.bytes = Math.max(length, reader.position - this.start);
@@ -124,28 +126,36 @@ export class LazyRecord implements LogRecord {
     return this.address.partition;
   }
 
+  get buffer(): Buffer {
+    return this.#buffer;
+  }
+
+  get valueAt(): number {
+    return this.headersAt - Math.max(0, this.valueLength);
+  }
+
   get key(): Buffer | null {
-    return this.field(this.keyEnd, this.keyLength);
+    return this.field(this.keyAt, this.keyLength);
   }
 
   get value(): Buffer | null {
-    return this.field(this.valueEnd, this.valueLength);
+    return this.field(this.valueAt, this.valueLength);
   }
 
   get headers(): readonly RecordHeader[] {
-    return readHeaders(new RecordReader(this.source, this.start + this.valueEnd));
+    return readHeaders(new RecordReader(this.#buffer, this.start + this.headersAt));
   }
 
   detach(): void {
-    if (this.source.length === this.bytes) return;
-    this.source = detachedCopy(this.source.subarray(this.start, this.start + this.bytes));
+    if (this.#buffer.length === this.bytes) return;
+    this.#buffer = detachedCopy(this.#buffer.subarray(this.start, this.start + this.bytes));
     this.start = 0;
   }
 
-  private field(end: number, length: number): Buffer | null {
+  private field(at: number, length: number): Buffer | null {
     if (length < 0) return null;
-    const to = this.start + end;
-    return this.source.subarray(to - length, to);
+    const from = this.start + at;
+    return this.#buffer.subarray(from, from + length);
   }
 }
 

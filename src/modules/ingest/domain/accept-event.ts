@@ -1,4 +1,4 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord, type EventRecord } from '#common/events/codec/to-record.js';
 import { ownDelayOf } from '#common/events/delay.js';
 import { mapBatch } from '#common/events/event.errors.js';
@@ -42,7 +42,7 @@ const completed = (event: CloudEvent, { tenant, receivedAt }: Admission): CloudE
   }
   const owner = tenant ?? event.tenant;
   if (owner === event.tenant && event.time !== undefined) return event;
-  return { ...event, tenant: owner, time: event.time ?? receivedAt() };
+  return { ...plainEvent(event), tenant: owner, time: event.time ?? receivedAt() };
 };
 
 /**

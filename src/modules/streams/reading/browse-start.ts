@@ -58,10 +58,11 @@ export interface BrowseQuery extends BrowseWhere {
  */
 export const foundEvent = (
   { tenant }: Principal,
-  { topic, partition, offset, headers, timestamp }: LogRecord,
+  record: LogRecord,
   event: CloudEvent,
 ): FoundEvent => {
-  const shown = tenant === null ? applicationHeaders(headers) : [];
+  const { topic, partition, offset, timestamp } = record;
+  const shown = tenant === null ? applicationHeaders(record) : [];
   return { event, position: { topic, partition, offset, headers: shown, storedAtMs: timestamp } };
 };
 

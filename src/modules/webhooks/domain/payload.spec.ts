@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { parseHttpEvents } from '#common/events/codec/http-binding.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { EventData } from '#common/events/event-data.js';
@@ -110,7 +110,7 @@ const withoutOuterBlanks = (sent: CloudEvent): CloudEvent => {
   const { data, datacontenttype } = sent;
   if (data?.kind !== 'json') return sent;
   const bytes = Buffer.from(data.bytes.toString('utf8').trim());
-  return { ...sent, data: EventData.received(bytes, datacontenttype) };
+  return { ...plainEvent(sent), data: EventData.received(bytes, datacontenttype) };
 };
 
 describe('the payloads of CloudEvents', () => {

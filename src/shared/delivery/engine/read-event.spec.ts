@@ -1,3 +1,4 @@
+import { plainEvent } from '#common/events/cloud-event.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import { ReadEvent } from './read-event.js';
@@ -44,10 +45,10 @@ describe('an event that was read', () => {
     expect([read.event.data!.kind, read.messageId]).toEqual([kind, expect.any(String)]);
     const sentAs = read.messageId;
     read.detach();
-    const { data, ...attributes } = read.event;
+    const { data, ...attributes } = plainEvent(read.event);
     expect(data!.bytes.buffer).not.toBe(answer.buffer);
     expect([data!.kind, data!.value]).toEqual([before.data!.kind, before.data!.value]);
-    expect(attributes).toEqual({ ...before, data: undefined });
+    expect(attributes).toEqual({ ...plainEvent(before), data: undefined });
     expect(read.messageId).toBe(sentAs);
   });
 

@@ -68,12 +68,8 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     if (this.isDetached) return;
     this.isDetached = true;
     this.record.detach?.();
-    const data = this.known?.data;
-    if (data === undefined) return;
-    const { value } = this.record;
-    // Data that is only a part of the value is parsed again at the next access.
-    const isWhole = value !== null && data.bytes.length === value.length;
-    this.known = isWhole ? { ...this.event, data: data.movedTo(value) } : undefined;
+    // A view is cheap to make again, and a parsed payload may refer to the response.
+    this.known = undefined;
   }
 
   get key(): Buffer | null {

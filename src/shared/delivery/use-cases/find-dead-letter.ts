@@ -21,7 +21,7 @@ export class FindDeadLetter {
     if (found === undefined) throw new DeliveryDeadLetterNotFound(id);
     const { summary, position, record } = found;
     const event = toJsonEvent(ReadEvent.at(record, position).event);
-    const headers = showHeaders(applicationHeaders(record.headers));
+    const headers = showHeaders(applicationHeaders(record));
     if (Buffer.byteLength(JSON.stringify({ event, headers })) > LARGEST_EVENT_BYTES) {
       throw new DeadLetterTooLarge(id, position);
     }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import pDefer from 'p-defer';
+import { plainEvent } from '#common/events/cloud-event.js';
 import { EventData } from '#common/events/event-data.js';
 import { parseSecret } from '#modules/webhooks/domain/signature.js';
 import { verifySignature } from '../../../support/receiver.js';
@@ -67,7 +68,7 @@ describe('a webhook request', () => {
   });
 
   it('contains a CloudEvent without data and content type in binary mode', async () => {
-    const bare = { ...event, datacontenttype: undefined, data: undefined };
+    const bare = { ...plainEvent(event), datacontenttype: undefined, data: undefined };
     const target = targetAt(harness.receiver.url, { payload: 'cloudevents-binary' });
     await harness.sender.send({ target, event: outgoing(bare) });
     expect(onlyRequest().headers).toMatchObject({ 'content-length': '0', 'ce-id': 'e-1' });
@@ -89,7 +90,7 @@ describe('a webhook request', () => {
   it('contains a megabyte unchanged', async () => {
     const data = EventData.received(Buffer.from(JSON.stringify('ä'.repeat(500_000))));
     const target = targetAt(harness.receiver.url, { payload: 'cloudevents-binary' });
-    const large = { ...event, data };
+    const large = { ...plainEvent(event), data };
     await harness.sender.send({ target, event: outgoing(large) });
     expect(onlyRequest().body.equals(data.bytes)).toBe(true);
   });

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 
+import { plainEvent } from '#common/events/cloud-event.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { position, subscriptionState } from '#shared/subscriptions/testing/subscription-state.js';
@@ -11,7 +12,7 @@ const tenant = fc.constantFrom(undefined, 'acme', 'globex');
 const offsets = fc.record({ 0: fc.integer({ min: 8, max: 12 }) });
 const anyLocated = fc
   .tuple(filteredEvent, tenant)
-  .map(([event, owner]) => ({ position, event: { ...event, tenant: owner } }));
+  .map(([event, owner]) => ({ position, event: { ...plainEvent(event), tenant: owner } }));
 const anySubscription = fc
   .record({
     id: fc.uuid(),

@@ -1,4 +1,4 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { parseJsonEvent } from '#common/events/codec/json-format.js';
 import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import type { HealthAlert, HealthReport } from '#kafka/contracts/health.contracts.js';
@@ -79,5 +79,5 @@ export function notificationOf(incident: Incident, subscription: SubscriptionSta
     data: { text, subscription: id, subscriptionUid, kind, topic, tenant, ...details },
   });
   // Not parsed: a subscription with an odd tenant must not hold up all notifications.
-  return { ...event, tenant: tenant ?? undefined };
+  return { ...plainEvent(event), tenant: tenant ?? undefined };
 }
