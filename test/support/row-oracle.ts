@@ -20,7 +20,7 @@ function textOrBase64(bytes: Buffer | null, isText?: boolean): TextOrBase64 {
 }
 
 function payloadOf({ record, event: { data } }: FileEvent): TextOrBase64 {
-  if (data !== undefined) return textOrBase64(data.bytes, data.detectKind() !== 'bytes');
+  if (data !== undefined) return textOrBase64(data.bytes, data.kind !== 'bytes');
   // An empty value is no tombstone, although the event of neither has data.
   return [null, record.value?.length === 0 ? '' : null];
 }

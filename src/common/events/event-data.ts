@@ -118,16 +118,9 @@ export class EventData {
     return new EventData(ByteRange.of(bytes), undefined, { dataForm: 'json' });
   }
 
-  /** JSON text that was already parsed: `value` must be the result of parsing `bytes`. */
-  static parsedJson(bytes: Buffer, value: unknown): EventData {
-    const data = EventData.provedJson(bytes);
-    data.parsed = value;
-    return data;
-  }
-
   /** A JSON value that was created in this process and has no bytes yet. */
   static json(value: unknown): EventData {
-    return EventData.parsedJson(Buffer.from(JSON.stringify(value)), value);
+    return EventData.provedJson(Buffer.from(JSON.stringify(value)));
   }
 
   /** The payload exactly as sent. Each access may create a slice. */
@@ -144,11 +137,6 @@ export class EventData {
   get kind(): DataKind {
     const { form } = this;
     return form === 'one-line-json' ? 'json' : form;
-  }
-
-  /** The same as `kind`. */
-  detectKind(): DataKind {
-    return this.kind;
   }
 
   /** Whether the payload is JSON that is known to contain no line break. */

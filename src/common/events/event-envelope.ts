@@ -1,4 +1,4 @@
-import { JsonWriter } from '#common/json/json-writer.js';
+import type { JsonWriter } from '#common/json/json-writer.js';
 import type { CloudEvent } from './cloud-event.js';
 import type { KafkaHeader } from './codec/kafka-binding.js';
 import { isLineBreak, writeEvent, writeMessageId } from './codec/write-event.js';
@@ -26,17 +26,6 @@ export function positionOf(
 ): EventPosition {
   const { topic, partition, offset } = record;
   return { topic, partition, offset, headers: headersNamed(record, recordHeaders) };
-}
-
-/**
- * An event with its position, as JSON on one line: `{"messageId","topic","partition","offset",
- * "headers","event"}`, without `headers` if there are none. The payload keeps its exact bytes.
- * @param members further members as JSON text, with a comma at the end: `"cursor":"…",`
- */
-export function envelopeOf(event: CloudEvent, position: EventPosition, members = ''): string {
-  const out = new JsonWriter();
-  writeEnvelope(out, event, position);
-  return `{${members}${out.take().toString()}}`;
 }
 
 /**

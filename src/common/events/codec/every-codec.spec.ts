@@ -3,9 +3,10 @@ import * as fc from 'fast-check';
 
 import { plainEvent, type CloudEvent } from '../cloud-event.js';
 import { EventError } from '../event.errors.js';
+import { writtenText } from '../testing/written-text.js';
 import { parseHttpEvents, toHttpBinary, type HttpEventRequest } from './http-binding.js';
 import { parseJsonEvent, parseJsonEventBytes } from './json-format.js';
-import { toJsonEvent, toJsonText } from './json-text.js';
+import { toJsonEvent } from './json-event.js';
 import { fromRecord } from './kafka-binding.js';
 import { toRecord } from './to-record.js';
 
@@ -97,7 +98,7 @@ const position = {
 
 const readers: Readonly<Record<string, (event: CloudEvent) => CloudEvent>> = {
   'a Kafka record': (event) => fromRecord({ ...position, ...toRecord(event) }),
-  'JSON text': (event) => parseJsonEventBytes(Buffer.from(toJsonText(event))),
+  'JSON text': (event) => parseJsonEventBytes(Buffer.from(writtenText(event))),
   'a JSON object': (event) => parseJsonEvent(toJsonEvent(event)),
   'an HTTP request': (event) => {
     const { headers, body } = toHttpBinary(event);

@@ -104,7 +104,7 @@ const outcomeOf = (read: () => readonly CloudEvent[]): unknown => {
     return read().map((event) => ({
       attributes: knownAttributes.map((name) => event[name]),
       extensions: Object.entries(event.extensions),
-      data: event.data && [event.data.detectKind(), event.data.bytes.toString('hex')],
+      data: event.data && [event.data.kind, event.data.bytes.toString('hex')],
     }));
   } catch (error) {
     if (!(error instanceof EventError)) throw error;

@@ -3,8 +3,9 @@ import { plainEvent } from '../cloud-event.js';
 import { anyEvent, essence, jsonText } from '../../../../test/support/event-arbitraries.js';
 import { EventData } from '../event-data.js';
 import type { EventError } from '../event.errors.js';
+import { writtenText } from '../testing/written-text.js';
 import { parseJsonBatchBytes, parseJsonEvent, parseJsonEventBytes } from './json-format.js';
-import { toJsonEvent, toJsonText } from './json-text.js';
+import { toJsonEvent } from './json-event.js';
 
 const base = { specversion: '1.0', id: '1', source: '/s', type: 't' };
 const codeOf = (act: () => unknown): string => {
@@ -24,7 +25,7 @@ describe('JSON format', () => {
   it('reads back every event, its payload byte by byte', () => {
     fc.assert(
       fc.property(anyEvent, (event) => {
-        const read = parseJsonEventBytes(Buffer.from(toJsonText(event)));
+        const read = parseJsonEventBytes(Buffer.from(writtenText(event)));
         const bytes = read.data?.bytes.toString('utf8');
         if (event.data?.kind === 'json')
           expect(bytes).toBe(event.data.bytes.toString('utf8').trim());
@@ -143,9 +144,9 @@ describe('JSON format', () => {
     const data = EventData.received(Buffer.from('{\r\n "a": "x\\ny"\n}'), 'application/json');
     const attributes = { ...base, datacontenttype: 'application/json' };
     const event = { ...plainEvent(parseJsonEvent(attributes)), data };
-    const line = toJsonText(event, { singleLine: true });
+    const line = writtenText(event, { singleLine: true });
     expect(line).not.toMatch(/[\r\n]/);
     expect(JSON.parse(line)).toEqual({ ...attributes, data: { a: 'x\ny' } });
-    expect(toJsonText(event)).toContain('{\r\n "a": "x\\ny"\n}');
+    expect(writtenText(event)).toContain('{\r\n "a": "x\\ny"\n}');
   });
 });

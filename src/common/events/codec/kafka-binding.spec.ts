@@ -3,9 +3,9 @@ import { anyEvent, essence } from '../../../../test/support/event-arbitraries.js
 import { headerOf, readForeign } from '../../../../test/support/foreign-record.js';
 import { plainEvent, contentTypeOf } from '../cloud-event.js';
 import type { DataKind } from '../event-data.js';
+import { writtenText } from '../testing/written-text.js';
 import { toHttpBinary } from './http-binding.js';
 import { parseJsonEventBytes } from './json-format.js';
-import { toJsonText } from './json-text.js';
 import { toRecord } from './to-record.js';
 
 describe('Kafka binding', () => {
@@ -78,7 +78,7 @@ describe('Kafka binding', () => {
     const event = readForeign({ value: Buffer.from(value), headers });
     expect(event.data?.kind).toBe(kind);
     expect(contentTypeOf(event)).toBe(type);
-    expect(parseJsonEventBytes(Buffer.from(toJsonText(event))).datacontenttype).toBe(type);
+    expect(parseJsonEventBytes(Buffer.from(writtenText(event))).datacontenttype).toBe(type);
     expect(toHttpBinary(event).headers['content-type']).toBe(type);
   });
 

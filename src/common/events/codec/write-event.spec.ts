@@ -1,3 +1,4 @@
+/* oxlint-disable jest/expect-expect -- `expectSame` has the assertions */
 /** The view and the writer against the plain reader and writer in ../testing. */
 import { BATCH_HEADER_BYTES } from '@millrace/kafka-protocol/records/batch-header.js';
 import { encodeBatch } from '@millrace/kafka-protocol/records/encode-batch.js';
@@ -119,7 +120,7 @@ describe('a hostile record', () => {
   it("shows the application's headers", () => {
     fc.assert(
       fc.property(hostileRecord, (content) => {
-        const own = content.headers.filter(({ name }) => !/^ce_/.test(name));
+        const own = content.headers.filter(({ name }) => !name.startsWith('ce_'));
         expect(applicationHeaders(fetched([content]).records[0]!)).toEqual(
           own.filter(({ name }) => name.toLowerCase() !== 'content-type'),
         );

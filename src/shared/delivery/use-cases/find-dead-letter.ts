@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { toJsonEvent } from '#common/events/codec/json-text.js';
+import { toJsonEvent } from '#common/events/codec/json-event.js';
 import { applicationHeaders, showHeaders } from '#common/events/record-headers.js';
 import type { DeadLetterRequest } from '#kafka/contracts/delivery-requests.js';
 import type { DeadLetterWithEvent } from '#kafka/contracts/delivery-shapes.js';

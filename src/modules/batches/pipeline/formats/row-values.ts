@@ -16,4 +16,4 @@ export const payloadOf = ({ record, event }: FileEvent): Buffer | null =>
 
 /** Whether the payload goes to the text column. */
 export const hasTextPayload = ({ event: { data } }: FileEvent): boolean =>
-  data !== undefined && data.bytes.length <= MAX_TEXT_BYTES && data.detectKind() !== 'bytes';
+  data !== undefined && data.bytes.length <= MAX_TEXT_BYTES && data.kind !== 'bytes';
