@@ -4,6 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import { HttpMetrics } from '#common/metrics/http-metrics.js';
 import { OpenApiDocument } from '#common/openapi/openapi-document.js';
 import { Quotas } from '#common/quota/quotas.js';
+import { UndeclaredInputGuard } from './undeclared-input.guard.js';
 
 /**
  * Logs each request at debug level, without its query and headers, because they may contain
@@ -34,6 +35,8 @@ const UNVERSIONED = ['/', 'livez', 'readyz', 'metrics', 'openapi.json', 'asyncap
 export function configureHttp(app: INestApplication, logsRequests = false): void {
   const server = app.getHttpAdapter().getInstance() as FastifyInstance;
   app.setGlobalPrefix('v1', { exclude: UNVERSIONED });
+  // It follows the guards of modules, so a caller without a valid key learns nothing about fields.
+  app.useGlobalGuards(new UndeclaredInputGuard());
   app.get(Quotas).limitConnections(server.server);
   app.get(HttpMetrics).attach(server);
   app.get(OpenApiDocument).attach(app);

@@ -1,13 +1,7 @@
-import {
-  Injectable,
-  type CallHandler,
-  type ExecutionContext,
-  type NestInterceptor,
-} from '@nestjs/common';
+import type { CanActivate, ExecutionContext } from '@nestjs/common';
 import { ROUTE_ARGS_METADATA } from '@nestjs/common/constants.js';
 import { RouteParamtypes } from '@nestjs/common/enums/route-paramtypes.enum.js';
 import type { FastifyRequest } from 'fastify';
-import type { Observable } from 'rxjs';
 
 import { UnknownField } from './request-errors.js';
 
@@ -41,21 +35,21 @@ function rejectUndeclared(declared: Declared, input: unknown): void {
 
 /**
  * Rejects query parameters and body fields that a handler does not declare. Nest would silently
- * ignore them. DTO classes check their own fields.
+ * ignore them. DTO classes check their own fields. It is a guard, because any interceptor makes Nest
+ * run each request through RxJS.
  */
-@Injectable()
-export class UndeclaredInputInterceptor implements NestInterceptor {
+export class UndeclaredInputGuard implements CanActivate {
   private readonly inputs = new WeakMap<object, Inputs>();
 
   /** @throws UnknownField */
-  intercept(context: ExecutionContext, next: CallHandler): Observable<unknown> {
+  canActivate(context: ExecutionContext): boolean {
     if (context.getType() === 'http') {
       const { query, body } = this.inputsOf(context);
       const request = context.switchToHttp().getRequest<FastifyRequest>();
       rejectUndeclared(query, request.query);
       rejectUndeclared(body, request.body);
     }
-    return next.handle();
+    return true;
   }
 
   private inputsOf(context: ExecutionContext): Inputs {
