@@ -96,18 +96,14 @@ function writeRuns(
   let count = 0;
   for (const run of runs) {
     const { name, events, isKept } = run;
-    const items = events.map((event) => {
-      return {
-        offset: event.offset,
-        mark: markOf(event),
-        timestamp: isKept ? -1 : event.timestamp,
-      };
-    });
-    const members = leaseMembers(run);
-    for (const [index, receipt] of receipts.write(queue.uid, name, items).entries()) {
+    const writeReceipt = receipts.writer(queue.uid, name, offsetsOf(run).offsets);
+    const members = Buffer.from(`",${leaseMembers(run)}`);
+    for (const event of events) {
       const start = openMessage(list);
-      list.ascii(`"receipt":"${receipt}",${members}`);
-      if (!closeMessage(list, queue, events[index]!, name.partition, start, maxBytes)) return count;
+      list.ascii('"receipt":"');
+      writeReceipt(list, event.offset, markOf(event), isKept ? -1 : event.timestamp);
+      list.raw(members);
+      if (!closeMessage(list, queue, event, name.partition, start, maxBytes)) return count;
       count += 1;
     }
   }

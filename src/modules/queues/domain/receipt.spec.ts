@@ -1,11 +1,24 @@
 import * as fc from 'fast-check';
 
 import { cases } from '../../../../test/support/property-cases.js';
+import { JsonWriter } from '#common/json/json-writer.js';
 import type { LeaseName } from '#kafka/contracts/lease-shapes.js';
-import { Receipts, type ReceiptItem } from './receipt.js';
+import { Receipts, type Receipt } from './receipt.js';
+
+type ReceiptItem = Omit<Receipt, 'lease'>;
 
 const receipts = new Receipts(Buffer.alloc(32, 1));
 const readOne = (text: string, queue = 'queue') => receipts.read(queue, [text])[0];
+
+function write(queue: string, lease: LeaseName, items: readonly ReceiptItem[]): string[] {
+  const offsets = items.map(({ offset }) => offset);
+  const writeReceipt = receipts.writer(queue, lease, offsets);
+  const out = new JsonWriter();
+  return items.map(({ offset, mark, timestamp }) => {
+    writeReceipt(out, offset, mark, timestamp);
+    return out.take().toString();
+  });
+}
 
 const topicId = fc.stringMatching(/^[\w-]{22}$/);
 const leases: fc.Arbitrary<LeaseName> = fc
@@ -31,14 +44,12 @@ const forAllRuns = (
   check: (texts: string[], lease: LeaseName, items: ReceiptItem[]) => void,
 ) =>
   fc.assert(
-    fc.property(leases, runs, (lease, items) =>
-      check(receipts.write('queue', lease, items), lease, items),
-    ),
+    fc.property(leases, runs, (lease, items) => check(write('queue', lease, items), lease, items)),
     { numRuns: cases(numRuns) },
   );
 
 /** The unsigned end of a receipt, which anybody can make for any offset. */
-const OWN_LENGTH = 21;
+const OWN_LENGTH = 20;
 
 describe('a receipt', () => {
   it('names its message, alone or beside others, in at most 160 plain characters', () => {
@@ -79,7 +90,7 @@ describe('a receipt', () => {
   it('cannot be made to name an offset that was not leased with it', () => {
     forAllRuns(50, (texts, lease, items) => {
       const all = Array.from({ length: 32 }, (_, offset) => ({ ...items[0]!, offset }));
-      const ends = receipts.write('other', lease, all).map((text) => text.slice(-OWN_LENGTH));
+      const ends = write('other', lease, all).map((text) => text.slice(-OWN_LENGTH));
       const forged = texts.flatMap((text) => ends.map((end) => text.slice(0, -OWN_LENGTH) + end));
       const named = receipts.read('queue', forged).flatMap((read) => (read ? [read.offset] : []));
       expect(new Set(named)).toEqual(new Set(items.map(({ offset }) => offset)));
@@ -89,7 +100,7 @@ describe('a receipt', () => {
   it('keeps its length for any timestamp of a producer', () => {
     const [lease] = fc.sample(leases, 1);
     const items = [-7, 2 ** 63].map((timestamp) => ({ offset: 0, mark: 'aaaaaaaa', timestamp }));
-    expect(receipts.read('queue', receipts.write('queue', lease!, items))).toMatchObject([
+    expect(receipts.read('queue', write('queue', lease!, items))).toMatchObject([
       { timestamp: -1 },
       { timestamp: 36 ** 9 - 2 },
     ]);

@@ -1,5 +1,6 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 
+import type { JsonWriter } from '#common/json/json-writer.js';
 import type { LeaseName } from '#kafka/contracts/lease-shapes.js';
 
 /** One signature covers the leased offsets among this many. They are the bits of an integer. */
@@ -12,15 +13,16 @@ const SIGNED_FORMAT = /^[!-~]{30,512}$/;
 const MARK_LENGTH = 8;
 /** Enough for milliseconds until the year 5188. */
 const TIME_LENGTH = 9;
-const CHECKSUM_LENGTH = 3;
+const CHECKSUM_LENGTH = 2;
 /** A receipt ends with its place in the block, its mark, its timestamp and their checksum. */
 const OWN_LENGTH = 1 + MARK_LENGTH + TIME_LENGTH + CHECKSUM_LENGTH;
-/** The largest prime with three digits in base 36. */
-const CHECKSUM_MODULUS = 46_649;
+/** The largest prime with two digits in base 36. */
+const CHECKSUM_MODULUS = 1_291;
 const DIGITS = '0123456789abcdefghijklmnopqrstuvwxyz';
 
-/** What a receipt says about its own message. */
-export interface ReceiptItem {
+/** The contents of a receipt. */
+export interface Receipt {
+  readonly lease: LeaseName;
   readonly offset: number;
   /** The last 8 characters of the message id. */
   readonly mark: string;
@@ -28,10 +30,13 @@ export interface ReceiptItem {
   readonly timestamp: number;
 }
 
-/** The contents of a receipt. */
-export interface Receipt extends ReceiptItem {
-  readonly lease: LeaseName;
-}
+/** Writes the receipt of one offset of a run, without quotes. It needs no escape in JSON. */
+export type ReceiptWriter = (
+  out: JsonWriter,
+  offset: number,
+  mark: string,
+  timestamp: number,
+) => void;
 
 /** The signed part of a receipt. */
 interface Run {
@@ -55,28 +60,31 @@ export class Receipts {
     this.key = createHmac('sha256', installationKey).update('millrace.receipt.v2').digest('hex');
   }
 
-  /**
-   * @param items all that the worker gets under this lease, and nothing else
-   * @returns a receipt for each, in the same order; it needs no escape in JSON
-   */
-  write(queueUid: string, lease: LeaseName, items: readonly ReceiptItem[]): string[] {
+  /** @param offsets all that the worker gets under this lease, and no others */
+  writer(queueUid: string, lease: LeaseName, offsets: readonly number[]): ReceiptWriter {
     const blocks = new Map<number, number>();
-    for (const { offset } of items) {
+    for (const offset of offsets) {
       const block = blockOf(offset);
       blocks.set(block, (blocks.get(block) ?? 0) | (1 << (offset % BLOCK)));
     }
-    const signed = new Map<number, string>();
+    const signed = new Map<number, Buffer>();
     for (const [block, leased] of blocks) {
       const text = runText({ lease, block, leased });
-      signed.set(block, text + this.sign(queueUid, text));
+      signed.set(block, Buffer.from(text + this.sign(queueUid, text)));
     }
     // Neighbours mostly share their timestamp, and formatting it is slow.
     let [last, time] = [Number.NaN, ''];
-    return items.map(({ offset, mark, timestamp }) => {
+    return (out, offset, mark, timestamp) => {
       if (timestamp !== last) time = timeText((last = timestamp));
-      const own = DIGITS[offset % BLOCK] + mark + time;
-      return signed.get(blockOf(offset))! + own + checksum(own, 0, own.length);
-    });
+      const place = offset % BLOCK;
+      const sum = checksum(place, mark, time);
+      out.raw(signed.get(blockOf(offset))!);
+      out.byte(DIGITS.charCodeAt(place));
+      out.ascii(mark);
+      out.ascii(time);
+      out.byte(DIGITS.charCodeAt((sum / RADIX) | 0));
+      out.byte(DIGITS.charCodeAt(sum % RADIX));
+    };
   }
 
   /**
@@ -146,25 +154,40 @@ function timeText(timestamp: number): string {
 }
 
 /** A polynomial modulo a prime, so it notices every change of one ASCII character. */
-function checksum(text: string, start: number, end: number): string {
-  let sum = 0;
-  for (let at = start; at < end; at += 1)
-    sum = (sum * 131 + text.charCodeAt(at)) % CHECKSUM_MODULUS;
-  const high = (sum / RADIX) | 0;
-  return DIGITS[(high / RADIX) | 0]! + DIGITS[high % RADIX] + DIGITS[sum % RADIX];
+function checksum(place: number, mark: string, time: string): number {
+  let sum = place;
+  for (let at = 0; at < MARK_LENGTH; at += 1)
+    sum = (sum * 131 + mark.charCodeAt(at)) % CHECKSUM_MODULUS;
+  for (let at = 0; at < TIME_LENGTH; at += 1)
+    sum = (sum * 131 + time.charCodeAt(at)) % CHECKSUM_MODULUS;
+  return sum;
+}
+
+/** The value of each digit, by its character code. */
+const VALUES = Array.from({ length: 128 }, (_, code) => DIGITS.indexOf(String.fromCharCode(code)));
+
+/** The number that some digits of a text spell. NaN if one of them is no digit. */
+function numberAt(text: string, start: number, length: number): number {
+  let number = 0;
+  for (let at = start; at < start + length; at += 1) {
+    const digit = VALUES[text.charCodeAt(at)] ?? -1;
+    if (digit < 0) return Number.NaN;
+    number = number * RADIX + digit;
+  }
+  return number;
 }
 
 function receiptOf({ lease, block, leased }: Run, text: string): Receipt | undefined {
   const placeAt = text.length - OWN_LENGTH;
   const timeAt = placeAt + 1 + MARK_LENGTH;
   const checksumAt = timeAt + TIME_LENGTH;
-  const place = DIGITS.indexOf(text.charAt(placeAt));
-  if (place < 0 || place >= BLOCK || (leased & (1 << place)) === 0) return undefined;
-  if (text.slice(checksumAt) !== checksum(text, placeAt, checksumAt)) return undefined;
-  return {
-    lease,
-    offset: block * BLOCK + place,
-    mark: text.slice(placeAt + 1, timeAt),
-    timestamp: Number.parseInt(text.slice(timeAt, checksumAt), RADIX) - 1,
-  };
+  const place = numberAt(text, placeAt, 1);
+  const isLeased = place < BLOCK && (leased & (1 << place)) !== 0;
+  if (!isLeased) return undefined;
+  const mark = text.slice(placeAt + 1, timeAt);
+  const sum = checksum(place, mark, text.slice(timeAt, checksumAt));
+  if (numberAt(text, checksumAt, CHECKSUM_LENGTH) !== sum) return undefined;
+  const timestamp = numberAt(text, timeAt, TIME_LENGTH) - 1;
+  if (Number.isNaN(timestamp)) return undefined;
+  return { lease, offset: block * BLOCK + place, mark, timestamp };
 }
