@@ -8,8 +8,8 @@ import type { Budget } from './reader-items.js';
 
 /** After this many records, other work of the process can run. */
 const SCAN_AT_ONCE = 2_000;
-/** Size of an event in addition to its payload. */
-const EVENT_OVERHEAD_BYTES = 400;
+/** Size of an event in addition to its record. */
+const EVENT_OVERHEAD_BYTES = 200;
 
 /** The state after taking records. */
 export interface Taken {
@@ -107,7 +107,7 @@ export class SourceSet {
         const record = source.shift();
         if (!use(record, source)) continue;
         events -= 1;
-        bytes -= (record.value?.length ?? 0) + EVENT_OVERHEAD_BYTES;
+        bytes -= record.bytes + EVENT_OVERHEAD_BYTES;
       }
     for (const source of this.sources.values()) source.demand();
     return {
