@@ -11,7 +11,8 @@ export interface Memory {
  * when that moves. So do not keep its `buffer` or `start`.
  */
 export class ByteRange {
-  private text: string | undefined;
+  /** Its bytes as UTF-8, once somebody has decoded these or equal bytes. */
+  text: string | undefined = undefined;
 
   /** @param offset from the memory's start */
   constructor(
@@ -51,7 +52,6 @@ export class ByteRange {
 
   /** Decodes it as UTF-8, once. */
   toString(): string {
-    const { start } = this;
-    return (this.text ??= this.buffer.toString('utf8', start, start + this.length));
+    return (this.text ??= this.buffer.toString('utf8', this.start, this.start + this.length));
   }
 }

@@ -1,4 +1,4 @@
-import type { JsonWriter } from '#common/json/json-writer.js';
+import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
 import type { CloudEvent } from './cloud-event.js';
 import type { KafkaHeader } from './codec/kafka-binding.js';
 import { isLineBreak, writeEvent, writeMessageId } from './codec/write-event.js';
@@ -6,6 +6,28 @@ import { headersNamed, showHeaders } from './record-headers.js';
 import { recordTime } from './record-time.js';
 
 const SINGLE_LINE = { singleLine: true } as const;
+
+const MESSAGE_ID = new Fragment('"messageId":"');
+const OFFSET = new Fragment(',"offset":');
+const EVENT = new Fragment(',"event":');
+
+/** What stands between the message id and the partition, for the last topic. */
+let lastTopic = { topic: '', members: new Fragment('","topic":"","partition":') };
+
+function topicMembers(topic: string): Fragment {
+  if (topic !== lastTopic.topic)
+    lastTopic = { topic, members: new Fragment(`","topic":${JSON.stringify(topic)},"partition":`) };
+  return lastTopic.members;
+}
+
+/** The records of a batch share their time. */
+let lastStored = { ms: -1, member: new Fragment(',"storedAt":null') };
+
+function storedAtMember(ms: number): Fragment {
+  if (ms !== lastStored.ms)
+    lastStored = { ms, member: new Fragment(`,"storedAt":${JSON.stringify(recordTime(ms) ?? null)}`) };
+  return lastStored.member;
+}
 
 /** An event's position in Kafka, and the headers of its record to deliver with it. */
 export interface EventPosition {
@@ -35,28 +57,23 @@ export function positionOf(
  */
 export function writeEnvelope(out: JsonWriter, event: CloudEvent, position: EventPosition): void {
   const { topic, partition, offset, headers, storedAtMs } = position;
-  out.ascii('"messageId":"');
+  out.fragment(MESSAGE_ID);
   if (position.messageId === undefined) writeMessageId(out, topic, event);
   else out.ascii(position.messageId);
-  out.ascii('","topic":');
-  out.string(topic);
-  out.ascii(',"partition":');
+  out.fragment(topicMembers(topic));
   out.integer(partition);
-  out.ascii(',"offset":');
+  out.fragment(OFFSET);
   out.integer(offset);
   if (storedAtMs !== undefined) writeStored(out, event, storedAtMs);
   if (headers !== undefined && headers.length > 0)
     out.text(`,"headers":${JSON.stringify(showHeaders(headers))}`);
-  out.ascii(',"event":');
+  out.fragment(EVENT);
   writeEvent(out, event, SINGLE_LINE);
 }
 
 /** `storedAt`, and `dataText` if the payload is JSON whose line breaks the envelope replaces. */
 function writeStored(out: JsonWriter, { data }: CloudEvent, storedAtMs: number): void {
-  const time = recordTime(storedAtMs);
-  out.ascii(',"storedAt":');
-  if (time === undefined) out.ascii('null');
-  else out.string(time);
+  out.fragment(storedAtMember(storedAtMs));
   if (data?.kind !== 'json' || data.isOneLineJson || !data.bytes.some(isLineBreak)) return;
   out.ascii(',"dataText":');
   out.stringOfBytes(data.bytes);

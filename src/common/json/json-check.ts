@@ -3,6 +3,7 @@
  * `JSON.parse` accepts, at any depth. It reads nothing at or after `end`.
  */
 import { isUtf8 } from 'node:buffer';
+import { escapeMarks, firstMarked, wordsOf } from './words.js';
 
 /** The result of a scan that found no valid JSON. */
 const INVALID = -1;
@@ -31,12 +32,13 @@ const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
 const FIRST_NON_ASCII = 0x80;
 const LOWER_CASE_BIT = 0x20;
+const WORD_BYTES = 4;
+const NON_ASCII_BITS = 0x8080_8080 | 0;
 
 /** For each byte, 1 if it matches the pattern. */
 const tableOf = (pattern: RegExp): Uint8Array =>
   Uint8Array.from({ length: 256 }, (_, byte) => (pattern.test(String.fromCharCode(byte)) ? 1 : 0));
 
-const plainInString = tableOf(/[ !#-[\]-\x7f]/);
 const shortEscapes = tableOf(/["\\/bfnrt]/);
 const hexDigits = tableOf(/[\da-fA-F]/);
 
@@ -61,6 +63,10 @@ export function spaceEnd(bytes: Uint8Array, from: number, end: number): number {
   return at;
 }
 
+/** Like `spaceEnd`, but small enough for V8 to inline: most JSON has no white space. */
+const tokenStart = (bytes: Uint8Array, at: number, end: number): number =>
+  at < end && bytes[at]! > SPACE ? at : spaceEnd(bytes, at, end);
+
 /** @param at the position after the backslash */
 function escapeEnd(bytes: Uint8Array, at: number, end: number): number {
   if (at >= end) return INVALID;
@@ -78,15 +84,23 @@ function escapeEnd(bytes: Uint8Array, at: number, end: number): number {
  */
 export function stringEnd(bytes: Uint8Array, from: number, end: number): number {
   if (byteAt(bytes, from, end) !== QUOTE) return INVALID;
+  const words = wordsOf(bytes);
   let at = from + 1;
-  while (at < end) {
+  for (;;) {
+    for (const lastWord = end - WORD_BYTES; at <= lastWord; at += WORD_BYTES) {
+      const word = words.getInt32(at, true);
+      const marks = escapeMarks(word) | (word & NON_ASCII_BITS);
+      if (marks === 0) continue;
+      at += firstMarked(marks);
+      break;
+    }
+    if (at >= end) return INVALID;
     const byte = bytes[at++]!;
-    if (plainInString[byte] === 1) continue;
     if (byte === QUOTE) return at;
     if (byte >= FIRST_NON_ASCII) seen.nonAscii = true;
-    else if (byte !== BACKSLASH || (at = escapeEnd(bytes, at, end)) === INVALID) break;
+    else if (byte < SPACE) return INVALID;
+    else if (byte === BACKSLASH && (at = escapeEnd(bytes, at, end)) === INVALID) return INVALID;
   }
-  return INVALID;
 }
 
 /** The position after one or more digits. */
@@ -125,8 +139,8 @@ function literalEnd(bytes: Uint8Array, from: number, end: number): number {
 function memberValueStart(bytes: Uint8Array, from: number, end: number): number {
   const nameEnd = stringEnd(bytes, from, end);
   if (nameEnd === INVALID) return INVALID;
-  const colon = spaceEnd(bytes, nameEnd, end);
-  return byteAt(bytes, colon, end) === COLON ? spaceEnd(bytes, colon + 1, end) : INVALID;
+  const colon = tokenStart(bytes, nameEnd, end);
+  return byteAt(bytes, colon, end) === COLON ? tokenStart(bytes, colon + 1, end) : INVALID;
 }
 
 function doubled(stack: Uint8Array): Uint8Array {
@@ -149,7 +163,7 @@ export function valueEnd(bytes: Uint8Array, from: number, end: number): number {
     const first = bytes[at];
     if (first === OPEN_BRACE || first === OPEN_BRACKET) {
       const closing = first === OPEN_BRACE ? CLOSE_BRACE : CLOSE_BRACKET;
-      at = spaceEnd(bytes, at + 1, end);
+      at = tokenStart(bytes, at + 1, end);
       if (byteAt(bytes, at, end) !== closing) {
         if (depth === stack.length) stack = doubled(stack);
         stack[depth++] = closing;
@@ -161,12 +175,12 @@ export function valueEnd(bytes: Uint8Array, from: number, end: number): number {
     // A value has ended. Containers close until a comma announces the next element.
     for (; ; depth -= 1) {
       if (depth === 0) return at;
-      at = spaceEnd(bytes, at, end);
+      at = tokenStart(bytes, at, end);
       const next = byteAt(bytes, at++, end);
       if (next === COMMA) break;
       if (next !== stack[depth - 1]) return INVALID;
     }
-    at = spaceEnd(bytes, at, end);
+    at = tokenStart(bytes, at, end);
   }
 }
 
@@ -177,8 +191,8 @@ export type JsonVerdict = 'invalid' | 'one-line' | 'many-lines';
 export function checkJson(bytes: Uint8Array, start = 0, end = bytes.length): JsonVerdict {
   seen.lineBreak = false;
   seen.nonAscii = false;
-  const after = valueEnd(bytes, spaceEnd(bytes, start, end), end);
-  if (after === INVALID || spaceEnd(bytes, after, end) !== end) return 'invalid';
+  const after = valueEnd(bytes, tokenStart(bytes, start, end), end);
+  if (after === INVALID || tokenStart(bytes, after, end) !== end) return 'invalid';
   if (seen.nonAscii && !isUtf8(bytes.subarray(start, end))) return 'invalid';
   return seen.lineBreak ? 'many-lines' : 'one-line';
 }

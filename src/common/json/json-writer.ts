@@ -1,11 +1,15 @@
+import { dataViewOf, escapeMarks, wordsOf } from './words.js';
+
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const ZERO = 0x30;
 const SPACE = 0x20;
 const FIRST_NON_ASCII = 0x80;
+const WORD_BYTES = 4;
 
-/** Up to this length, a loop copies faster than a call of Node's native code. */
-const SHORT = 48;
+/** Up to these lengths, a loop copies faster than a call of Node's native code. */
+const SHORT_BYTES = 16;
+const SHORT_TEXT = 32;
 /** UTF-8 needs at most this many bytes for one UTF-16 code unit. */
 const MAX_BYTES_PER_UNIT = 3;
 const MAX_INT32 = 0x7fff_ffff;
@@ -14,9 +18,10 @@ const FIRST_CAPACITY = 1024;
 const MAX_SPARE_BYTES = 4 * 1024 * 1024;
 
 const NOTHING = Buffer.alloc(0);
+const NO_WORDS = dataViewOf(NOTHING);
 
 /** The memory of a finished writer. The next one uses it, so it rarely has to grow. */
-let spare: Buffer = NOTHING;
+const spare: { buffer: Buffer; words: DataView } = { buffer: NOTHING, words: NO_WORDS };
 
 /** JSON's escape of each byte up to the backslash, as `JSON.stringify` writes it. */
 const escapes = Array.from({ length: BACKSLASH + 1 }, (_, byte) =>
@@ -25,12 +30,28 @@ const escapes = Array.from({ length: BACKSLASH + 1 }, (_, byte) =>
 
 const needsEscape = (code: number): boolean => code < SPACE || code === QUOTE || code === BACKSLASH;
 
+/** Text that is written often, encoded once. It is written several times as fast as a string. */
+export class Fragment {
+  readonly length: number;
+  /** The last word is padded. */
+  readonly words: Int32Array;
+
+  constructor(json: string) {
+    this.length = Buffer.byteLength(json);
+    const padded = Buffer.from(json + ' '.repeat(WORD_BYTES));
+    this.words = new Int32Array(Math.ceil(this.length / WORD_BYTES));
+    for (let index = 0; index < this.words.length; index += 1)
+      this.words[index] = padded.readInt32LE(index * WORD_BYTES);
+  }
+}
+
 /**
  * A growing buffer for JSON text in UTF-8. It writes values as `JSON.stringify` does; the caller
  * writes the punctuation. A new writer, and one after `take`, holds no memory.
  */
 export class JsonWriter {
   private buffer: Buffer = NOTHING;
+  private words = NO_WORDS;
   private end = 0;
 
   /** The number of bytes written. */
@@ -48,9 +69,18 @@ export class JsonWriter {
     const buffer = this.reserve(length);
     let to = this.end;
     this.end = to + length;
-    if (length <= SHORT) for (let at = start; at < end; at += 1) buffer[to++] = bytes[at]!;
+    if (length <= SHORT_BYTES) for (let at = start; at < end; at += 1) buffer[to++] = bytes[at]!;
     else if (length === bytes.length) buffer.set(bytes, to);
     else buffer.set(new Uint8Array(bytes.buffer, bytes.byteOffset + start, length), to);
+  }
+
+  /** Writes a fragment unchanged. */
+  fragment({ words: source, length }: Fragment): void {
+    this.reserve(length + WORD_BYTES);
+    const { words, end } = this;
+    for (let index = 0; index < source.length; index += 1)
+      words.setInt32(end + index * WORD_BYTES, source[index]!, true);
+    this.end = end + length;
   }
 
   /** Writes ASCII text unchanged. */
@@ -59,7 +89,7 @@ export class JsonWriter {
     const buffer = this.reserve(length);
     let to = this.end;
     this.end = to + length;
-    if (length > SHORT) buffer.write(text, to, 'latin1');
+    if (length > SHORT_TEXT) buffer.write(text, to, 'latin1');
     else for (let at = 0; at < length; at += 1) buffer[to++] = text.charCodeAt(at);
   }
 
@@ -73,7 +103,7 @@ export class JsonWriter {
   /** Writes text as a JSON string. */
   string(text: string): void {
     const { length } = text;
-    if (length > SHORT) return this.text(JSON.stringify(text));
+    if (length > SHORT_TEXT) return this.text(JSON.stringify(text));
     const buffer = this.reserve(length + 2);
     let to = this.end;
     buffer[to++] = QUOTE;
@@ -88,15 +118,24 @@ export class JsonWriter {
 
   /** Writes bytes as a JSON string. They must be valid UTF-8. */
   stringOfBytes(bytes: Uint8Array, start = 0, end = bytes.length): void {
+    const source = wordsOf(bytes);
     let buffer = this.reserve(end - start + 2);
     let to = this.end;
     buffer[to++] = QUOTE;
-    for (let at = start; at < end; at += 1) {
-      const byte = bytes[at]!;
+    for (let at = start; at < end;) {
+      // Zero bytes need an escape, so the last bytes go one by one.
+      const word = at + WORD_BYTES <= end ? source.getInt32(at, true) : 0;
+      if (escapeMarks(word) === 0) {
+        this.words.setInt32(to, word, true);
+        at += WORD_BYTES;
+        to += WORD_BYTES;
+        continue;
+      }
+      const byte = bytes[at++]!;
       if (needsEscape(byte)) {
         this.end = to;
         this.ascii(escapes[byte]!);
-        buffer = this.reserve(end - at);
+        buffer = this.reserve(end - at + 1);
         to = this.end;
       } else buffer[to++] = byte;
     }
@@ -130,11 +169,7 @@ export class JsonWriter {
 
   /** Replaces what `int32` wrote at a position. */
   setInt32(at: number, value: number): void {
-    const { buffer } = this;
-    buffer[at] = value;
-    buffer[at + 1] = value >> 8;
-    buffer[at + 2] = value >> 16;
-    buffer[at + 3] = value >> 24;
+    this.words.setInt32(at, value, true);
   }
 
   /** What was written, without a copy. It is valid until the next write or `take`. */
@@ -152,8 +187,12 @@ export class JsonWriter {
     const { buffer, end } = this;
     const written = Buffer.allocUnsafe(end);
     buffer.copy(written, 0, 0, end);
-    if (buffer.length > spare.length && buffer.length <= MAX_SPARE_BYTES) spare = buffer;
+    if (buffer.length > spare.buffer.length && buffer.length <= MAX_SPARE_BYTES) {
+      spare.buffer = buffer;
+      spare.words = this.words;
+    }
     this.buffer = NOTHING;
+    this.words = NO_WORDS;
     this.end = 0;
     return written;
   }
@@ -165,9 +204,15 @@ export class JsonWriter {
   }
 
   private grow(needed: number): Buffer {
-    let larger = spare;
-    if (larger.length >= needed) spare = NOTHING;
-    else larger = Buffer.allocUnsafeSlow(Math.max(needed, 2 * this.buffer.length, FIRST_CAPACITY));
+    let larger = spare.buffer;
+    if (larger.length >= needed) {
+      this.words = spare.words;
+      spare.buffer = NOTHING;
+      spare.words = NO_WORDS;
+    } else {
+      larger = Buffer.allocUnsafeSlow(Math.max(needed, 2 * this.buffer.length, FIRST_CAPACITY));
+      this.words = dataViewOf(larger);
+    }
     if (this.end > 0) this.buffer.copy(larger, 0, 0, this.end);
     this.buffer = larger;
     return larger;

@@ -68,8 +68,8 @@ function binary(
   headers: HeaderReading,
   value: ByteRange | undefined,
 ): CloudEvent {
-  const { attributes, contentType, extensions = noExtensions } = headers;
-  if (contentType?.isValid === true) attributes[indexOf.datacontenttype] = contentType.text;
+  const { attributes, dataType, extensions = noExtensions } = headers;
+  if (dataType !== undefined) attributes[indexOf.datacontenttype] = dataType;
   const type = attributes[indexOf.datacontenttype]?.toString();
   // Some producers write an event without data as an empty value without a content type.
   const hasData = value !== undefined && (value.length > 0 || type !== undefined);

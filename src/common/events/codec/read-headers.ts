@@ -25,6 +25,8 @@ export interface HeaderReading {
   /** Whether there is a `ce_` header, valid or not. */
   isBinary: boolean;
   contentType: ContentType | undefined;
+  /** That header's value if it is a valid `datacontenttype`. */
+  dataType: ByteRange | undefined;
   traceparent: string | undefined;
   tracestate: string | undefined;
 }
@@ -108,13 +110,11 @@ function readName(reader: RecordReader): HeaderName {
 function keepAttribute(reading: HeaderReading, header: HeaderName, value: ByteRange): boolean {
   const { role, name, index } = header;
   if (role === 'repeated') {
-    const text = repeatedValues[index]!.get(value.buffer, value.start, value.length);
-    if (text !== undefined) reading.attributes[index] = text;
-    return text !== undefined;
-  }
-  if (role === 'invalid' || !isValidText(name, value)) return false;
-  if (role === 'unique') reading.attributes[index] = value;
-  else (reading.extensions ??= {})[name] = value;
+    value.text = repeatedValues[index]!.get(value.buffer, value.start, value.length);
+    if (value.text === undefined) return false;
+  } else if (role === 'invalid' || !isValidText(name, value)) return false;
+  if (role === 'extension') (reading.extensions ??= {})[name] = value;
+  else reading.attributes[index] = value;
   return true;
 }
 
@@ -122,7 +122,10 @@ function keep(reading: HeaderReading, header: HeaderName, value: ByteRange): voi
   const { role, name } = header;
   if (role === 'content-type') {
     const contentType = contentTypes.get(value.buffer, value.start, value.length);
-    if (contentType !== undefined) reading.contentType = contentType;
+    if (contentType === undefined) return;
+    value.text = contentType.text;
+    reading.contentType = contentType;
+    reading.dataType = contentType.isValid ? value : undefined;
   } else if (role === 'other') {
     if ((name === 'traceparent' || name === 'tracestate') && value.isUtf8())
       reading[name] = value.toString();
@@ -138,6 +141,7 @@ export function readHeaders(headers: ByteRange): HeaderReading {
     extensions: undefined,
     isBinary: false,
     contentType: undefined,
+    dataType: undefined,
     traceparent: undefined,
     tracestate: undefined,
   };

@@ -1,5 +1,5 @@
 /** Writes the CloudEvents JSON event format into a buffer. */
-import type { JsonWriter } from '#common/json/json-writer.js';
+import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
 import type { ByteRange } from '../byte-range.js';
 import { knownAttributes, noExtensions, type CloudEvent } from '../cloud-event.js';
 import { messageIdBytes } from '../message-id.js';
@@ -40,7 +40,9 @@ const MESSAGE_ID = 'millracemessageid';
 const MAX_ARRAY_INDEX = 2 ** 32 - 2;
 
 /** What precedes the value of each known attribute. */
-const memberStarts = knownAttributes.map((name) => `,"${name}":`);
+const memberStarts = knownAttributes.map((name) => new Fragment(`,"${name}":`));
+const SPECVERSION = new Fragment('"specversion":"1.0"');
+const DATA = new Fragment(',"data":');
 
 /** Whether a byte ends a line of NDJSON or SSE. */
 export const isLineBreak = (byte: number): boolean =>
@@ -79,11 +81,11 @@ const isArrayIndex = (name: string): boolean =>
   /^(?:0|[1-9]\d*)$/.test(name) && Number(name) <= MAX_ARRAY_INDEX;
 
 function writeKnown(out: JsonWriter, event: CloudEvent): void {
-  out.ascii('"specversion":"1.0"');
+  out.fragment(SPECVERSION);
   for (let index = indexOf.id; index < knownAttributes.length; index += 1) {
     const value = storedAt(event, index);
     if (value === undefined) continue;
-    out.ascii(memberStarts[index]!);
+    out.fragment(memberStarts[index]!);
     writeString(out, value);
   }
 }
@@ -129,7 +131,7 @@ export function writeData(out: JsonWriter, { data }: CloudEvent, options?: DataO
     out.base64(data.bytes);
     return out.byte(QUOTE);
   }
-  out.ascii(',"data":');
+  out.fragment(DATA);
   if (kind === 'text') writeString(out, range);
   else if (options?.singleLine === true && !data.isOneLineJson) writeOnOneLine(out, range);
   else writeRaw(out, range);
