@@ -25,7 +25,10 @@ let lastStored = { ms: -1, member: new Fragment(',"storedAt":null') };
 
 function storedAtMember(ms: number): Fragment {
   if (ms !== lastStored.ms)
-    lastStored = { ms, member: new Fragment(`,"storedAt":${JSON.stringify(recordTime(ms) ?? null)}`) };
+    lastStored = {
+      ms,
+      member: new Fragment(`,"storedAt":${JSON.stringify(recordTime(ms) ?? null)}`),
+    };
   return lastStored.member;
 }
 
