@@ -14,6 +14,14 @@ const repeats = (json: Buffer, start: number, end: number, at: number): boolean 
   return true;
 };
 
+/** Whether the string from `start` to `end`, with its quotes, is this ASCII text without escapes. */
+const spells = (json: Buffer, start: number, end: number, text: string): boolean => {
+  if (end - start !== text.length + 2) return false;
+  for (let index = 0; index < text.length; index += 1)
+    if (json[start + 1 + index] !== text.charCodeAt(index)) return false;
+  return true;
+};
+
 /** The value of valid JSON text. Most attributes are strings without escapes. */
 const decode = (json: Buffer, start: number, end: number): unknown => {
   const text = json[start] === QUOTE ? json.toString('utf8', start + 1, end - 1) : undefined;
@@ -32,6 +40,7 @@ export class JsonMember {
   objectStart = INVALID;
   private start = 0;
   private end = 0;
+  private isString = false;
   private decoded: unknown = undefined;
 
   constructor(
@@ -52,13 +61,21 @@ export class JsonMember {
     return this.json.subarray(this.start, this.end);
   }
 
-  /** Sets the position of the value. An equal text keeps what was built and checked. */
-  moveTo(start: number, end: number): void {
-    if (end - start === this.end - this.start && repeats(this.json, start, end, this.start)) return;
+  /**
+   * Reads the value at `start`. A string that repeats keeps what was built and checked.
+   * @returns the position after it; -1 if no valid value starts there
+   */
+  read(start: number): number {
+    const { json } = this;
+    // Only a string is sure to end where the former one did: 12 starts like 1.
+    if (this.isString && repeats(json, this.start, this.end, start))
+      return start + this.end - this.start;
     this.start = start;
-    this.end = end;
+    this.end = valueEnd(json, start, json.length);
+    this.isString = json[start] === QUOTE;
     this.decoded = undefined;
     this.isChecked = false;
+    return this.end;
   }
 }
 
@@ -74,11 +91,17 @@ export class JsonMembers {
   list: JsonMember[] = [];
   private readonly byName = new Map<string, JsonMember>();
 
-  /** @param json must be valid UTF-8 */
-  constructor(private readonly json: Buffer) {}
+  /**
+   * @param json must be valid UTF-8
+   * @param usualNames in ASCII. They need no decoding, and V8 compares constants much faster.
+   */
+  constructor(
+    private readonly json: Buffer,
+    private readonly usualNames: readonly string[],
+  ) {}
 
   /**
-   * Reads the object that starts at `start`, which must lie after the former one.
+   * Reads the object that starts at `start`, which must lie after the former one. Stop after a failure.
    * @returns the position after it; -1 if no valid object starts there
    */
   read(start: number): number {
@@ -109,7 +132,9 @@ export class JsonMembers {
   }
 
   private named(start: number, end: number): JsonMember {
-    const name = decode(this.json, start, end) as string;
+    const name =
+      this.usualNames.find((usual) => spells(this.json, start, end, usual)) ??
+      (decode(this.json, start, end) as string);
     let member = this.byName.get(name);
     if (member === undefined) {
       member = new JsonMember(this.json, name, start, end);
@@ -123,11 +148,8 @@ export class JsonMembers {
     const { json } = this;
     const colon = spaceEnd(json, nameEnd, json.length);
     if (json[colon] !== COLON) return INVALID;
-    const start = spaceEnd(json, colon + 1, json.length);
-    const end = valueEnd(json, start, json.length);
-    if (end === INVALID) return INVALID;
-    member.moveTo(start, end);
-    return spaceEnd(json, end, json.length);
+    const end = member.read(spaceEnd(json, colon + 1, json.length));
+    return end === INVALID ? INVALID : spaceEnd(json, end, json.length);
   }
 }
 
@@ -135,8 +157,8 @@ export class JsonMembers {
  * The members of a text that is one JSON object; undefined for any other text.
  * @param json must be valid UTF-8
  */
-export const membersOf = (json: Buffer): readonly JsonMember[] | undefined => {
-  const members = new JsonMembers(json);
+export const membersOf = (json: Buffer, usualNames: readonly string[] = []): readonly JsonMember[] | undefined => {
+  const members = new JsonMembers(json, usualNames);
   const end = members.read(spaceEnd(json, 0, json.length));
   const isWhole = end !== INVALID && spaceEnd(json, end, json.length) === json.length;
   return isWhole ? members.list : undefined;

@@ -1,7 +1,7 @@
 /** CloudEvents JSON event format 1.0.2: structured mode and batches. See ADR 157. */
 import { spaceEnd } from '#common/json/json-check.js';
 import { JsonMembers, membersOf, type JsonMember } from '#common/json/json-members.js';
-import type { CloudEvent, ExtensionValue } from '../cloud-event.js';
+import { knownAttributes, type CloudEvent, type ExtensionValue } from '../cloud-event.js';
 import { contentClassOf } from '../content-type.js';
 import { EventBuilder } from '../event-builder.js';
 import { EventData } from '../event-data.js';
@@ -12,6 +12,8 @@ const QUOTE = 0x22;
 const COMMA = 0x2c;
 const OPEN_BRACKET = 0x5b;
 const CLOSE_BRACKET = 0x5d;
+
+const usualNames = [...knownAttributes, 'data'];
 
 /** Whether a text is base64, with complete padding or none. */
 const isBase64 = (text: string): boolean => {
@@ -91,7 +93,7 @@ const notAnObject = (): EventError =>
  */
 export const parseJsonEventBytes = (body: Buffer): CloudEvent => {
   requireUtf8(body, 'The body');
-  const members = membersOf(body);
+  const members = membersOf(body, usualNames);
   if (members !== undefined) return eventOf(members);
   requireJson(body, 'The body');
   throw notAnObject();
@@ -112,7 +114,7 @@ const readBatch = (body: Buffer): CloudEvent[] => {
   if (body[at] !== OPEN_BRACKET) throw notAnArray();
   if (body[tokenFrom(at + 1)] === CLOSE_BRACKET)
     throw new BatchEmpty('A batch must contain at least one event.');
-  const members = new JsonMembers(body);
+  const members = new JsonMembers(body, usualNames);
   const events: CloudEvent[] = [];
   try {
     do {
