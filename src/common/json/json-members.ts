@@ -157,7 +157,10 @@ export class JsonMembers {
  * The members of a text that is one JSON object; undefined for any other text.
  * @param json must be valid UTF-8
  */
-export const membersOf = (json: Buffer, usualNames: readonly string[] = []): readonly JsonMember[] | undefined => {
+export const membersOf = (
+  json: Buffer,
+  usualNames: readonly string[] = [],
+): readonly JsonMember[] | undefined => {
   const members = new JsonMembers(json, usualNames);
   const end = members.read(spaceEnd(json, 0, json.length));
   const isWhole = end !== INVALID && spaceEnd(json, end, json.length) === json.length;

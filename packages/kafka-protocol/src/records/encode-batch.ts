@@ -70,7 +70,8 @@ export function recordSize(record: RecordInput): number {
   const headers = record.headers ?? [];
   let size = FRAME_BYTES + sizeOfBytes(record.key) + sizeOfBytes(record.value);
   size += sizeOfVarint(headers.length);
-  for (const { name, value } of headers) size += sizeOfBytes(bytesOfName(name)) + sizeOfBytes(value);
+  for (const { name, value } of headers)
+    size += sizeOfBytes(bytesOfName(name)) + sizeOfBytes(value);
   return size;
 }
 

@@ -4,9 +4,21 @@ import type { PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
 import type { AcceptedEvent } from './accept-event.js';
 import { EventTooLarge, KeyMissing, PartlyStored } from './ingest.errors.js';
 
+/** The position of a stored event. */
+interface Position {
+  readonly partition: number;
+  readonly offset: number;
+}
+
 /** The position of a stored event, or the error. */
-export type PublishOutcome =
-  { readonly partition: number; readonly offset: number } | MillraceError;
+export type PublishOutcome = Position | MillraceError;
+
+/** The events of a request, all stored, and the position of each. */
+export interface StoredEvents {
+  readonly topic: string;
+  readonly accepted: readonly AcceptedEvent[];
+  readonly positions: readonly Position[];
+}
 
 /** An event in the response that was not stored. */
 export interface FailedEvent {
@@ -16,17 +28,18 @@ export interface FailedEvent {
   readonly error: { readonly code: string; readonly detail: string };
 }
 
-const storedEventOf = (
+const isPosition = (outcome: PublishOutcome): outcome is Position =>
+  !(outcome instanceof MillraceError);
+
+const resultOf = (
   topic: string,
   { event }: AcceptedEvent,
-  { partition, offset }: Exclude<PublishOutcome, MillraceError>,
-): PublishedEvent => {
-  return { id: event.id, messageId: messageId(topic, event), topic, partition, offset };
-};
-
-const failureOf = (topic: string, { event }: AcceptedEvent, error: MillraceError): FailedEvent => {
-  const { code, message: detail } = error;
-  return { id: event.id, messageId: messageId(topic, event), topic, error: { code, detail } };
+  outcome: PublishOutcome,
+): PublishedEvent | FailedEvent => {
+  const names = { id: event.id, messageId: messageId(topic, event), topic };
+  return isPosition(outcome)
+    ? { ...names, partition: outcome.partition, offset: outcome.offset }
+    : { ...names, error: { code: outcome.code, detail: outcome.message } };
 };
 
 /** Converts an error about a record to one about an event. */
@@ -63,22 +76,15 @@ export const storedEvents = (
   topic: string,
   accepted: readonly AcceptedEvent[],
   outcomes: readonly PublishOutcome[],
-): readonly PublishedEvent[] => {
-  const stored: PublishedEvent[] = [];
-  const events = accepted.map((event, index) => {
-    const outcome = outcomes[index];
-    if (outcome === undefined) throw new Error('The log returned too few outcomes.');
-    if (outcome instanceof MillraceError) return failureOf(topic, event, outcome);
-    const entry = storedEventOf(topic, event, outcome);
-    stored.push(entry);
-    return entry;
-  });
-  if (stored.length === events.length) return stored;
+): StoredEvents => {
+  if (outcomes.length !== accepted.length) throw new Error('The log returned too few outcomes.');
+  const positions = outcomes.filter(isPosition);
+  if (positions.length === accepted.length) return { topic, accepted, positions };
   const [first] = outcomes;
-  if (events.length === 1 && first instanceof MillraceError) throw asEventError(first);
+  if (accepted.length === 1 && first instanceof MillraceError) throw asEventError(first);
   if (outcomes.every((outcome) => outcome instanceof KeyMissing)) throw first;
   throw new PartlyStored(
-    `${events.length - stored.length} of ${events.length} events may not have been stored. Send them again with the same ids.`,
-    { events },
+    `${accepted.length - positions.length} of ${accepted.length} events may not have been stored. Send them again with the same ids.`,
+    { events: accepted.map((event, index) => resultOf(topic, event, outcomes[index]!)) },
   );
 };

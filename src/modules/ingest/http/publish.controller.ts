@@ -13,6 +13,7 @@ import { requirePublishing, requireScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequestVerifier } from '#shared/auth/request-verifier.js';
 import { BodyEmpty } from '../domain/ingest.errors.js';
+import { writeResponse } from '../domain/write-response.js';
 import { PublishEvents } from '../use-cases/publish-events.js';
 import { publishOperation } from './publish.dto.js';
 
@@ -106,9 +107,11 @@ export class PublishHttpRoute implements OnModuleInit {
       newId: newUid,
     });
     const stored = await this.publishEvents.execute({ topic, events, batch, principal });
+    const json = writeResponse(stored, batch);
+    // Node joins text to the response's head, but writes bytes as a second chunk.
     return reply
       .code(202)
       .header('content-type', 'application/json; charset=utf-8')
-      .send(JSON.stringify(batch ? { events: stored } : stored[0]));
+      .send(batch ? json : json.toString());
   }
 }

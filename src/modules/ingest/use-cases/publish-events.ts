@@ -13,7 +13,6 @@ import {
   topicsState,
   type TopicState,
 } from '#kafka/contracts/catalog.contracts.js';
-import type { PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
@@ -26,6 +25,7 @@ import {
   storedEvents,
   withMissingKeys,
   type PublishOutcome,
+  type StoredEvents,
 } from '../domain/stored-events.js';
 import { CompiledSchemas } from '../publishing/compiled-schemas.js';
 import { PublishMetrics } from '../publishing/publish-metrics.js';
@@ -81,7 +81,7 @@ export class PublishEvents {
    * @throws LogError if a single event was not stored; after LogUnavailable, it may have been
    * @throws PartlyStored if some events of a batch were not stored
    */
-  async execute(publication: Publication): Promise<readonly PublishedEvent[]> {
+  async execute(publication: Publication): Promise<StoredEvents> {
     const { topic: name, events, batch, principal } = publication;
     requirePublishing(principal, name);
     const topic = this.topics.get(name) ?? (await this.topics.lookup(name));
