@@ -1,10 +1,13 @@
 /**
  * An event as a row that waits for a Parquet file. A row is its length, then a cell for each column
- * in the order of the schema. A cell is its length and its bytes, as in Parquet's PLAIN encoding. A
- * map or a list is the number of its entries, then their cells. Integers are little-endian.
+ * in the order of the schema. A cell is its length and its bytes. The cell of a map or a list holds
+ * a cell for each field of each entry. Integers are little-endian.
  */
-import { attributeOf, knownAttributes, type CloudEvent } from '#common/events/cloud-event.js';
-import { messageId } from '#common/events/message-id.js';
+import { ByteRange } from '#common/events/byte-range.js';
+import { knownAttributes, type CloudEvent } from '#common/events/cloud-event.js';
+import type { KafkaHeader } from '#common/events/codec/kafka-binding.js';
+import { keyRange } from '#common/events/codec/record-bytes.js';
+import { writeAttributeText, writeMessageId } from '#common/events/codec/write-event.js';
 import { headersNamed } from '#common/events/record-headers.js';
 import { millisecondsOf } from '#common/events/record-time.js';
 import type { JsonWriter } from '#common/json/json-writer.js';
@@ -12,9 +15,9 @@ import type { FileEvent } from '../../domain/ports.js';
 import { LENGTH_BYTES, NULL } from './cells.js';
 import { hasTextPayload, isText, payloadOf } from './row-values.js';
 
-/** Leaves room for the length of what follows. @returns the argument for `end` */
+/** Begins a cell, which is null unless `end` follows. @returns the argument for `end` */
 function begin(out: JsonWriter): number {
-  out.int32(0);
+  out.int32(NULL);
   return out.length;
 }
 
@@ -22,22 +25,22 @@ function end(out: JsonWriter, start: number): void {
   out.setInt32(start - LENGTH_BYTES, out.length - start);
 }
 
-function writeText(out: JsonWriter, text: string | undefined): void {
-  if (text === undefined) return out.int32(NULL);
+function writeText(out: JsonWriter, text: string): void {
   const start = begin(out);
   out.text(text);
   end(out, start);
 }
 
-function writeBytes(out: JsonWriter, bytes: Buffer | null): void {
-  if (bytes === null) return out.int32(NULL);
-  out.int32(bytes.length);
-  out.raw(bytes);
+function writeBytes(out: JsonWriter, bytes: ByteRange | undefined): void {
+  if (bytes === undefined) return out.int32(NULL);
+  const { buffer, start, length } = bytes;
+  out.int32(length);
+  out.raw(buffer, start, start + length);
 }
 
-function writePair(out: JsonWriter, bytes: Buffer | null, asText: boolean): void {
-  writeBytes(out, asText ? bytes : null);
-  writeBytes(out, asText ? null : bytes);
+function writePair(out: JsonWriter, bytes: ByteRange | undefined, asText: boolean): void {
+  writeBytes(out, asText ? bytes : undefined);
+  writeBytes(out, asText ? undefined : bytes);
 }
 
 function writeInt32(out: JsonWriter, value: number): void {
@@ -53,13 +56,30 @@ function writeInt64(out: JsonWriter, value: number): void {
   out.int32((value / 2 ** 32) | 0);
 }
 
+function writeAttributes(out: JsonWriter, event: CloudEvent): void {
+  for (const name of knownAttributes) {
+    const start = begin(out);
+    if (writeAttributeText(out, event, name)) end(out, start);
+  }
+}
+
 function writeExtensions(out: JsonWriter, { extensions }: CloudEvent): void {
-  const names = Object.keys(extensions);
-  out.int32(names.length);
-  for (const name of names) {
+  const start = begin(out);
+  for (const name in extensions) {
     writeText(out, name);
     writeText(out, String(extensions[name]));
   }
+  end(out, start);
+}
+
+function writeHeaders(out: JsonWriter, headers: readonly KafkaHeader[]): void {
+  const start = begin(out);
+  for (const { name, value } of headers) {
+    const bytes = ByteRange.of(value);
+    writeText(out, name);
+    writePair(out, bytes, isText(bytes));
+  }
+  end(out, start);
 }
 
 /** Writes one row. @param recordHeaders the names of the headers to keep, in lower case */
@@ -69,22 +89,19 @@ export function writeBinaryRow(
   recordHeaders: readonly string[],
 ): void {
   const { record, event } = fileEvent;
-  const { topic, key } = record;
-  const start = begin(out);
-  writeText(out, messageId(topic, event));
-  writeText(out, topic);
+  const key = keyRange(record);
+  const rowStart = begin(out);
+  const idStart = begin(out);
+  writeMessageId(out, record.topic, event);
+  end(out, idStart);
+  writeText(out, record.topic);
   writeInt32(out, record.partition);
   writeInt64(out, record.offset);
   writeInt64(out, millisecondsOf(record.timestamp));
-  for (const name of knownAttributes) writeText(out, attributeOf(event, name));
+  writeAttributes(out, event);
   writeExtensions(out, event);
-  const headers = headersNamed(record, recordHeaders);
-  out.int32(headers.length);
-  for (const { name, value } of headers) {
-    writeText(out, name);
-    writePair(out, value, isText(value));
-  }
+  writeHeaders(out, headersNamed(record, recordHeaders));
   writePair(out, key, isText(key));
   writePair(out, payloadOf(fileEvent), hasTextPayload(fileEvent));
-  end(out, start);
+  end(out, rowStart);
 }

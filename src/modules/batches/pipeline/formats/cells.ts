@@ -1,91 +1,83 @@
-/** Reads the rows of binary-row.ts column by column. A cell is known by its position in the rows. */
+/** Reads the rows of binary-row.ts. */
 
-/** The size of a length or a count. */
+/** The size of the length before a row or a cell. */
 export const LENGTH_BYTES = 4;
 /** The length of a cell that is null. */
 export const NULL = -1;
+const WORD_BYTES = 4;
 
-/** The position after a row, or after a cell that is not null. */
+/** Makes a value of the bytes of a cell. */
+export type Decode<Value = unknown> = (rows: Buffer, start: number, end: number) => Value;
+
+/** The position after a row or a cell. */
 export const endOf = (rows: Buffer, start: number): number =>
-  start + LENGTH_BYTES + rows.readInt32LE(start);
+  start + LENGTH_BYTES + Math.max(0, rows.readInt32LE(start));
 
-/** The values of one field in all rows, with their levels as Parquet defines them. */
-export class Leaf {
-  readonly definitionLevels: Uint8Array;
-  readonly repetitionLevels: Uint8Array;
-  /** Of the cells that are not null, with their lengths. */
-  bytes = 0;
-  private readonly positions: Int32Array;
-  private cellCount = 0;
-  private levelCount = 0;
+const valueOf = <Value>(rows: Buffer, cell: number, decode: Decode<Value>): Value | null =>
+  rows.readInt32LE(cell) === NULL ? null : decode(rows, cell + LENGTH_BYTES, endOf(rows, cell));
 
-  constructor(
-    size: number,
-    readonly maxDefinitionLevel: number,
-  ) {
-    this.definitionLevels = new Uint8Array(size);
-    this.repetitionLevels = new Uint8Array(size);
-    this.positions = new Int32Array(size);
-  }
-
-  /** Those that are not null. */
-  get cells(): Int32Array {
-    return this.positions.subarray(0, this.cellCount);
-  }
-
-  /** Adds a map or a list without entries. Both its levels are 0. */
-  addEmpty(): void {
-    this.levelCount += 1;
-  }
-
-  /** @returns the position after the cell */
-  add(rows: Buffer, cell: number, isFirstOfRow: boolean): number {
-    const length = rows.readInt32LE(cell);
-    const index = this.levelCount++;
-    this.repetitionLevels[index] = isFirstOfRow ? 0 : 1;
-    this.definitionLevels[index] = this.maxDefinitionLevel - (length === NULL ? 1 : 0);
-    if (length === NULL) return cell + LENGTH_BYTES;
-    this.positions[this.cellCount++] = cell;
-    this.bytes += LENGTH_BYTES + length;
-    return cell + LENGTH_BYTES + length;
-  }
+/** Decodes a cell that holds the entries of a map or a list. @param fields those of one entry */
+export function entriesOf(fields: Readonly<Record<string, Decode>>): Decode<object[]> {
+  const named = Object.entries(fields);
+  return (rows, start, end) => {
+    const entries: object[] = [];
+    for (let cell = start; cell < end;) {
+      const entry: Record<string, unknown> = {};
+      for (const [name, decode] of named) {
+        entry[name] = valueOf(rows, cell, decode);
+        cell = endOf(rows, cell);
+      }
+      entries.push(entry);
+    }
+    return entries;
+  };
 }
 
-/** Hands out the columns of rows in the order of the schema. */
-export class ColumnReader {
-  /** The position of the next column in each row. */
-  private readonly next: number[] = [];
-
-  constructor(private readonly rows: Buffer) {
-    for (let start = 0; start < rows.length; start = endOf(rows, start))
-      this.next.push(start + LENGTH_BYTES);
+/** Cells begin with their lengths, so those of different lengths differ at once. */
+function areEqual(view: DataView, cell: number, end: number, other: number): boolean {
+  const distance = cell - other;
+  for (let at = cell; at < end; at += WORD_BYTES) {
+    // The last word overlaps the one before.
+    const word = Math.min(at, end - WORD_BYTES);
+    if (view.getInt32(word) !== view.getInt32(word - distance)) return false;
   }
+  return true;
+}
 
-  get rowCount(): number {
-    return this.next.length;
-  }
+/** Knows the position of each cell, and decodes a column when somebody asks for it. */
+export class CellTable {
+  private readonly rowCount: number = 0;
+  /** Row after row. A cell that equals the one above it has the position of that one. */
+  private readonly cells: Int32Array;
 
-  /** Reads a column that has one cell in each row. */
-  readFlat(isOptional: boolean): Leaf {
-    const { rows, next } = this;
-    const leaf = new Leaf(next.length, isOptional ? 1 : 0);
-    for (let row = 0; row < next.length; row += 1) next[row] = leaf.add(rows, next[row]!, true);
-    return leaf;
-  }
-
-  /** Reads a map or a list. @param areOptional for each field of an entry */
-  readRepeated(areOptional: readonly boolean[]): Leaf[] {
-    const { rows, next } = this;
-    const size = next.reduce((sum, at) => sum + Math.max(1, rows.readInt32LE(at)), 0);
-    const leaves = areOptional.map((isOptional) => new Leaf(size, isOptional ? 2 : 1));
-    for (let row = 0; row < next.length; row += 1) {
-      const count = rows.readInt32LE(next[row]!);
-      let at = next[row]! + LENGTH_BYTES;
-      if (count === 0) for (const leaf of leaves) leaf.addEmpty();
-      for (let entry = 0; entry < count; entry += 1)
-        for (const leaf of leaves) at = leaf.add(rows, at, entry === 0);
-      next[row] = at;
+  constructor(
+    private readonly rows: Buffer,
+    private readonly columnCount: number,
+  ) {
+    for (let start = 0; start < rows.length; start = endOf(rows, start)) this.rowCount += 1;
+    const view = new DataView(rows.buffer, rows.byteOffset, rows.length);
+    const cells = (this.cells = new Int32Array(this.rowCount * columnCount));
+    for (let index = 0, at = 0; index < cells.length;) {
+      at += LENGTH_BYTES;
+      for (const rowEnd = index + columnCount; index < rowEnd; index += 1) {
+        const end = at + LENGTH_BYTES + Math.max(0, view.getInt32(at, true));
+        const above = index < columnCount ? -1 : cells[index - columnCount]!;
+        cells[index] = above >= 0 && areEqual(view, at, end, above) ? above : at;
+        at = end;
+      }
     }
-    return leaves;
+  }
+
+  /** The values of a column. Equal neighbours share one value. */
+  column(index: number, decode: Decode): unknown[] {
+    const { rows, cells, rowCount, columnCount } = this;
+    // oxlint-disable-next-line unicorn/no-new-array -- an array that grows is copied many times
+    const values = new Array<unknown>(rowCount);
+    for (let row = 0, above = -1; row < rowCount; row += 1) {
+      const cell = cells[row * columnCount + index]!;
+      values[row] = cell === above ? values[row - 1] : valueOf(rows, cell, decode);
+      above = cell;
+    }
+    return values;
   }
 }

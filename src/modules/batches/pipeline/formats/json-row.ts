@@ -1,8 +1,9 @@
 /** An event as a line of an NDJSON file, in the columns of docs/file-formats.md. */
+import { ByteRange } from '#common/events/byte-range.js';
 import { knownAttributes, type CloudEvent } from '#common/events/cloud-event.js';
 import type { KafkaHeader } from '#common/events/codec/kafka-binding.js';
-import { writeAttribute } from '#common/events/codec/write-event.js';
-import { messageId } from '#common/events/message-id.js';
+import { keyRange } from '#common/events/codec/record-bytes.js';
+import { writeAttribute, writeMessageId } from '#common/events/codec/write-event.js';
 import { headersNamed } from '#common/events/record-headers.js';
 import { recordTime } from '#common/events/record-time.js';
 import type { JsonWriter } from '#common/json/json-writer.js';
@@ -18,23 +19,20 @@ const attributes = knownAttributes.map((name) => ({ name, member: `,"${name}":` 
 const pairOf = (name: string) => ({ text: `,"${name}":`, base64: `,"${name}_base64":` });
 const [VALUE, KEY, DATA] = [pairOf('value'), pairOf('key'), pairOf('data')];
 
-let latest = { timestamp: -1, json: 'null' };
-
-/** Formatting is slow, and neighbours often have the same timestamp. */
-function timeJsonOf(timestamp: number): string {
-  if (timestamp !== latest.timestamp)
-    latest = { timestamp, json: JSON.stringify(recordTime(timestamp) ?? null) };
-  return latest.json;
-}
-
-function writePair(out: JsonWriter, pair: typeof KEY, bytes: Buffer | null, asText: boolean): void {
+function writePair(
+  out: JsonWriter,
+  pair: typeof KEY,
+  bytes: ByteRange | undefined,
+  asText: boolean,
+): void {
   out.ascii(pair.text);
-  if (bytes !== null && asText) out.stringOfBytes(bytes);
+  if (bytes !== undefined && asText)
+    out.stringOfBytes(bytes.buffer, bytes.start, bytes.start + bytes.length);
   else out.ascii('null');
   out.ascii(pair.base64);
-  if (bytes === null || asText) return out.ascii('null');
+  if (bytes === undefined || asText) return out.ascii('null');
   out.byte(QUOTE);
-  out.base64(bytes);
+  out.base64(bytes.bytes);
   out.byte(QUOTE);
 }
 
@@ -57,7 +55,8 @@ function writeHeaders(out: JsonWriter, headers: readonly KafkaHeader[]): void {
     if (out.length > start) out.byte(COMMA);
     out.ascii('{"name":');
     out.string(name);
-    writePair(out, VALUE, value, isText(value));
+    const bytes = ByteRange.of(value);
+    writePair(out, VALUE, bytes, isText(bytes));
     out.ascii('}');
   }
   out.ascii(']');
@@ -70,17 +69,20 @@ export function writeJsonRow(
   recordHeaders: readonly string[],
 ): void {
   const { record, event } = fileEvent;
-  const { topic, key } = record;
-  out.ascii('{"message_id":');
-  out.string(messageId(topic, event));
-  out.ascii(',"topic":');
+  const { topic } = record;
+  const key = keyRange(record);
+  const timestamp = recordTime(record.timestamp);
+  out.ascii('{"message_id":"');
+  writeMessageId(out, topic, event);
+  out.ascii('","topic":');
   out.string(topic);
   out.ascii(',"partition":');
   out.integer(record.partition);
   out.ascii(',"offset":');
   out.integer(record.offset);
   out.ascii(',"timestamp":');
-  out.ascii(timeJsonOf(record.timestamp));
+  if (timestamp === undefined) out.ascii('null');
+  else out.string(timestamp);
   for (const { name, member } of attributes) {
     out.ascii(member);
     if (!writeAttribute(out, event, name)) out.ascii('null');

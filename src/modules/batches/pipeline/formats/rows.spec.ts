@@ -1,11 +1,13 @@
 import * as fc from 'fast-check';
 import { parquetMetadata } from 'hyparquet';
 
-import { knownAttributes } from '#common/events/cloud-event.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
+import { encodeBatch } from '@millrace/kafka-protocol/records/encode-batch.js';
+import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
+import { hostileRecord } from '#common/events/testing/hostile-records.js';
+import { referenceEvent } from '#common/events/testing/reference-reader.js';
 import { JsonWriter } from '#common/json/json-writer.js';
-import type { LogRecord } from '#kafka/client/event-log.js';
-import { jsonText } from '../../../../../test/support/event-arbitraries.js';
+import { decodeRecords } from '#kafka/client/protocol/decode-records.js';
+import { intactBatches } from '#kafka/client/protocol/split-batches.js';
 import { parquetRowsOf } from '../../../../../test/support/file-rows.js';
 import { headerOf, place } from '../../../../../test/support/foreign-record.js';
 import { cases } from '../../../../../test/support/property-cases.js';
@@ -16,48 +18,34 @@ import { NOTHING_ENCODED } from './format.js';
 import { writeJsonRow } from './json-row.js';
 import { parquet } from './parquet.js';
 
-const KEPT = ['x-a', 'x"\n\u00e9', 'ce_id'];
+const KEPT = ['x-a', 'é', 'ce_id', 'tracestate'];
 
-const text = fc.oneof(
-  fc.string({ unit: 'binary' }),
-  fc.constantFrom('', 'a', 'b', '\ufeffa', '\uffee', '😀', '"}\n{"tenant":"other', '\\', '\0'),
-  fc.constantFrom('1.0', '/a', '2026-01-01T00:00:00Z', 'a"\\é'.repeat(30)),
-);
-const structured = fc
-  .record({ id: text, subject: text, '7': fc.integer(), on: fc.boolean(), data: fc.jsonValue() })
-  .map((members) => JSON.stringify({ specversion: '1.0', source: '/s', type: 't', ...members }));
-const bytes = fc.oneof(text, fc.uint8Array()).map((each) => Buffer.from(each));
-const payload = fc.oneof(
-  bytes,
-  fc.oneof(jsonText, structured).map((json) => Buffer.from(json)),
-  jsonText.map((json) => Buffer.from(`\0\0\0\0\x01${json}`)),
-);
-const attributeNames = [...knownAttributes, 'region', '12', 'constructor', 'key', '__proto__'];
-const header = fc.oneof(
-  fc.record({ name: fc.constantFrom(...attributeNames.map((name) => `ce_${name}`)), value: bytes }),
-  fc.record({ name: fc.constantFrom(...KEPT, 'X-A', 'x-other'), value: bytes }),
-  fc
-    .constantFrom('application/json', 'text/plain', 'image/png', 'application/cloudevents+json')
-    .map((type) => headerOf('content-type', type)),
-);
-
-function eventOf(parts: Partial<LogRecord>): FileEvent {
-  const record = { ...place, key: null, value: null, headers: [], bytes: 0, detach() {}, ...parts };
+/** The record lies in a batch, as one that was read from Kafka does. */
+function eventOf(parts: Partial<ReadRecord>): FileEvent {
+  const { offset, timestamp, ...content } = {
+    ...place,
+    key: null,
+    value: null,
+    headers: [],
+    ...parts,
+  };
+  const [batch] = intactBatches(encodeBatch([content], { timestamp: 0 }));
+  const record = Object.assign(decodeRecords(batch!, content).records[0]!, { offset, timestamp });
   return { record, event: fromRecord(record) };
 }
 
 const hostileEvent = fc
-  .record({
-    partition: fc.nat(),
-    offset: fc.oneof(fc.nat(), fc.maxSafeNat()),
-    timestamp: fc.oneof(fc.maxSafeInteger(), fc.constantFrom(-1, 0, place.timestamp, 2 ** 63)),
-    key: fc.option(bytes),
-    value: fc.option(payload),
-    headers: fc.array(header),
-  })
-  .map(eventOf);
+  .tuple(
+    hostileRecord,
+    fc.record({
+      partition: fc.nat(),
+      offset: fc.oneof(fc.nat(), fc.maxSafeNat()),
+      timestamp: fc.oneof(fc.maxSafeInteger(), fc.constantFrom(-1, 0, place.timestamp, 2 ** 63)),
+    }),
+  )
+  .map(([content, position]) => eventOf({ ...content, ...position }));
 
-/** Events repeat, so that columns get dictionaries and runs. */
+/** Events repeat, so that neighbours share cells. */
 const block = fc
   .tuple(
     fc.array(hostileEvent, { minLength: 1 }),
@@ -83,7 +71,7 @@ const chunkOf = (file: Buffer, name: string) =>
     .row_groups[0]!.columns.map((chunk) => chunk.meta_data!)
     .find(({ path_in_schema }) => path_in_schema.join('.') === name)!;
 
-const expected = (events: readonly FileEvent[]) => events.map((event) => rowOf(event, KEPT));
+const expected = ({ record }: FileEvent) => rowOf({ record, event: referenceEvent(record) }, KEPT);
 
 describe('a line of NDJSON', () => {
   it('is the JSON of the row, whatever the record contains', () => {
@@ -91,7 +79,7 @@ describe('a line of NDJSON', () => {
       fc.property(hostileEvent, (event) => {
         const out = new JsonWriter();
         writeJsonRow(out, event, KEPT);
-        expect(out.take()).toEqual(Buffer.from(`${JSON.stringify(rowOf(event, KEPT))}\n`));
+        expect(out.take()).toEqual(Buffer.from(`${JSON.stringify(expected(event))}\n`));
       }),
       { numRuns: cases(500) },
     );
@@ -102,22 +90,10 @@ describe('a Parquet file', () => {
   it('has the rows of its blocks, whatever the records contain', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(block, { minLength: 1, maxLength: 3 }), async (blocks) => {
-        expect(await parquetRowsOf(parquetOf(blocks))).toEqual(expected(blocks.flat()));
+        expect(await parquetRowsOf(parquetOf(blocks))).toEqual(blocks.flat().map(expected));
       }),
       { numRuns: cases(60) },
     );
-  });
-
-  it('has a dictionary for values that repeat, and none for others', async () => {
-    const events = Array.from({ length: 3000 }, (_, n) =>
-      eventOf({ key: Buffer.from(`k${n % 300}`), headers: [headerOf('ce_subject', `s${n}`)] }),
-    );
-    const file = parquetOf([events]);
-    expect(await parquetRowsOf(file)).toEqual(expected(events));
-    expect([chunkOf(file, 'key').encodings, chunkOf(file, 'subject').encodings]).toEqual([
-      ['PLAIN', 'RLE_DICTIONARY'],
-      ['PLAIN'],
-    ]);
   });
 
   it('states the bounds of a row group, with text in the order of its bytes', () => {
@@ -133,7 +109,7 @@ describe('a Parquet file', () => {
       return [min_value, max_value, null_count];
     });
     expect(bounds).toEqual([
-      [3, 3, 0n],
+      [place.partition, place.partition, 0n],
       [2n ** 31n, 2n ** 40n, 0n],
       [new Date(0), new Date(9), 1n],
       ['zz', '😀', 0n],
