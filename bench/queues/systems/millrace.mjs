@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bundlePackages } from '../../../scripts/bundle-packages.mjs';
 import { Platform } from '../../webhooks/platform.mjs';
-import { JsonClient, pull } from '../clients.mjs';
+import { JsonClient } from '../clients.mjs';
 
 const BATCH = 'application/cloudevents-batch+json';
 
@@ -68,14 +68,19 @@ export const millrace = {
     const call = (method, path, body, type = 'application/json') =>
       client.send(method, path, { authorization, 'content-type': type }, JSON.stringify(body));
     const topic = `/v1/topics/${name}`;
-    const receive = async (max) =>
-      (await call('POST', `/v1/queues/${name}/receive`, { max, waitSeconds: 1 })).messages;
-    const ack = async (messages) => {
-      const receipts = messages.map(({ receipt }) => receipt);
-      const { results } = await call('POST', `/v1/queues/${name}/ack`, { receipts });
-      const failed = results.find(({ ok }) => !ok);
-      if (failed) throw new Error(`ack: ${JSON.stringify(failed)}`);
-    };
+    /** Each `receive` carries the acks of the one before. */
+    async function work(max, tally) {
+      for (let held = []; !tally.isComplete; ) {
+        const body = { max, waitSeconds: 1, ack: held.map(({ receipt }) => receipt) };
+        const { messages, results } = await call('POST', `/v1/queues/${name}/receive`, body);
+        held.forEach(({ event }, index) => {
+          if (!results[index].ok) throw new Error(`ack: ${JSON.stringify(results[index])}`);
+          tally.acknowledged(event.data.n);
+        });
+        for (const { event } of messages) tally.received(event.data.n);
+        held = messages;
+      }
+    }
     await call('PUT', topic, { partitions: 4 });
     await call('POST', '/v1/subscriptions', { id: name, topic: name, kind: 'queue' });
     return {
@@ -83,8 +88,7 @@ export const millrace = {
         messages.length === 1
           ? call('POST', `${topic}/events`, messages[0])
           : call('POST', `${topic}/events`, messages.map(eventOf), BATCH),
-      work: (max, tally) =>
-        pull(tally, { receive: () => receive(max), dataOf: ({ event }) => event.data, ack }),
+      work,
       ...(viaLibrary && (await throughLibrary({ origin, apiKey }, name))),
       async remove() {
         await client.send('DELETE', `/v1/subscriptions/${name}`, { authorization });

@@ -73,20 +73,22 @@ export const eventInvalid = (reason: string, cause?: unknown) =>
 const base64 = (bytes: Uint8Array): string =>
   btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 
+const FIELDS: ReadonlySet<string> = new Set<keyof NewEvent>(['id', 'type', 'source', 'data', 'key', 'subject', 'time', 'tenant', 'extensions']);
+
 /**
  * Writes an event in the JSON format of CloudEvents.
  * @throws MillraceError CLIENT.EVENT_INVALID
  */
 export function encodeEvent(topic: string, event: NewEvent, id: string): string {
-  const { id: _, type, source, data, key, subject, time, tenant, extensions, ...rest } = event;
-  const [unknown] = Object.keys(rest);
+  const { type, source, data, key, subject, time, tenant, extensions } = event;
+  const unknown = Object.keys(event).find((name) => !FIELDS.has(name));
   if (unknown)
     throw eventInvalid(
       `"${unknown}" is unknown. Put it into "data", or into "extensions" as "${unknown.toLowerCase()}"`,
     );
   if (typeof (key ?? '') !== 'string') throw eventInvalid('"key" must be a string');
   try {
-    const own = {
+    const own: Record<string, unknown> = {
       specversion: '1.0',
       id,
       source: source ?? `/topics/${topic}`,
@@ -95,8 +97,9 @@ export function encodeEvent(topic: string, event: NewEvent, id: string): string 
       time: time instanceof Date ? time.toISOString() : time,
       tenant,
       partitionkey: key,
-      ...(data instanceof Uint8Array ? { data_base64: base64(data) } : { data }),
     };
+    if (data instanceof Uint8Array) own['data_base64'] = base64(data);
+    else own['data'] = data;
     const taken = Object.keys(extensions ?? {}).find((name) => Object.hasOwn(own, name));
     if (taken) throw new Error(`"${taken}" has its own field and cannot be an extension`);
     return JSON.stringify(Object.assign(own, extensions));

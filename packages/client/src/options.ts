@@ -1,4 +1,4 @@
-import { requireThat } from './errors.js';
+import { MillraceError } from './errors.js';
 
 /**
  * Rejects a misspelt option, which would silently leave its default in place.
@@ -8,9 +8,10 @@ export function known<Options extends object>(
   options: Options,
   ...names: (keyof Options & string)[]
 ): Options {
-  const help = `The options are ${names.join(', ')}.`;
-  requireThat(options && typeof options === 'object', `Pass the options as an object. ${help}`);
+  const invalid = (why: string) =>
+    new MillraceError('CLIENT.ARGUMENT_INVALID', `${why} The options are ${names.join(', ')}.`);
+  if (!options || typeof options !== 'object') throw invalid('Pass the options as an object.');
   for (const name of Object.keys(options))
-    requireThat((names as string[]).includes(name), `"${name}" is unknown. ${help}`);
+    if (!(names as string[]).includes(name)) throw invalid(`"${name}" is unknown.`);
   return options;
 }

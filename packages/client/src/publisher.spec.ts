@@ -70,6 +70,17 @@ describe('publish', () => {
     expect(batches()).toEqual(['abc', 'bd']);
   });
 
+  it('gathers callers into one request again after they have come apart', async () => {
+    const { publish, batches } = setUp();
+    const caller = async (id: string, after: Promise<unknown>) => {
+      await after;
+      for (let round = 0; round < 3; round += 1) await publish(id);
+    };
+    const soon = Promise.resolve();
+    await finish([caller('a', soon), caller('b', soon.then().then())]);
+    expect(batches()).toEqual(['a', 'ba', 'ba', 'b']);
+  });
+
   it('bounds batches in count and in bytes', async () => {
     const { millrace, publishAll, sent } = setUp();
     await publishAll('a'.repeat(1001));

@@ -31,6 +31,10 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
+/** Resolves after the promise callbacks and the input that are due. A timer takes a millisecond. */
+export const nextTurn = (): Promise<void> =>
+  new Promise((resolve) => void (globalThis.setImmediate ?? setTimeout)(resolve));
+
 /** Awaits work that may ignore the signal. @throws the signal's reason as soon as it aborts */
 export function abortable<T>(work: Promise<T>, signal?: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {

@@ -1,6 +1,7 @@
 import type { Connection } from './connection.js';
 import { MillraceError, unexpectedResponse } from './errors.js';
 import type { Published } from './events.js';
+import { nextTurn } from './signals.js';
 import { outsideTrace } from './trace.js';
 
 /** An event whose caller waits. */
@@ -75,6 +76,9 @@ export class TopicSender {
         if (!(error instanceof MillraceError)) throw error;
         await this.recover(batch, error);
       }
+      // Callers that have just got their results often publish again. If the waiting events left
+      // without theirs, two half batches would take turns for good.
+      if (this.waiting.size > 0) await nextTurn();
     }
   }
 

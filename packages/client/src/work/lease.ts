@@ -1,6 +1,6 @@
 import { MillraceError } from '../errors.js';
-import { onAbort } from '../signals.js';
-import type { Settler } from './settler.js';
+import type { QueueMessage } from './handler.js';
+import type { Pending, Settler } from './settler.js';
 
 /** The error for a lease that has ended without a result. */
 export const leaseLost = (cause?: unknown): MillraceError =>
@@ -25,110 +25,108 @@ function checkedBy(signal: AbortSignal, check: () => void): AbortSignal {
   });
 }
 
+/** What the leases of a worker share. */
+export interface LeaseHolder {
+  readonly settler: Settler;
+  /** The lease was extended, or is lost. */
+  onChange(lease: Lease): void;
+  onRevoked(reason: MillraceError, message: QueueMessage): void;
+}
+
 /**
- * Extends a lease until `end`. Times are those of `performance.now()`, because Millrace's clock may
- * differ.
+ * The lease of one message. It has no timer: its holder calls `extendIfDue` at `dueAt`. Times are
+ * those of `performance.now()`, because Millrace's clock may differ.
  */
 export class Lease {
-  private readonly revoked = new AbortController();
-  private readonly ended = new AbortController();
-  private timers: ReturnType<typeof setTimeout>[] = [];
+  /** Why the handler should stop. */
+  revokedBy: MillraceError | undefined;
+  private controller: AbortController | undefined;
   private readonly lengthMs: number;
-  /** The lease began, or was extended, no earlier than this. */
-  private since = 0;
-  private endsAt = Infinity;
-  private lost = false;
-  private isExtending = false;
-  private onChange = (): void => {};
-  /** Aborts when another worker may have the message. */
-  readonly signal: AbortSignal = checkedBy(this.revoked.signal, () => this.checkClock());
+  private endsAt: number;
+  private extension: Pending | undefined;
+  private state: 'running' | 'ended' | 'lost' = 'running';
 
-  /** @param askedAt when the request for the message began */
+  /**
+   * @param since the lease began, or was extended, no earlier than this
+   * @param receivedAt when the message arrived
+   */
   constructor(
-    private readonly settler: Settler,
-    private readonly receipt: string,
-    private readonly leaseSeconds: number,
-    askedAt: number,
+    private readonly holder: LeaseHolder,
+    private readonly message: QueueMessage,
+    private since: number,
+    receivedAt: number,
   ) {
-    this.lengthMs = leaseSeconds * 1000;
+    this.lengthMs = message.leaseSeconds * 1000;
     // After a long poll the lease may be new or over. Only Millrace knows, so it gets time to answer.
-    const now = performance.now();
-    this.countFrom(askedAt, now - askedAt < this.lengthMs / 3 ? askedAt : now);
+    this.endsAt = (receivedAt < this.extendAt ? since : receivedAt) + this.lengthMs;
+  }
+
+  /** Aborts when another worker may have the message. Most handlers never ask, and it is costly. */
+  get signal(): AbortSignal {
+    if (this.controller) return this.controller.signal;
+    this.controller = new AbortController();
+    if (this.revokedBy) this.controller.abort(this.revokedBy);
+    return checkedBy(this.controller.signal, () => this.isLost);
   }
 
   /** Whether it has run out, or Millrace has refused to extend it. */
   get isLost(): boolean {
-    this.checkClock();
-    return this.lost;
+    if (performance.now() >= this.endsAt) this.lose();
+    return this.state === 'lost';
   }
 
-  /** Asks for an extension if a third of the lease may have passed. @returns whether that is so */
-  extendIfDue(): boolean {
-    const isDue = performance.now() - this.since >= this.lengthMs / 3;
-    if (isDue && !this.isLost) this.extend();
-    return isDue;
+  /** When it must be extended, or runs out. */
+  get dueAt(): number {
+    if (this.state !== 'running') return Infinity;
+    return this.extension?.isOpen ? this.endsAt : this.extendAt;
   }
 
-  /** Waits for an extension that is due, until the lease is lost or the signal aborts. */
-  async refresh(signal: AbortSignal): Promise<void> {
-    const oldest = performance.now() - this.lengthMs / 3;
-    while (this.since <= oldest && !this.isLost && !signal.aborted) {
-      this.extend();
-      let cancel = (): void => {};
-      await new Promise<void>((resolve) => {
-        this.onChange = resolve;
-        cancel = onAbort(signal, resolve);
-      });
-      cancel();
-    }
+  /** Asks for an extension if a third of the lease may have passed. @returns whether it needs one */
+  extendIfDue(now: number): boolean {
+    if (now < this.extendAt || this.isLost || this.state === 'ended') return false;
+    if (!this.extension?.isOpen) this.extend();
+    return true;
   }
 
   /** Stops extending. */
   end(): void {
-    this.timers.forEach(clearTimeout);
-    // Without a reason, each message would cost a stack trace.
-    this.ended.abort(null);
+    if (this.state === 'running') this.state = 'ended';
+    if (this.extension) this.extension.isOpen = false;
   }
 
   /** Stops extending, and aborts the signal. */
   revoke(reason: MillraceError): void {
     this.end();
-    this.revoked.abort(reason);
+    this.revokedBy ??= reason;
+    this.controller?.abort(reason);
+    this.holder.onRevoked(reason, this.message);
   }
 
-  private countFrom(since: number, latest = since): void {
-    if (this.ended.signal.aborted) return;
-    this.isExtending = false;
-    this.since = since;
-    this.endsAt = latest + this.lengthMs;
-    const after = (at: number, step: () => void) =>
-      setTimeout(step, Math.max(0, at - performance.now()));
-    this.timers.forEach(clearTimeout);
-    this.timers = [
-      after(since + this.lengthMs / 3, () => this.extend()),
-      after(this.endsAt, () => this.lose()),
-    ];
-    this.onChange();
+  private get extendAt(): number {
+    return this.since + this.lengthMs / 3;
   }
 
   private extend(): void {
-    if (this.isExtending || this.ended.signal.aborted) return;
-    this.isExtending = true;
-    const { settler, leaseSeconds, receipt, ended } = this;
-    settler.send({ verb: 'extend', leaseSeconds }, receipt, ended.signal).then(
-      (sentAt) => this.countFrom(sentAt),
-      (error) => this.lose(error),
-    );
+    const { receipt, leaseSeconds } = this.message;
+    this.extension = {
+      receipt,
+      isOpen: true,
+      resolve: (sentAt) => this.countFrom(sentAt),
+      reject: (error) => this.lose(error),
+    };
+    this.holder.settler.send({ verb: 'extend', leaseSeconds }, this.extension);
   }
 
-  private checkClock(): void {
-    if (performance.now() >= this.endsAt) this.lose();
+  private countFrom(since: number): void {
+    this.since = since;
+    this.endsAt = since + this.lengthMs;
+    this.holder.onChange(this);
   }
 
   private lose(cause?: unknown): void {
-    if (this.ended.signal.aborted) return;
-    this.lost = true;
+    if (this.state !== 'running') return;
+    this.state = 'lost';
     this.revoke(leaseLost(cause));
-    this.onChange();
+    this.holder.onChange(this);
   }
 }

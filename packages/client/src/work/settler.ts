@@ -1,6 +1,6 @@
 import type { Call, Connection } from '../connection.js';
 import { MillraceError, unexpectedResponse } from '../errors.js';
-import { onAbort, sleep } from '../signals.js';
+import { nextTurn } from '../signals.js';
 
 /** The most messages or receipts that Millrace allows in a request. */
 export const MAX_MESSAGES = 1_000;
@@ -12,14 +12,47 @@ export type Settlement =
   | { verb: 'extend'; leaseSeconds: number }
   | { verb: 'reject'; reason: string };
 
-interface Pending {
+/** A receipt that waits for its result. */
+export interface Pending {
   readonly receipt: string;
+  /** False once it has its result. Its owner may set that too, to withdraw it. */
+  isOpen: boolean;
+  /** @param sentAt the `performance.now()` at which the successful request began */
   resolve(sentAt: number): void;
+  /** Gets an error that is not transient. */
   reject(error: unknown): void;
 }
 
-interface Results {
-  readonly results?: { problem?: { status: number; code: string; detail?: string } }[];
+/** What a response says about one receipt. */
+export interface Result {
+  readonly problem?: { status: number; code: string; detail?: string };
+}
+
+function refuse(pending: Pending, error: unknown): void {
+  if (!pending.isOpen) return;
+  pending.isOpen = false;
+  pending.reject(error);
+}
+
+/**
+ * Gives each receipt its result, if that is final.
+ * @returns a transient error, if some must be sent again
+ */
+export function conclude(batch: Pending[], results: Result[], sentAt: number): unknown {
+  let again: unknown;
+  results.forEach(({ problem }, index) => {
+    const pending = batch[index]!;
+    if (problem) {
+      const { code, status, detail = code } = problem;
+      const error = new MillraceError(code, detail, { status, problem, transient: status >= 500 });
+      if (error.transient) again ??= error;
+      else refuse(pending, error);
+    } else if (pending.isOpen) {
+      pending.isOpen = false;
+      pending.resolve(sentAt);
+    }
+  });
+  return again;
 }
 
 /** Sends a worker's settlements. Equal settlements share a request, and one of each kind is under way. */
@@ -31,31 +64,20 @@ export class Settler {
     private readonly queue: Pick<Call, 'params' | 'signal'>,
   ) {}
 
-  /**
-   * Repeats a settlement until it counts.
-   * @returns the `performance.now()` at which the successful request began
-   * @throws MillraceError that is not transient, or the signal's reason
-   */
-  async send(settlement: Settlement, receipt: string, signal: AbortSignal): Promise<number> {
+  /** Repeats a settlement while it is open. */
+  send(settlement: Settlement, pending: Pending): void {
     const kind = JSON.stringify(settlement);
-    const waiting = this.waiting.get(kind) ?? new Set();
-    if (!this.waiting.has(kind)) void this.run(kind, settlement, waiting);
-    let pending!: Pending;
-    const result = new Promise<number>((resolve, reject) => {
-      waiting.add((pending = { receipt, resolve, reject }));
-    });
-    const cancel = onAbort(signal, () => pending.reject(signal.reason));
-    return result.finally(() => {
-      cancel();
-      waiting.delete(pending);
-    });
+    const waiting = this.waiting.get(kind);
+    if (waiting) waiting.add(pending);
+    else void this.run(kind, settlement, new Set([pending]));
   }
 
   private async run(kind: string, settlement: Settlement, waiting: Set<Pending>): Promise<void> {
     this.waiting.set(kind, waiting);
     for (let failures = 0; ;) {
-      // Meanwhile finished requests leave, and handlers that finish together join.
-      await sleep(0);
+      // Meanwhile handlers that finish together join.
+      await nextTurn();
+      for (const pending of waiting) if (!pending.isOpen) waiting.delete(pending);
       const batch = [...waiting].slice(0, MAX_MESSAGES);
       if (batch.length === 0) return void this.waiting.delete(kind);
       try {
@@ -64,7 +86,7 @@ export class Settler {
       } catch (error) {
         await this.connection
           .backOff(error, ++failures, this.queue.signal)
-          .catch((final) => batch.forEach(({ reject }) => reject(final)));
+          .catch((final) => batch.forEach((pending) => refuse(pending, final)));
       }
     }
   }
@@ -84,19 +106,15 @@ export class Settler {
       timeoutMs,
     };
     let again: unknown;
-    const { results } = await this.connection.attempt<Results>(call).catch((error) => {
-      if (!error.problem?.results) throw error;
-      if (error.transient) again = error;
-      return error.problem as Results;
-    });
+    const { results } = await this.connection
+      .attempt<{ results?: Result[] }>(call)
+      .catch((error) => {
+        if (!error.problem?.results) throw error;
+        if (error.transient) again = error;
+        return error.problem as { results: Result[] };
+      });
     if (results?.length !== batch.length) throw unexpectedResponse(this.connection.url, {});
-    results.forEach(({ problem }, index) => {
-      if (!problem) return batch[index]!.resolve(sentAt);
-      const { code, status, detail = code } = problem;
-      const error = new MillraceError(code, detail, { status, problem, transient: status >= 500 });
-      if (error.transient) again ??= error;
-      else batch[index]!.reject(error);
-    });
-    if (again) throw again;
+    const unsaved = conclude(batch, results, sentAt);
+    if (again ?? unsaved) throw again ?? unsaved;
   }
 }

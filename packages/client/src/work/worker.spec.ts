@@ -1,7 +1,9 @@
 import { jest } from '@jest/globals';
+import { AsyncLocalStorage } from 'node:async_hooks';
 
 import { Millrace, RetryMessage, type WorkHandler, type WorkOptions } from '../index.js';
 import { sleep } from '../signals.js';
+import { hang } from '../testing/responses.js';
 
 const pass = (seconds: number) => jest.advanceTimersByTimeAsync(seconds * 1000);
 const takes =
@@ -24,11 +26,19 @@ let [startedAt, blockedMs] = [0, 0];
 /**
  * Starts a worker on a queue with a lease of 30 s. `statuses` has the failures of `receive` and of
  * settlements such as `ack a`. A message whose name ends with `!` is marked `alone`.
+ * The status of `carry` is that of a `receive` with acks: 0 is silence, and 200 ignores the acks.
  */
 function start(ready: string[], handler: WorkHandler, options: WorkOptions = {}, queueLease = 30) {
   const bodies: Record<string, unknown>[] = [];
   const [settlements, errors]: [string[], unknown[]] = [[], []];
   const statuses = new Map<string, number>();
+  const requests: string[] = [];
+  const resultsOf = (verb: string, receipts: string[]) => {
+    settlements.push(`${verb} ${receipts}`);
+    return receipts
+      .map((one) => statuses.get(`${verb} ${one}`))
+      .map((status) => ({ problem: status ? problem(status) : undefined }));
+  };
   const stop = new AbortController();
   async function fetch(url: string, init: RequestInit) {
     const verb = url.split('/').at(-1)!;
@@ -36,34 +46,40 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
     const {
       max,
       receipts,
+      ack,
       leaseSeconds = queueLease,
     } = body as {
       max: number;
       receipts: string[];
+      ack?: string[];
       leaseSeconds?: number;
     };
+    requests.push([verb, max, ack ?? receipts].filter(Boolean).join(' '));
     if (verb !== 'receive') bodies.push(body);
     if (body.delaySeconds > 604_800) return respond(problem(400), 400);
     if (statuses.has(verb)) return respond(problem(statuses.get(verb)!), statuses.get(verb));
     if (verb === 'receive') {
-      if (ready.length === 0) await sleep(2_000);
+      const fault = ack && (statuses.get('carry') ?? statuses.get('ack'));
+      if (fault === 0) await hang(init);
+      if (fault && fault !== 200) return respond(problem(fault), fault);
+      const results = ack && !fault ? resultsOf('ack', ack) : undefined;
+      if (ready.length === 0 && !ack) await sleep(2_000);
       if (ready[0]?.startsWith('too-many'))
         return respond({
           messages: [],
+          results,
           status: 'stalled',
           reason: ready.shift(),
           message: 'Full.',
         });
       const alone = ready[0]?.endsWith('!');
       const given = ready.splice(0, alone ? 1 : max);
-      return respond({ messages: given.map((receipt) => ({ receipt, leaseSeconds, alone })) });
+      const messages = given.map((receipt) => ({ receipt, leaseSeconds, alone }));
+      return respond({ messages, results });
     }
-    settlements.push(`${verb} ${receipts}`);
-    const problems = receipts
-      .map((one) => statuses.get(`${verb} ${one}`))
-      .map((status) => (status ? problem(status) : undefined));
-    const first = problems.every(Boolean) ? problems[0] : undefined;
-    return respond({ ...first, results: problems.map((one) => ({ problem: one })) }, first?.status);
+    const results = resultsOf(verb, receipts);
+    const first = results.every((result) => result.problem) ? results[0]!.problem : undefined;
+    return respond({ ...first, results }, first?.status);
   }
   const done = new Millrace({ fetch, onRetry() {} })
     .work('queue', handler, {
@@ -78,7 +94,7 @@ function start(ready: string[], handler: WorkHandler, options: WorkOptions = {},
     await jest.runAllTimersAsync();
     return done;
   }
-  return { ready, settlements, bodies, errors, statuses, drain };
+  return { ready, requests, settlements, bodies, errors, statuses, drain };
 }
 
 describe('a worker', () => {
@@ -89,12 +105,85 @@ describe('a worker', () => {
   afterEach(() => void jest.restoreAllMocks().useRealTimers());
 
   it('leases up to its concurrency, and extends until the end, whatever the wall clock says', async () => {
-    const worker = start(['a', 'b', 'c'], takes(35));
+    const done = sleep(35_000);
+    const worker = start(['a', 'b', 'c'], () => done);
     await pass(1);
     jest.setSystemTime(Date.now() + 3_600_000);
     await worker.drain();
     expect(worker.settlements).toEqual(['extend a,b', 'extend a,b', 'extend a,b', 'ack a,b']);
     expect(worker.errors).toEqual([]);
+  });
+
+  it('needs one request for each round of a backlog, and one timer for all messages', async () => {
+    const timers: number[] = [];
+    const worker = start([...'abcdef'], () => void timers.push(jest.getTimerCount()));
+    worker.statuses.set('ack c', 409);
+    await pass(1);
+    expect(worker.requests).toEqual([
+      'receive 2',
+      'receive 2 a,b',
+      'receive 2 c,d',
+      'receive 2 e,f',
+      'receive 2',
+    ]);
+    expect(timers).toEqual(Array(6).fill(1));
+    expect(worker.errors).toMatchObject([{ status: 409 }]);
+    await worker.drain();
+  });
+
+  it('asks only for the room of finished handlers, and keeps no ack for a slow one', async () => {
+    const worker = start([...'abcd'], ({ receipt }) => sleep(receipt === 'a' ? 5_000 : 100));
+    await pass(1);
+    expect(worker.requests.slice(1, 4)).toEqual(['receive 1 b', 'receive 1 c', 'receive 1 d']);
+    await worker.drain();
+  });
+
+  it('lets neither an ack wait for a long poll, nor the poll for the ack', async () => {
+    const worker = start(['a'], takes(0.1));
+    await pass(0.2);
+    expect(worker.requests).toEqual(['receive 2', 'receive 1', 'ack a']);
+    await worker.drain();
+  });
+
+  it.each([0, 200, 400, 404, 429])(
+    'saves acks on their own route if the receive that carries them gets %i',
+    async (status) => {
+      const worker = start(['a', 'b'], ({ receipt }) => sleep(receipt === 'a' ? 100 : 200));
+      worker.statuses.set('carry', status);
+      await pass(0.7);
+      expect(worker.requests[1]).toBe('receive 1 a');
+      expect(worker.settlements.join().replaceAll('ack ', '')).toBe('a,b');
+      expect(await worker.drain()).toEqual(
+        status === 404 ? expect.objectContaining({ status }) : undefined,
+      );
+      expect(worker.errors).toEqual([]);
+    },
+  );
+
+  it('gives a handler that asks late an aborted signal', async () => {
+    const reasons: unknown[] = [];
+    const handler: WorkHandler = async (_, lease) => {
+      await sleep(9_000);
+      reasons.push({ ...lease }.signal.reason);
+    };
+    const worker = start(['a'], handler, { timeoutSeconds: 5 });
+    await pass(10);
+    await worker.drain();
+    expect(reasons).toMatchObject([{ code: 'CLIENT.HANDLER_TIMEOUT' }]);
+    expect(worker.settlements).toEqual(['nack a']);
+  });
+
+  it('lets no handler inherit the asynchronous context of another', async () => {
+    const tenant = new AsyncLocalStorage<string>();
+    const inherited: unknown[] = [];
+    const worker = start([...'abcd'], ({ receipt }) => {
+      inherited.push(tenant.getStore());
+      tenant.enterWith(receipt);
+    });
+    await pass(1);
+    await worker.drain();
+    tenant.disable();
+    expect(inherited).toEqual(Array(4).fill(undefined));
   });
 
   it('reports a stall once, and again if it returns or has another reason', async () => {
@@ -118,7 +207,8 @@ describe('a worker', () => {
   });
 
   it('repeats only the receipts that got 503, through a long outage', async () => {
-    const worker = start(['a', 'b'], takes(1));
+    const done = sleep(1_000);
+    const worker = start(['a', 'b'], () => done);
     worker.statuses.set('ack a', 409).set('ack b', 503).set('receive', 503);
     await pass(100);
     worker.statuses.clear();

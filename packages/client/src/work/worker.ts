@@ -1,17 +1,16 @@
 import type { Connection } from '../connection.js';
 import { logError, MillraceError, requireThat, warn } from '../errors.js';
-import { abortable, onAbort } from '../signals.js';
+import { nextTurn, onAbort } from '../signals.js';
+import { Alarm } from './alarm.js';
 import { settlementFor } from './failure.js';
 import type { QueueMessage, QueueStall, WorkHandler, WorkOptions } from './handler.js';
-import { Lease, leaseLost } from './lease.js';
-import { MAX_MESSAGES, Settler, type Settlement } from './settler.js';
+import { Lease, leaseLost, type LeaseHolder } from './lease.js';
+import { Receiver } from './receiver.js';
+import { MAX_MESSAGES, Settler, type Pending, type Settlement } from './settler.js';
 
-/** A stopping worker waits for its poll, because a cancelled response may contain leases. */
-const WAIT_SECONDS = 2;
 /** A stopping worker tries no longer than this to save a result. */
 const GIVE_UP_SECONDS = 30;
 const DEFAULT_TIMEOUT_SECONDS = 900;
-/** A timer for more than 24 days would fire at once. */
 const MAX_TIMEOUT_SECONDS = 2_000_000;
 
 const timedOut = (seconds: number): MillraceError =>
@@ -20,23 +19,30 @@ const timedOut = (seconds: number): MillraceError =>
     `The handler did not finish within ${seconds} s. For long work, raise timeoutSeconds.`,
   );
 
-/** The response to `receive`. */
-type Received<Data> = { messages: QueueMessage<Data>[] } & (
-  ({ status: 'stalled' } & QueueStall) | { status?: 'paused' | 'disabled' }
-);
+/** A message from its arrival until its result is saved. It takes one place of `concurrency`. */
+interface Job<Data> {
+  readonly message: QueueMessage<Data>;
+  readonly lease: Lease;
+  /** When the worker gives up its handler or, after that, its result. */
+  giveUpAt: number;
+  /** Its result, once it has one. */
+  result?: Pending;
+}
 
 /** One call of `Millrace.work`. */
 export class Worker<Data> {
-  private readonly running = new Set<Promise<void>>();
-  private readonly leases = new Set<Lease>();
+  private readonly jobs = new Set<Job<Data>>();
   private readonly stopping = new AbortController();
   private readonly stopped = new AbortController();
+  private readonly alarm = new Alarm(() => this.checkDeadlines());
   private readonly failures: unknown[] = [];
   private readonly settler: Settler;
-  /** Resolves when all handlers that wait for their start have started. */
-  private starting = Promise.resolve();
+  private readonly receiver: Receiver<Data>;
+  private readonly holder: LeaseHolder;
+  private isStopping = false;
   private stallReason: string | undefined;
-  private onRoom = (): void => {};
+  /** Lets `until` check its condition again. */
+  private wake = (): void => {};
 
   constructor(
     private readonly connection: Connection,
@@ -46,6 +52,15 @@ export class Worker<Data> {
   ) {
     const { signal } = this.stopped;
     this.settler = new Settler(connection, { params: { id }, signal });
+    this.receiver = new Receiver(connection, this.settler, id, options.leaseSeconds);
+    this.holder = {
+      settler: this.settler,
+      onChange: (lease) => {
+        this.alarm.setBy(lease.dueAt);
+        this.wake();
+      },
+      onRevoked: (reason, message) => this.notify(reason, message),
+    };
   }
 
   /** Works until the signal or a lasting error, and then finishes its messages. */
@@ -57,26 +72,44 @@ export class Worker<Data> {
       timeoutSeconds === Infinity || (timeoutSeconds > 0 && timeoutSeconds <= MAX_TIMEOUT_SECONDS),
       `Set timeoutSeconds above 0 and up to ${MAX_TIMEOUT_SECONDS}, or to Infinity.`,
     );
-    const cancel = onAbort(signal, () => this.stopping.abort());
+    const cancel = onAbort(signal, () => this.stop());
     await this.poll(concurrency).catch((error) => this.fail(error));
-    await Promise.all(this.running);
+    this.receiver.flush();
+    await this.until(() => this.jobs.size === 0);
     cancel();
+    this.alarm.clear();
     this.stopped.abort();
     if (this.failures.length > 0) throw this.failures[0];
   }
 
+  private stop(): void {
+    if (this.isStopping) return;
+    this.isStopping = true;
+    this.stopping.abort();
+    this.receiver.flush();
+    for (const job of this.jobs) if (job.result) this.limitSaving(job);
+    this.wake();
+  }
+
   private fail(error: unknown): void {
     this.failures.push(error);
-    this.stopping.abort();
+    this.stop();
+  }
+
+  /** Only `run` and its calls wait here, so one waits at a time. */
+  private async until(condition: () => boolean): Promise<void> {
+    while (!condition()) await new Promise<void>((resolve) => (this.wake = resolve));
   }
 
   private async poll(concurrency: number): Promise<void> {
-    for (let failures = 0; !this.stopping.signal.aborted;) {
-      const room = Math.min(MAX_MESSAGES, concurrency - this.running.size);
+    const room = (): number => concurrency - this.jobs.size + this.receiver.keptAcks;
+    for (let failures = 0; !this.isStopping;) {
       try {
-        if (room === 0) await new Promise<void>((resolve) => void (this.onRoom = resolve));
-        else await this.receive(room);
+        if (room() > 0) await this.receive(Math.min(MAX_MESSAGES, room()));
+        else await this.until(() => room() > 0 || this.isStopping);
         failures = 0;
+        // Meanwhile handlers that finish together make room for one request.
+        if (this.jobs.size > this.receiver.keptAcks) await nextTurn();
       } catch (error) {
         await this.connection.backOff(error, ++failures, this.stopping.signal);
       }
@@ -85,105 +118,141 @@ export class Worker<Data> {
 
   private async receive(max: number): Promise<void> {
     const askedAt = performance.now();
-    const { leaseSeconds } = this.options;
-    const { messages, ...why } = await this.connection.attempt<Received<Data>>({
-      method: 'POST',
-      path: '/v1/queues/{id}/receive',
-      params: { id: this.id },
-      body: JSON.stringify({ max, waitSeconds: WAIT_SECONDS, leaseSeconds }),
-    });
+    const { messages, ...why } = await this.receiver.receive(max);
     this.noteStall(why.status === 'stalled' ? why : undefined);
-    for (const received of messages) {
-      // During an upgrade, an older Millrace may respond, which does not name the length.
-      const message = { ...received, leaseSeconds: received.leaseSeconds ?? leaseSeconds ?? 30 };
-      const running = this.handle(message, askedAt).finally(() => {
-        this.running.delete(running);
-        this.onRoom();
-      });
-      this.running.add(running);
-    }
-    if (messages[0]?.alone) await Promise.all(this.running);
+    const receivedAt = performance.now();
+    const jobs = messages.map((message) => this.accept(message, askedAt, receivedAt));
+    if (messages[0]?.alone) return this.startAlone(jobs);
+    await this.startInTurn(jobs);
   }
 
-  private async handle(message: QueueMessage<Data>, askedAt: number): Promise<void> {
-    const lease = new Lease(this.settler, message.receipt, message.leaseSeconds, askedAt);
-    this.leases.add(lease);
-    onAbort(lease.signal, () => this.notify(lease.signal.reason, message));
-    // It may end the process, so the results of the others must be saved first. A stop releases it.
-    if (message.alone)
-      await abortable(Promise.all(this.running), this.stopping.signal).catch(() => {});
-    const settlement = await this.startInTurn(message, lease);
-    const { isLost } = lease;
-    lease.end();
-    this.leases.delete(lease);
-    // After the end of a lease, only an ack can still count.
-    if (settlement.verb === 'ack' || !isLost) await this.settle(settlement, message);
+  private accept(message: QueueMessage<Data>, askedAt: number, receivedAt: number): Job<Data> {
+    // During an upgrade, an older Millrace may respond, which does not name the length.
+    (message as { leaseSeconds?: number }).leaseSeconds ??= this.options.leaseSeconds ?? 30;
+    const lease = new Lease(this.holder, message, askedAt, receivedAt);
+    const job = { message, lease, giveUpAt: Infinity, result: undefined };
+    this.jobs.add(job);
+    this.alarm.setBy(lease.dueAt);
+    return job;
+  }
+
+  /** It may end the process, so the results of the others must be saved first. A stop releases it. */
+  private async startAlone(jobs: Job<Data>[]): Promise<void> {
+    this.receiver.flush();
+    await this.until(() => this.jobs.size === jobs.length || this.isStopping);
+    await this.startInTurn(jobs);
+    await this.until(() => this.jobs.size === 0);
   }
 
   /**
    * Starts handlers one after the other, each on a lease with time left. A synchronous handler lets
    * no extension out, so the next one may have to wait for that.
    */
-  private async startInTurn(message: QueueMessage<Data>, lease: Lease): Promise<Settlement> {
-    const before = this.starting;
-    let passTurn!: () => void;
-    this.starting = new Promise((resolve) => (passTurn = resolve));
-    await before;
-    if (lease.extendIfDue()) {
-      // Their timers may be late too, and the next handler may block them again.
-      for (const other of this.leases) other.extendIfDue();
-      await lease.refresh(this.stopping.signal);
+  private async startInTurn(jobs: Job<Data>[]): Promise<void> {
+    for (const job of jobs) {
+      const now = performance.now();
+      if (job.lease.extendIfDue(now)) {
+        // The alarm is late, and the next handler may block it again.
+        for (const { lease } of this.jobs) lease.extendIfDue(now);
+        this.receiver.flush();
+        await this.until(() => !job.lease.extendIfDue(now) || this.isStopping);
+      }
+      // In a callback of its own, so that no handler inherits the asynchronous context of another.
+      await Promise.resolve().then(() => this.start(job));
     }
-    passTurn();
-    const mayStart = !lease.isLost && !this.stopping.signal.aborted;
-    return mayStart ? this.call(message, lease) : { verb: 'release' };
   }
 
-  /** Runs the handler. One that takes too long is left behind, because nothing can end it. */
-  private async call(message: QueueMessage<Data>, lease: Lease): Promise<Settlement> {
-    const { timeoutSeconds = Math.max(DEFAULT_TIMEOUT_SECONDS, message.leaseSeconds) } =
-      this.options;
-    const { signal } = lease;
-    let timer: ReturnType<typeof setTimeout> | undefined;
+  private start(job: Job<Data>): void {
+    const { message, lease } = job;
+    if (lease.isLost || this.isStopping) return this.finish(job, { verb: 'release' });
+    this.giveUpAfter(job, this.timeoutSecondsOf(message));
+    const failed = (error: unknown): void => {
+      if (job.result || !this.jobs.has(job)) return;
+      if (error === undefined || error !== lease.revokedBy) this.notify(error, message);
+      this.finish(job, settlementFor(error));
+    };
+    const context = {
+      get signal() {
+        return lease.signal;
+      },
+    };
     try {
-      await new Promise((resolve, reject) => {
-        const expire = (): void => {
-          const error = timedOut(timeoutSeconds);
-          // First, because a handler that returns at the abort has not finished its work.
-          reject(error);
-          lease.revoke(error);
-        };
-        if (timeoutSeconds !== Infinity) timer = setTimeout(expire, timeoutSeconds * 1000);
-        Promise.resolve(this.handler(message, { signal })).then(resolve, reject);
-      });
-      return { verb: 'ack' };
+      const work = Promise.resolve(this.handler(message, context));
+      work.then(() => this.finish(job, { verb: 'ack' }), failed);
     } catch (error) {
-      if (!signal.aborted || error !== signal.reason) this.notify(error, message);
-      return settlementFor(error);
-    } finally {
-      clearTimeout(timer);
+      failed(error);
     }
+  }
+
+  /** The first outcome of a job counts: a handler may return after its time is up. */
+  private finish(job: Job<Data>, settlement: Settlement): void {
+    if (job.result || !this.jobs.has(job)) return;
+    const { isLost } = job.lease;
+    job.lease.end();
+    job.giveUpAt = Infinity;
+    // After the end of a lease, only an ack can still count.
+    if (isLost && settlement.verb !== 'ack') return this.remove(job);
+    if (this.isStopping) this.limitSaving(job);
+    this.settle(job, settlement);
+  }
+
+  private settle(job: Job<Data>, settlement: Settlement): void {
+    job.result = {
+      receipt: job.message.receipt,
+      isOpen: true,
+      resolve: () => this.remove(job),
+      reject: (error) => {
+        this.notify(error, job.message);
+        // Millrace refuses this delay. Without a nack, the lease would expire as after a crash.
+        if ((error as MillraceError | undefined)?.status === 400 && 'delaySeconds' in settlement)
+          this.settle(job, { verb: 'nack', reason: settlement.reason });
+        else this.remove(job);
+      },
+    };
+    if (settlement.verb === 'ack') this.receiver.ack(job.result);
+    else this.settler.send(settlement, job.result);
+    this.wake();
+  }
+
+  private remove(job: Job<Data>): void {
+    this.jobs.delete(job);
+    this.wake();
+  }
+
+  private timeoutSecondsOf({ leaseSeconds }: QueueMessage): number {
+    return this.options.timeoutSeconds ?? Math.max(DEFAULT_TIMEOUT_SECONDS, leaseSeconds);
   }
 
   /** A running worker outwaits any outage. A stopping one gives up. */
-  private async settle(settlement: Settlement, message: QueueMessage): Promise<void> {
-    const limit = new AbortController();
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const cancel = onAbort(this.stopping.signal, () => {
-      const seconds = Math.min(message.leaseSeconds, GIVE_UP_SECONDS);
-      timer = setTimeout(() => limit.abort(leaseLost()), seconds * 1000);
-    });
-    const send = (sent: Settlement) => this.settler.send(sent, message.receipt, limit.signal);
-    await send(settlement)
-      .catch((error) => {
-        if (error.status !== 400 || !('delaySeconds' in settlement)) throw error;
-        // Millrace refuses this delay. Without a nack, the lease would expire as after a crash.
-        this.notify(error, message);
-        return send({ verb: 'nack', reason: settlement.reason });
-      })
-      .catch((error) => this.notify(error, message));
-    cancel();
-    clearTimeout(timer);
+  private limitSaving(job: Job<Data>): void {
+    this.giveUpAfter(job, Math.min(job.message.leaseSeconds, GIVE_UP_SECONDS));
+  }
+
+  private giveUpAfter(job: Job<Data>, seconds: number): void {
+    job.giveUpAt = performance.now() + seconds * 1000;
+    this.alarm.setBy(job.giveUpAt);
+  }
+
+  private checkDeadlines(): void {
+    const now = performance.now();
+    let next = Infinity;
+    for (const job of this.jobs) {
+      if (now >= job.giveUpAt) this.giveUp(job);
+      job.lease.extendIfDue(now);
+      if (this.jobs.has(job)) next = Math.min(next, job.giveUpAt, job.lease.dueAt);
+    }
+    this.alarm.setBy(next);
+  }
+
+  /** A handler that takes too long is left behind, because nothing can end it. */
+  private giveUp(job: Job<Data>): void {
+    if (job.result) {
+      job.result.isOpen = false;
+      return job.result.reject(leaseLost());
+    }
+    const error = timedOut(this.timeoutSecondsOf(job.message));
+    this.finish(job, settlementFor(error));
+    job.lease.revoke(error);
   }
 
   private noteStall(stall: QueueStall | undefined): void {
