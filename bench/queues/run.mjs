@@ -14,6 +14,8 @@ import { Contender } from './contender.mjs';
 import { systems } from './systems/index.mjs';
 
 const WARM_UP_SECONDS = 2;
+/** The first pass is short: it finds the rate. Node compiles a route after thousands of requests. */
+const WARM_UP_PASSES = 4;
 /** A JVM compiles for much longer than the other systems. */
 const JVM_WARM_UP_MESSAGES = 40_000;
 
@@ -69,8 +71,7 @@ async function warmUp(contender) {
       ? { messages: Math.min(messages, JVM_WARM_UP_MESSAGES), seconds: Infinity }
       : { messages, seconds: WARM_UP_SECONDS };
   for (const shape of new Set(compared.map((name) => comparisons[name].warmUp))) {
-    // The first pass is short: it finds the rate.
-    for (let pass = 0; pass < 2; pass += 1) await contender.measure(shape, size);
+    for (let pass = 0; pass < WARM_UP_PASSES; pass += 1) await contender.measure(shape, size);
   }
 }
 

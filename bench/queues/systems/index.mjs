@@ -16,6 +16,7 @@
  *   is complete
  * @property {() => Promise<void>} remove deletes the queue and closes the connections
  */
+import { bare } from './bare.mjs';
 import { bullmq } from './bullmq.mjs';
 import { elasticmq } from './elasticmq.mjs';
 import { millrace } from './millrace.mjs';
@@ -24,4 +25,4 @@ import { pgBoss } from './pg-boss.mjs';
 import { rabbitmq } from './rabbitmq.mjs';
 
 /** @type {Record<string, System>} */
-export const systems = { millrace, elasticmq, nats, rabbitmq, bullmq, 'pg-boss': pgBoss };
+export const systems = { millrace, bare, elasticmq, nats, rabbitmq, bullmq, 'pg-boss': pgBoss };

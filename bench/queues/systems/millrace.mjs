@@ -70,7 +70,7 @@ export const millrace = {
     const topic = `/v1/topics/${name}`;
     /** Each `receive` carries the acks of the one before. */
     async function work(max, tally) {
-      for (let held = []; !tally.isComplete; ) {
+      for (let held = []; !tally.isComplete;) {
         const body = { max, waitSeconds: 1, ack: held.map(({ receipt }) => receipt) };
         const { messages, results } = await call('POST', `/v1/queues/${name}/receive`, body);
         held.forEach(({ event }, index) => {

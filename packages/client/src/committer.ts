@@ -7,79 +7,82 @@ const LAST_COMMIT_MS = 5_000;
 
 /** Commits the newest handled cursor of a stream in the background. */
 export class Committer {
+  readonly #connection: Connection;
+  readonly #id: string;
   /** Whether partitions of the present assignment have gone to another reader, or were moved. */
   outdated = false;
   /** The error that stopped the commits. */
   failure: unknown;
-  private handled: string | undefined;
-  private committed: string | undefined;
-  private assignments = 0;
-  private running: Promise<void> | undefined;
-  private finished: Promise<void> | undefined;
-  private readonly leaving = new AbortController();
-  private readonly limit = new AbortController();
+  #handled: string | undefined;
+  #committed: string | undefined;
+  #assignments = 0;
+  #running: Promise<void> | undefined;
+  #finished: Promise<void> | undefined;
+  readonly #leaving = new AbortController();
+  readonly #limit = new AbortController();
 
-  constructor(
-    private readonly connection: Connection,
-    private readonly id: string,
-  ) {}
+  constructor(connection: Connection, id: string) {
+    this.#connection = connection;
+    this.#id = id;
+  }
 
   /** Notes that the reader got partitions. Rejections of earlier cursors say nothing about them. */
   assigned(): void {
-    this.assignments += 1;
+    this.#assignments += 1;
     this.outdated = false;
   }
 
   /** Notes that everything up to the cursor is handled. */
   advance(cursor: string): void {
-    if (this.finished) return;
-    this.handled = cursor;
-    this.running ??= this.run().catch((error) => void (this.failure = error));
+    if (this.#finished) return;
+    this.#handled = cursor;
+    this.#running ??= this.#run().catch((error) => void (this.failure = error));
   }
 
   /** Commits at once. It only warns if that fails, since an error would hide the loop's own. */
   finish(): Promise<void> {
-    return (this.finished ??= this.commitLast());
+    return (this.#finished ??= this.#commitLast());
   }
 
-  private async commitLast(): Promise<void> {
-    this.leaving.abort();
-    if (this.running) await within(LAST_COMMIT_MS, this.limit, this.running);
+  async #commitLast(): Promise<void> {
+    this.#leaving.abort();
+    if (this.#running) await within(LAST_COMMIT_MS, this.#limit, this.#running);
     if (this.failure)
       warn(
-        `The last commit of "${this.id}" failed, so events may come again: ${messageOf(this.failure)}`,
+        `The last commit of "${this.#id}" failed, so events may come again: ${messageOf(this.failure)}`,
       );
   }
 
-  private async run(): Promise<void> {
+  async #run(): Promise<void> {
     let failures = 0;
     do {
-      await sleep(COMMIT_EVERY_MS, this.leaving.signal);
+      await sleep(COMMIT_EVERY_MS, this.#leaving.signal);
       try {
-        await this.commit();
+        await this.#commit();
         failures = 0;
       } catch (error) {
-        await this.connection.backOff(error, ++failures, this.limit.signal);
+        await this.#connection.backOff(error, ++failures, this.#limit.signal);
       }
-    } while (this.handled !== this.committed);
-    this.running = undefined;
+    } while (this.#handled !== this.#committed);
+    this.#running = undefined;
   }
 
-  private async commit(): Promise<void> {
-    const { handled: cursor, assignments, id } = this;
-    if (cursor === this.committed) return;
+  async #commit(): Promise<void> {
+    const cursor = this.#handled;
+    const assignments = this.#assignments;
+    if (cursor === this.#committed) return;
     try {
-      await this.connection.attempt({
+      await this.#connection.attempt({
         method: 'POST',
         path: '/v1/streams/{id}/commit',
-        params: { id },
+        params: { id: this.#id },
         body: JSON.stringify({ cursor }),
-        signal: this.limit.signal,
+        signal: this.#limit.signal,
       });
     } catch (error) {
       if (!(error instanceof MillraceError && error.code === 'STREAMS.LEASE_LOST')) throw error;
-      this.outdated = assignments === this.assignments;
+      this.outdated = assignments === this.#assignments;
     }
-    this.committed = cursor;
+    this.#committed = cursor;
   }
 }

@@ -77,8 +77,8 @@ export class Connection {
   readonly url: string;
   /** Private at run time, so that logging a client does not show it. */
   readonly #apiKey: string | undefined;
-  private readonly onRetry: (retry: Retry) => void;
-  private readonly fetch: NonNullable<ConnectionOptions['fetch']>;
+  readonly #onRetry: (retry: Retry) => void;
+  readonly #fetch: NonNullable<ConnectionOptions['fetch']>;
 
   /** @throws MillraceError CLIENT.ARGUMENT_INVALID */
   constructor(options: ConnectionOptions = {}) {
@@ -91,8 +91,8 @@ export class Connection {
     if (new URL(this.url).pathname === '/v1') throw invalid('Give the address without /v1.');
     this.#apiKey = (options.apiKey ?? env['MILLRACE_API_KEY'])?.trim();
     if (/[^!-~]/.test(this.#apiKey ?? '')) throw invalid('The API key has invalid characters.');
-    this.onRetry = options.onRetry ?? retryWarning();
-    this.fetch = (url, init) => (options.fetch ?? fetch)(url, init);
+    this.#onRetry = options.onRetry ?? retryWarning();
+    this.#fetch = (url, init) => (options.fetch ?? fetch)(url, init);
   }
 
   /**
@@ -108,7 +108,7 @@ export class Connection {
       headers[name.toLowerCase()] = value;
     // A redirect would turn a POST into a GET that succeeds.
     const init = { method, headers, body, signal, redirect: 'manual' } as const;
-    const response = await this.fetch(this.url + addressOf(call), init).catch((error) => {
+    const response = await this.#fetch(this.url + addressOf(call), init).catch((error) => {
       throw connectionFailed(this.url, error);
     });
     if (!response.ok) throw await errorOf(this.url, response);
@@ -124,7 +124,7 @@ export class Connection {
     const limit = new AbortController();
     const cancel = onAbort(call.signal, () => limit.abort());
     try {
-      const body = this.open({ ...call, signal: limit.signal }).then((got) => this.bodyOf(got));
+      const body = this.open({ ...call, signal: limit.signal }).then((got) => this.#bodyOf(got));
       return (await within(
         call.timeoutMs ?? 30_000,
         limit,
@@ -162,11 +162,11 @@ export class Connection {
     const backoff = (Math.min(MAX_BACKOFF_MS, 50 * 2 ** attempt) * (1 + Math.random())) / 2;
     const asked = Math.min(error.retryAfterMs ?? 0, MAX_RETRY_AFTER_MS);
     const delayMs = Math.round(Math.max(asked, backoff));
-    this.onRetry({ error, attempt, delayMs });
+    this.#onRetry({ error, attempt, delayMs });
     await sleep(delayMs, signal);
   }
 
-  private async bodyOf(response: Response): Promise<unknown> {
+  async #bodyOf(response: Response): Promise<unknown> {
     const { status, headers } = response;
     const type = headers.get('content-type') ?? '';
     if (/[/+]json/.test(type) && status !== 204) return response.json();

@@ -73,7 +73,17 @@ export const eventInvalid = (reason: string, cause?: unknown) =>
 const base64 = (bytes: Uint8Array): string =>
   btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 
-const FIELDS: ReadonlySet<string> = new Set<keyof NewEvent>(['id', 'type', 'source', 'data', 'key', 'subject', 'time', 'tenant', 'extensions']);
+const FIELDS: ReadonlySet<string> = new Set<keyof NewEvent>([
+  'id',
+  'type',
+  'source',
+  'data',
+  'key',
+  'subject',
+  'time',
+  'tenant',
+  'extensions',
+]);
 
 /**
  * Writes an event in the JSON format of CloudEvents.

@@ -72,12 +72,11 @@ describe('publish', () => {
 
   it('gathers callers into one request again after they have come apart', async () => {
     const { publish, batches } = setUp();
-    const caller = async (id: string, after: Promise<unknown>) => {
-      await after;
+    const caller = async (id: string, lateBySteps: number) => {
+      for (let step = 0; step < lateBySteps; step += 1) await Promise.resolve();
       for (let round = 0; round < 3; round += 1) await publish(id);
     };
-    const soon = Promise.resolve();
-    await finish([caller('a', soon), caller('b', soon.then().then())]);
+    await finish([caller('a', 0), caller('b', 2)]);
     expect(batches()).toEqual(['a', 'ba', 'ba', 'b']);
   });
 

@@ -41,13 +41,15 @@ const bufferFull = () =>
 
 /** Accepts events within a memory limit, and passes them to the sender of their topic. */
 export class Publisher {
-  private readonly senders = new Map<string, TopicSender>();
-  private pendingBytes = 0;
+  readonly #connection: Connection;
+  readonly #maxPendingBytes: number;
+  readonly #senders = new Map<string, TopicSender>();
+  #pendingBytes = 0;
 
-  constructor(
-    private readonly connection: Connection,
-    private readonly maxPendingBytes = 64 * 1024 * 1024,
-  ) {}
+  constructor(connection: Connection, maxPendingBytes = 64 * 1024 * 1024) {
+    this.#connection = connection;
+    this.#maxPendingBytes = maxPendingBytes;
+  }
 
   /** @throws PublishError */
   async publish(topic: string, event: NewEvent, signal?: AbortSignal): Promise<Published> {
@@ -59,10 +61,10 @@ export class Publisher {
       signal?.throwIfAborted();
       const json = encodeEvent(topic, withCallersTrace(event), id);
       const bytes = byteLength(json);
-      if (this.pendingBytes + bytes + CALL_BYTES > this.maxPendingBytes) throw bufferFull();
-      this.pendingBytes += bytes + CALL_BYTES;
+      if (this.#pendingBytes + bytes + CALL_BYTES > this.#maxPendingBytes) throw bufferFull();
+      this.#pendingBytes += bytes + CALL_BYTES;
       return await new Promise<Published>((resolve, reject) => {
-        const sender = this.senderOf(topic);
+        const sender = this.#senderOf(topic);
         pending = { json, bytes, doubts: 0, resolve, reject };
         sender.add(pending);
         cancel = onAbort(signal, () => sender.fail(pending!, signal!.reason));
@@ -71,15 +73,15 @@ export class Publisher {
       throw new PublishError(error, id, Boolean(pending?.doubts));
     } finally {
       cancel?.();
-      if (pending) this.pendingBytes -= pending.bytes + CALL_BYTES;
+      if (pending) this.#pendingBytes -= pending.bytes + CALL_BYTES;
     }
   }
 
-  private senderOf(topic: string): TopicSender {
-    let sender = this.senders.get(topic);
+  #senderOf(topic: string): TopicSender {
+    let sender = this.#senders.get(topic);
     if (sender === undefined) {
-      sender = new TopicSender(this.connection, topic, () => this.senders.delete(topic));
-      this.senders.set(topic, sender);
+      sender = new TopicSender(this.#connection, topic, () => this.#senders.delete(topic));
+      this.#senders.set(topic, sender);
     }
     return sender;
   }

@@ -26,93 +26,95 @@ const MAX_BATCH_BYTES = 512 * 1024;
  * under way, so no event overtakes one that needs a retry.
  */
 export class TopicSender {
-  private readonly waiting = new Set<Pending>();
-  private readonly abandoned = new AbortController();
-  private maxBytes = MAX_BATCH_BYTES;
+  readonly #connection: Connection;
+  readonly #topic: string;
+  readonly #onEmpty: () => void;
+  readonly #waiting = new Set<Pending>();
+  readonly #abandoned = new AbortController();
+  #maxBytes = MAX_BATCH_BYTES;
   /** Falls while the sender searches for an event that Millrace rejects without naming it. */
-  private maxEvents = MAX_BATCH_EVENTS;
-  private failures = 0;
+  #maxEvents = MAX_BATCH_EVENTS;
+  #failures = 0;
 
   /** @param onEmpty is called when the last event has left; add none after that */
-  constructor(
-    private readonly connection: Connection,
-    private readonly topic: string,
-    private readonly onEmpty: () => void,
-  ) {
+  constructor(connection: Connection, topic: string, onEmpty: () => void) {
+    this.#connection = connection;
+    this.#topic = topic;
+    this.#onEmpty = onEmpty;
     void Promise.resolve()
-      .then(() => this.run())
-      .catch((error) => this.waiting.forEach((pending) => this.fail(pending, error)));
+      .then(() => this.#run())
+      .catch((error) => this.#waiting.forEach((pending) => this.fail(pending, error)));
   }
 
   /** Puts an event behind all others. */
   add(pending: Pending): void {
-    this.waiting.add(pending);
+    this.#waiting.add(pending);
   }
 
   /** Rejects an event's call, and sends the event no more. */
   fail(pending: Pending, reason: unknown): void {
-    this.remove(pending);
+    this.#remove(pending);
     pending.reject(reason);
-    if (this.waiting.size === 0) this.abandoned.abort();
+    if (this.#waiting.size === 0) this.#abandoned.abort();
   }
 
-  private remove(pending: Pending): void {
-    if (this.waiting.delete(pending) && this.waiting.size === 0) this.onEmpty();
+  #remove(pending: Pending): void {
+    if (this.#waiting.delete(pending) && this.#waiting.size === 0) this.#onEmpty();
   }
 
-  private async run(): Promise<void> {
+  async #run(): Promise<void> {
     // This loop runs in the context of the first call. Millrace gives a request's trace to its events.
-    const first = new WeakSet([...this.waiting].slice(0, 1));
-    while (this.waiting.size > 0) {
-      const batch = this.nextBatch();
+    const first = new WeakSet([...this.#waiting].slice(0, 1));
+    while (this.#waiting.size > 0) {
+      const batch = this.#nextBatch();
       for (const pending of batch) pending.doubts += 1;
       try {
-        const send = () => this.send(batch);
+        const send = () => this.#send(batch);
         const isFirstAlone = batch.length === 1 && first.has(batch[0]!);
-        this.settle(batch, await (isFirstAlone ? send() : outsideTrace(send)));
-        this.failures = 0;
-        this.maxEvents = Math.min(MAX_BATCH_EVENTS, this.maxEvents * 2);
+        this.#settle(batch, await (isFirstAlone ? send() : outsideTrace(send)));
+        this.#failures = 0;
+        this.#maxEvents = Math.min(MAX_BATCH_EVENTS, this.#maxEvents * 2);
       } catch (error) {
         if (!(error instanceof MillraceError)) throw error;
-        await this.recover(batch, error);
+        await this.#recover(batch, error);
       }
       // Callers that have just got their results often publish again. If the waiting events left
       // without theirs, two half batches would take turns for good.
-      if (this.waiting.size > 0) await nextTurn();
+      if (this.#waiting.size > 0) await nextTurn();
     }
   }
 
-  private nextBatch(): Pending[] {
+  #nextBatch(): Pending[] {
     const batch: Pending[] = [];
     let bytes = 0;
-    for (const pending of this.waiting) {
+    for (const pending of this.#waiting) {
       bytes += pending.bytes;
-      if (batch.length >= this.maxEvents || (batch.length > 0 && bytes > this.maxBytes)) break;
+      if (batch.length >= this.#maxEvents || (batch.length > 0 && bytes > this.#maxBytes)) break;
       batch.push(pending);
     }
     return batch;
   }
 
-  private async send(batch: readonly Pending[]): Promise<readonly Outcome[]> {
-    const answer = await this.connection.attempt<{ events?: Outcome[] } | undefined>({
+  async #send(batch: readonly Pending[]): Promise<readonly Outcome[]> {
+    const answer = await this.#connection.attempt<{ events?: Outcome[] } | undefined>({
       method: 'POST',
       path: '/v1/topics/{topic}/events',
-      params: { topic: this.topic },
+      params: { topic: this.#topic },
       headers: { 'content-type': 'application/cloudevents-batch+json' },
       body: `[${batch.map(({ json }) => json).join(',')}]`,
-      signal: this.abandoned.signal,
+      signal: this.#abandoned.signal,
     });
     if (answer?.events?.length === batch.length) return answer.events;
-    throw unexpectedResponse(this.connection.url, { mayBeStored: true });
+    throw unexpectedResponse(this.#connection.url, { mayBeStored: true });
   }
 
   /** Millrace stores no event behind one of its partition that needs a retry, so the order holds. */
-  private settle(batch: readonly Pending[], outcomes: readonly Outcome[]): void {
+  #settle(batch: readonly Pending[], outcomes: readonly Outcome[]): void {
     batch.forEach((pending, index) => {
       const outcome = outcomes[index]!;
       const { error } = outcome;
       if (error === undefined) {
-        this.remove(pending);
+        this.#remove(pending);
         pending.resolve(outcome);
       } else if (error.code === 'LOG.RECORD_TOO_LARGE') {
         pending.doubts -= 1;
@@ -125,27 +127,27 @@ export class TopicSender {
     });
   }
 
-  private async recover(batch: readonly Pending[], error: MillraceError): Promise<void> {
+  async #recover(batch: readonly Pending[], error: MillraceError): Promise<void> {
     if (!error.mayBeStored) for (const pending of batch) pending.doubts -= 1;
-    if (!error.transient) return this.blame(batch, error);
+    if (!error.transient) return this.#blame(batch, error);
     if (error.code === 'INGEST.PARTLY_STORED') {
-      this.settle(batch, error.problem['events'] as Outcome[]);
-      if (!batch.some((pending) => this.waiting.has(pending))) return;
+      this.#settle(batch, error.problem['events'] as Outcome[]);
+      if (!batch.some((pending) => this.#waiting.has(pending))) return;
     }
-    await this.connection.backOff(error, ++this.failures, this.abandoned.signal);
+    await this.#connection.backOff(error, ++this.#failures, this.#abandoned.signal);
   }
 
   /** Fails the events that caused a rejection, or makes the next batch smaller to find them. */
-  private blame(batch: readonly Pending[], error: MillraceError): void {
+  #blame(batch: readonly Pending[], error: MillraceError): void {
     const guilty = batch[batch.length === 1 ? 0 : (error.problem['index'] as number)];
     const half = Math.ceil(batch.length / 2);
     if (guilty) {
       this.fail(guilty, error);
       // More may be invalid, and each costs a request.
-      this.maxEvents = half;
+      this.#maxEvents = half;
     } else if (error.status === 413)
-      this.maxBytes = batch.reduce((sum, { bytes }) => sum + bytes, 0) / 2;
-    else if (error.status === 400 || error.status === 500) this.maxEvents = half;
+      this.#maxBytes = batch.reduce((sum, { bytes }) => sum + bytes, 0) / 2;
+    else if (error.status === 400 || error.status === 500) this.#maxEvents = half;
     else for (const pending of batch) this.fail(pending, error);
   }
 }

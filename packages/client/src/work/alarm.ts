@@ -5,26 +5,29 @@ const MAX_PAUSE_MS = 2 ** 30;
 
 /** One timer for many deadlines. Times are those of `performance.now()`. */
 export class Alarm {
-  private timer: ReturnType<typeof setTimeout> | undefined;
-  private at = Infinity;
+  readonly #ring: () => void;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #at = Infinity;
 
   /** @param ring handles what is due, and calls `setBy` for each deadline that remains */
-  constructor(private readonly ring: () => void) {}
+  constructor(ring: () => void) {
+    this.#ring = ring;
+  }
 
   /** Makes it ring at this time, unless it rings earlier. */
   setBy(at: number): void {
-    if (at >= this.at) return;
+    if (at >= this.#at) return;
     this.clear();
-    this.at = at;
+    this.#at = at;
     const pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, at - performance.now()));
-    this.timer = setTimeout(() => {
+    this.#timer = setTimeout(() => {
       this.clear();
-      this.ring();
+      this.#ring();
     }, pauseMs);
   }
 
   clear(): void {
-    clearTimeout(this.timer);
-    this.at = Infinity;
+    clearTimeout(this.#timer);
+    this.#at = Infinity;
   }
 }

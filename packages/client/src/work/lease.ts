@@ -40,93 +40,94 @@ export interface LeaseHolder {
 export class Lease {
   /** Why the handler should stop. */
   revokedBy: MillraceError | undefined;
-  private controller: AbortController | undefined;
-  private readonly lengthMs: number;
-  private endsAt: number;
-  private extension: Pending | undefined;
-  private state: 'running' | 'ended' | 'lost' = 'running';
+  readonly #holder: LeaseHolder;
+  readonly #message: QueueMessage;
+  #since: number;
+  #controller: AbortController | undefined;
+  readonly #lengthMs: number;
+  #endsAt: number;
+  #extension: Pending | undefined;
+  #state: 'running' | 'ended' | 'lost' = 'running';
 
   /**
    * @param since the lease began, or was extended, no earlier than this
    * @param receivedAt when the message arrived
    */
-  constructor(
-    private readonly holder: LeaseHolder,
-    private readonly message: QueueMessage,
-    private since: number,
-    receivedAt: number,
-  ) {
-    this.lengthMs = message.leaseSeconds * 1000;
+  constructor(holder: LeaseHolder, message: QueueMessage, since: number, receivedAt: number) {
+    this.#holder = holder;
+    this.#message = message;
+    this.#since = since;
+    this.#lengthMs = message.leaseSeconds * 1000;
     // After a long poll the lease may be new or over. Only Millrace knows, so it gets time to answer.
-    this.endsAt = (receivedAt < this.extendAt ? since : receivedAt) + this.lengthMs;
+    this.#endsAt = (receivedAt < this.#extendAt ? since : receivedAt) + this.#lengthMs;
   }
 
   /** Aborts when another worker may have the message. Most handlers never ask, and it is costly. */
   get signal(): AbortSignal {
-    if (this.controller) return this.controller.signal;
-    this.controller = new AbortController();
-    if (this.revokedBy) this.controller.abort(this.revokedBy);
-    return checkedBy(this.controller.signal, () => this.isLost);
+    if (this.#controller) return this.#controller.signal;
+    this.#controller = new AbortController();
+    if (this.revokedBy) this.#controller.abort(this.revokedBy);
+    return checkedBy(this.#controller.signal, () => this.isLost);
   }
 
   /** Whether it has run out, or Millrace has refused to extend it. */
   get isLost(): boolean {
-    if (performance.now() >= this.endsAt) this.lose();
-    return this.state === 'lost';
+    if (performance.now() >= this.#endsAt) this.#lose();
+    return this.#state === 'lost';
   }
 
   /** When it must be extended, or runs out. */
   get dueAt(): number {
-    if (this.state !== 'running') return Infinity;
-    return this.extension?.isOpen ? this.endsAt : this.extendAt;
+    if (this.#state !== 'running') return Infinity;
+    return this.#extension?.isOpen ? this.#endsAt : this.#extendAt;
   }
 
   /** Asks for an extension if a third of the lease may have passed. @returns whether it needs one */
   extendIfDue(now: number): boolean {
-    if (now < this.extendAt || this.isLost || this.state === 'ended') return false;
-    if (!this.extension?.isOpen) this.extend();
+    if (now < this.#extendAt || this.isLost || this.#state === 'ended') return false;
+    if (!this.#extension?.isOpen) this.#extend();
     return true;
   }
 
   /** Stops extending. */
   end(): void {
-    if (this.state === 'running') this.state = 'ended';
-    if (this.extension) this.extension.isOpen = false;
+    if (this.#state === 'running') this.#state = 'ended';
+    if (this.#extension) this.#extension.isOpen = false;
   }
 
   /** Stops extending, and aborts the signal. */
   revoke(reason: MillraceError): void {
     this.end();
     this.revokedBy ??= reason;
-    this.controller?.abort(reason);
-    this.holder.onRevoked(reason, this.message);
+    this.#controller?.abort(reason);
+    this.#holder.onRevoked(reason, this.#message);
   }
 
-  private get extendAt(): number {
-    return this.since + this.lengthMs / 3;
+  get #extendAt(): number {
+    return this.#since + this.#lengthMs / 3;
   }
 
-  private extend(): void {
-    const { receipt, leaseSeconds } = this.message;
-    this.extension = {
+  #extend(): void {
+    const { receipt, leaseSeconds } = this.#message;
+    this.#extension = {
       receipt,
       isOpen: true,
-      resolve: (sentAt) => this.countFrom(sentAt),
-      reject: (error) => this.lose(error),
+      resolve: (sentAt) => this.#countFrom(sentAt),
+      reject: (error) => this.#lose(error),
     };
-    this.holder.settler.send({ verb: 'extend', leaseSeconds }, this.extension);
+    this.#holder.settler.send({ verb: 'extend', leaseSeconds }, this.#extension);
   }
 
-  private countFrom(since: number): void {
-    this.since = since;
-    this.endsAt = since + this.lengthMs;
-    this.holder.onChange(this);
+  #countFrom(since: number): void {
+    this.#since = since;
+    this.#endsAt = since + this.#lengthMs;
+    this.#holder.onChange(this);
   }
 
-  private lose(cause?: unknown): void {
-    if (this.state !== 'running') return;
-    this.state = 'lost';
+  #lose(cause?: unknown): void {
+    if (this.#state !== 'running') return;
+    this.#state = 'lost';
     this.revoke(leaseLost(cause));
-    this.holder.onChange(this);
+    this.#holder.onChange(this);
   }
 }

@@ -19,31 +19,40 @@ export type Received<Data> = { messages: QueueMessage<Data>[]; results?: Result[
  * and they take their own route.
  */
 export class Receiver<Data> {
-  private kept: Pending[] = [];
-  private isKeeping = false;
+  readonly #connection: Connection;
+  readonly #settler: Settler;
+  readonly #id: string;
+  readonly #leaseSeconds: number | undefined;
+  #kept: Pending[] = [];
+  #isKeeping = false;
 
   constructor(
-    private readonly connection: Connection,
-    private readonly settler: Settler,
-    private readonly id: string,
-    private readonly leaseSeconds: number | undefined,
-  ) {}
+    connection: Connection,
+    settler: Settler,
+    id: string,
+    leaseSeconds: number | undefined,
+  ) {
+    this.#connection = connection;
+    this.#settler = settler;
+    this.#id = id;
+    this.#leaseSeconds = leaseSeconds;
+  }
 
   /** The number of acks that wait for the next `receive`. */
   get keptAcks(): number {
-    return this.kept.length;
+    return this.#kept.length;
   }
 
   /** Repeats an ack while it is open. */
   ack(pending: Pending): void {
-    if (this.isKeeping && this.kept.length < MAX_MESSAGES) this.kept.push(pending);
-    else this.settler.send({ verb: 'ack' }, pending);
+    if (this.#isKeeping && this.#kept.length < MAX_MESSAGES) this.#kept.push(pending);
+    else this.#settler.send({ verb: 'ack' }, pending);
   }
 
   /** Lets no ack wait until the next response. Call it whenever no `receive` follows at once. */
   flush(carried: Pending[] = []): void {
-    this.isKeeping = false;
-    for (const pending of [...carried, ...this.kept.splice(0)]) this.ack(pending);
+    this.#isKeeping = false;
+    for (const pending of [...carried, ...this.#kept.splice(0)]) this.ack(pending);
   }
 
   /**
@@ -51,14 +60,14 @@ export class Receiver<Data> {
    * @throws MillraceError
    */
   async receive(max: number): Promise<Received<Data>> {
-    const acks = this.kept.splice(0);
-    this.isKeeping = acks.length > 0;
-    const patience = this.isKeeping ? setTimeout(() => this.flush(acks), PATIENCE_MS) : undefined;
+    const acks = this.#kept.splice(0);
+    this.#isKeeping = acks.length > 0;
+    const patience = this.#isKeeping ? setTimeout(() => this.flush(acks), PATIENCE_MS) : undefined;
     try {
-      const received = await this.request(max, acks);
+      const received = await this.#request(max, acks);
       const isFull = received.messages.length === max;
       const unanswered = acks.filter(({ isOpen }) => isOpen);
-      if (isFull && unanswered.length === 0) this.isKeeping = true;
+      if (isFull && unanswered.length === 0) this.#isKeeping = true;
       else this.flush(unanswered);
       return received;
     } catch (error) {
@@ -71,14 +80,14 @@ export class Receiver<Data> {
     }
   }
 
-  private async request(max: number, acks: Pending[]): Promise<Received<Data>> {
+  async #request(max: number, acks: Pending[]): Promise<Received<Data>> {
     const sentAt = performance.now();
-    const { id, leaseSeconds } = this;
+    const leaseSeconds = this.#leaseSeconds;
     const ack = acks.length > 0 ? acks.map(({ receipt }) => receipt) : undefined;
-    const received = await this.connection.attempt<Received<Data>>({
+    const received = await this.#connection.attempt<Received<Data>>({
       method: 'POST',
       path: '/v1/queues/{id}/receive',
-      params: { id },
+      params: { id: this.#id },
       body: JSON.stringify({ max, waitSeconds: WAIT_SECONDS, leaseSeconds, ack }),
     });
     if (received.results?.length === acks.length) conclude(acks, received.results, sentAt);

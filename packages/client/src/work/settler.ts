@@ -57,63 +57,65 @@ export function conclude(batch: Pending[], results: Result[], sentAt: number): u
 
 /** Sends a worker's settlements. Equal settlements share a request, and one of each kind is under way. */
 export class Settler {
-  private readonly waiting = new Map<string, Set<Pending>>();
+  readonly #connection: Connection;
+  readonly #queue: Pick<Call, 'params' | 'signal'>;
+  readonly #waiting = new Map<string, Set<Pending>>();
 
-  constructor(
-    private readonly connection: Connection,
-    private readonly queue: Pick<Call, 'params' | 'signal'>,
-  ) {}
+  constructor(connection: Connection, queue: Pick<Call, 'params' | 'signal'>) {
+    this.#connection = connection;
+    this.#queue = queue;
+  }
 
   /** Repeats a settlement while it is open. */
   send(settlement: Settlement, pending: Pending): void {
     const kind = JSON.stringify(settlement);
-    const waiting = this.waiting.get(kind);
+    const waiting = this.#waiting.get(kind);
     if (waiting) waiting.add(pending);
-    else void this.run(kind, settlement, new Set([pending]));
+    else void this.#run(kind, settlement, new Set([pending]));
   }
 
-  private async run(kind: string, settlement: Settlement, waiting: Set<Pending>): Promise<void> {
-    this.waiting.set(kind, waiting);
+  async #run(kind: string, settlement: Settlement, waiting: Set<Pending>): Promise<void> {
+    this.#waiting.set(kind, waiting);
     for (let failures = 0; ;) {
       // Meanwhile handlers that finish together join.
       await nextTurn();
       for (const pending of waiting) if (!pending.isOpen) waiting.delete(pending);
       const batch = [...waiting].slice(0, MAX_MESSAGES);
-      if (batch.length === 0) return void this.waiting.delete(kind);
+      if (batch.length === 0) return void this.#waiting.delete(kind);
       try {
-        await this.attempt(settlement, batch);
+        await this.#attempt(settlement, batch);
         failures = 0;
       } catch (error) {
-        await this.connection
-          .backOff(error, ++failures, this.queue.signal)
+        await this.#connection
+          .backOff(error, ++failures, this.#queue.signal)
           .catch((final) => batch.forEach((pending) => refuse(pending, final)));
       }
     }
   }
 
   /** Settles the receipts that get a final result, and throws if others remain. */
-  private async attempt({ verb, ...fields }: Settlement, batch: Pending[]): Promise<void> {
+  async #attempt({ verb, ...fields }: Settlement, batch: Pending[]): Promise<void> {
     const sentAt = performance.now();
     const body = JSON.stringify({ ...fields, receipts: batch.map(({ receipt }) => receipt) });
     // A silent connection must leave time for another extension within the lease.
     const timeoutMs =
       'leaseSeconds' in fields ? Math.max(2, fields.leaseSeconds / 3) * 1000 : 10_000;
     const call = {
-      ...this.queue,
+      ...this.#queue,
       method: 'POST',
       path: `/v1/queues/{id}/${verb}`,
       body,
       timeoutMs,
     };
     let again: unknown;
-    const { results } = await this.connection
+    const { results } = await this.#connection
       .attempt<{ results?: Result[] }>(call)
       .catch((error) => {
         if (!error.problem?.results) throw error;
         if (error.transient) again = error;
         return error.problem as { results: Result[] };
       });
-    if (results?.length !== batch.length) throw unexpectedResponse(this.connection.url, {});
+    if (results?.length !== batch.length) throw unexpectedResponse(this.#connection.url, {});
     const unsaved = conclude(batch, results, sentAt);
     if (again ?? unsaved) throw again ?? unsaved;
   }

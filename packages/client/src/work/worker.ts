@@ -31,145 +31,153 @@ interface Job<Data> {
 
 /** One call of `Millrace.work`. */
 export class Worker<Data> {
-  private readonly jobs = new Set<Job<Data>>();
-  private readonly stopping = new AbortController();
-  private readonly stopped = new AbortController();
-  private readonly alarm = new Alarm(() => this.checkDeadlines());
-  private readonly failures: unknown[] = [];
-  private readonly settler: Settler;
-  private readonly receiver: Receiver<Data>;
-  private readonly holder: LeaseHolder;
-  private isStopping = false;
-  private stallReason: string | undefined;
+  readonly #connection: Connection;
+  readonly #id: string;
+  readonly #handler: WorkHandler<Data>;
+  readonly #options: WorkOptions;
+  readonly #jobs = new Set<Job<Data>>();
+  readonly #stopping = new AbortController();
+  readonly #stopped = new AbortController();
+  readonly #alarm = new Alarm(() => this.#checkDeadlines());
+  readonly #failures: unknown[] = [];
+  readonly #settler: Settler;
+  readonly #receiver: Receiver<Data>;
+  readonly #holder: LeaseHolder;
+  #isStopping = false;
+  #stallReason: string | undefined;
   /** Lets `until` check its condition again. */
-  private wake = (): void => {};
+  #wake = (): void => {};
 
   constructor(
-    private readonly connection: Connection,
-    private readonly id: string,
-    private readonly handler: WorkHandler<Data>,
-    private readonly options: WorkOptions,
+    connection: Connection,
+    id: string,
+    handler: WorkHandler<Data>,
+    options: WorkOptions,
   ) {
-    const { signal } = this.stopped;
-    this.settler = new Settler(connection, { params: { id }, signal });
-    this.receiver = new Receiver(connection, this.settler, id, options.leaseSeconds);
-    this.holder = {
-      settler: this.settler,
+    this.#connection = connection;
+    this.#id = id;
+    this.#handler = handler;
+    this.#options = options;
+    const { signal } = this.#stopped;
+    this.#settler = new Settler(connection, { params: { id }, signal });
+    this.#receiver = new Receiver(connection, this.#settler, id, options.leaseSeconds);
+    this.#holder = {
+      settler: this.#settler,
       onChange: (lease) => {
-        this.alarm.setBy(lease.dueAt);
-        this.wake();
+        this.#alarm.setBy(lease.dueAt);
+        this.#wake();
       },
-      onRevoked: (reason, message) => this.notify(reason, message),
+      onRevoked: (reason, message) => this.#notify(reason, message),
     };
   }
 
   /** Works until the signal or a lasting error, and then finishes its messages. */
   async run(): Promise<void> {
-    const { concurrency = 1, timeoutSeconds = Infinity, signal } = this.options;
-    requireThat(typeof this.handler === 'function', 'Pass a handler as the second argument.');
+    const { concurrency = 1, timeoutSeconds = Infinity, signal } = this.#options;
+    requireThat(typeof this.#handler === 'function', 'Pass a handler as the second argument.');
     requireThat(Number.isInteger(concurrency) && concurrency > 0, 'Set concurrency to 1 or more.');
     requireThat(
       timeoutSeconds === Infinity || (timeoutSeconds > 0 && timeoutSeconds <= MAX_TIMEOUT_SECONDS),
       `Set timeoutSeconds above 0 and up to ${MAX_TIMEOUT_SECONDS}, or to Infinity.`,
     );
-    const cancel = onAbort(signal, () => this.stop());
-    await this.poll(concurrency).catch((error) => this.fail(error));
-    this.receiver.flush();
-    await this.until(() => this.jobs.size === 0);
+    const cancel = onAbort(signal, () => this.#stop());
+    await this.#poll(concurrency).catch((error) => this.#fail(error));
+    this.#receiver.flush();
+    await this.#until(() => this.#jobs.size === 0);
     cancel();
-    this.alarm.clear();
-    this.stopped.abort();
-    if (this.failures.length > 0) throw this.failures[0];
+    this.#alarm.clear();
+    this.#stopped.abort();
+    if (this.#failures.length > 0) throw this.#failures[0];
   }
 
-  private stop(): void {
-    if (this.isStopping) return;
-    this.isStopping = true;
-    this.stopping.abort();
-    this.receiver.flush();
-    for (const job of this.jobs) if (job.result) this.limitSaving(job);
-    this.wake();
+  #stop(): void {
+    if (this.#isStopping) return;
+    this.#isStopping = true;
+    this.#stopping.abort();
+    this.#receiver.flush();
+    for (const job of this.#jobs) if (job.result) this.#limitSaving(job);
+    this.#wake();
   }
 
-  private fail(error: unknown): void {
-    this.failures.push(error);
-    this.stop();
+  #fail(error: unknown): void {
+    this.#failures.push(error);
+    this.#stop();
   }
 
   /** Only `run` and its calls wait here, so one waits at a time. */
-  private async until(condition: () => boolean): Promise<void> {
-    while (!condition()) await new Promise<void>((resolve) => (this.wake = resolve));
+  async #until(condition: () => boolean): Promise<void> {
+    while (!condition()) await new Promise<void>((resolve) => (this.#wake = resolve));
   }
 
-  private async poll(concurrency: number): Promise<void> {
-    const room = (): number => concurrency - this.jobs.size + this.receiver.keptAcks;
-    for (let failures = 0; !this.isStopping;) {
+  async #poll(concurrency: number): Promise<void> {
+    const room = (): number => concurrency - this.#jobs.size + this.#receiver.keptAcks;
+    for (let failures = 0; !this.#isStopping;) {
       try {
-        if (room() > 0) await this.receive(Math.min(MAX_MESSAGES, room()));
-        else await this.until(() => room() > 0 || this.isStopping);
+        if (room() > 0) await this.#receive(Math.min(MAX_MESSAGES, room()));
+        else await this.#until(() => room() > 0 || this.#isStopping);
         failures = 0;
         // Meanwhile handlers that finish together make room for one request.
-        if (this.jobs.size > this.receiver.keptAcks) await nextTurn();
+        if (this.#jobs.size > this.#receiver.keptAcks) await nextTurn();
       } catch (error) {
-        await this.connection.backOff(error, ++failures, this.stopping.signal);
+        await this.#connection.backOff(error, ++failures, this.#stopping.signal);
       }
     }
   }
 
-  private async receive(max: number): Promise<void> {
+  async #receive(max: number): Promise<void> {
     const askedAt = performance.now();
-    const { messages, ...why } = await this.receiver.receive(max);
-    this.noteStall(why.status === 'stalled' ? why : undefined);
+    const { messages, ...why } = await this.#receiver.receive(max);
+    this.#noteStall(why.status === 'stalled' ? why : undefined);
     const receivedAt = performance.now();
-    const jobs = messages.map((message) => this.accept(message, askedAt, receivedAt));
-    if (messages[0]?.alone) return this.startAlone(jobs);
-    await this.startInTurn(jobs);
+    const jobs = messages.map((message) => this.#accept(message, askedAt, receivedAt));
+    if (messages[0]?.alone) return this.#startAlone(jobs);
+    await this.#startInTurn(jobs);
   }
 
-  private accept(message: QueueMessage<Data>, askedAt: number, receivedAt: number): Job<Data> {
+  #accept(message: QueueMessage<Data>, askedAt: number, receivedAt: number): Job<Data> {
     // During an upgrade, an older Millrace may respond, which does not name the length.
-    (message as { leaseSeconds?: number }).leaseSeconds ??= this.options.leaseSeconds ?? 30;
-    const lease = new Lease(this.holder, message, askedAt, receivedAt);
+    (message as { leaseSeconds?: number }).leaseSeconds ??= this.#options.leaseSeconds ?? 30;
+    const lease = new Lease(this.#holder, message, askedAt, receivedAt);
     const job = { message, lease, giveUpAt: Infinity, result: undefined };
-    this.jobs.add(job);
-    this.alarm.setBy(lease.dueAt);
+    this.#jobs.add(job);
+    this.#alarm.setBy(lease.dueAt);
     return job;
   }
 
   /** It may end the process, so the results of the others must be saved first. A stop releases it. */
-  private async startAlone(jobs: Job<Data>[]): Promise<void> {
-    this.receiver.flush();
-    await this.until(() => this.jobs.size === jobs.length || this.isStopping);
-    await this.startInTurn(jobs);
-    await this.until(() => this.jobs.size === 0);
+  async #startAlone(jobs: Job<Data>[]): Promise<void> {
+    this.#receiver.flush();
+    await this.#until(() => this.#jobs.size === jobs.length || this.#isStopping);
+    await this.#startInTurn(jobs);
+    await this.#until(() => this.#jobs.size === 0);
   }
 
   /**
    * Starts handlers one after the other, each on a lease with time left. A synchronous handler lets
    * no extension out, so the next one may have to wait for that.
    */
-  private async startInTurn(jobs: Job<Data>[]): Promise<void> {
+  async #startInTurn(jobs: Job<Data>[]): Promise<void> {
     for (const job of jobs) {
       const now = performance.now();
       if (job.lease.extendIfDue(now)) {
         // The alarm is late, and the next handler may block it again.
-        for (const { lease } of this.jobs) lease.extendIfDue(now);
-        this.receiver.flush();
-        await this.until(() => !job.lease.extendIfDue(now) || this.isStopping);
+        for (const { lease } of this.#jobs) lease.extendIfDue(now);
+        this.#receiver.flush();
+        await this.#until(() => !job.lease.extendIfDue(now) || this.#isStopping);
       }
       // In a callback of its own, so that no handler inherits the asynchronous context of another.
-      await Promise.resolve().then(() => this.start(job));
+      await Promise.resolve().then(() => this.#start(job));
     }
   }
 
-  private start(job: Job<Data>): void {
+  #start(job: Job<Data>): void {
     const { message, lease } = job;
-    if (lease.isLost || this.isStopping) return this.finish(job, { verb: 'release' });
-    this.giveUpAfter(job, this.timeoutSecondsOf(message));
+    if (lease.isLost || this.#isStopping) return this.#finish(job, { verb: 'release' });
+    this.#giveUpAfter(job, this.#timeoutSecondsOf(message));
     const failed = (error: unknown): void => {
-      if (job.result || !this.jobs.has(job)) return;
-      if (error === undefined || error !== lease.revokedBy) this.notify(error, message);
-      this.finish(job, settlementFor(error));
+      if (job.result || !this.#jobs.has(job)) return;
+      if (error === undefined || error !== lease.revokedBy) this.#notify(error, message);
+      this.#finish(job, settlementFor(error));
     };
     const context = {
       get signal() {
@@ -177,103 +185,103 @@ export class Worker<Data> {
       },
     };
     try {
-      const work = Promise.resolve(this.handler(message, context));
-      work.then(() => this.finish(job, { verb: 'ack' }), failed);
+      const work = Promise.resolve(this.#handler(message, context));
+      work.then(() => this.#finish(job, { verb: 'ack' }), failed);
     } catch (error) {
       failed(error);
     }
   }
 
   /** The first outcome of a job counts: a handler may return after its time is up. */
-  private finish(job: Job<Data>, settlement: Settlement): void {
-    if (job.result || !this.jobs.has(job)) return;
+  #finish(job: Job<Data>, settlement: Settlement): void {
+    if (job.result || !this.#jobs.has(job)) return;
     const { isLost } = job.lease;
     job.lease.end();
     job.giveUpAt = Infinity;
     // After the end of a lease, only an ack can still count.
-    if (isLost && settlement.verb !== 'ack') return this.remove(job);
-    if (this.isStopping) this.limitSaving(job);
-    this.settle(job, settlement);
+    if (isLost && settlement.verb !== 'ack') return this.#remove(job);
+    if (this.#isStopping) this.#limitSaving(job);
+    this.#settle(job, settlement);
   }
 
-  private settle(job: Job<Data>, settlement: Settlement): void {
+  #settle(job: Job<Data>, settlement: Settlement): void {
     job.result = {
       receipt: job.message.receipt,
       isOpen: true,
-      resolve: () => this.remove(job),
+      resolve: () => this.#remove(job),
       reject: (error) => {
-        this.notify(error, job.message);
+        this.#notify(error, job.message);
         // Millrace refuses this delay. Without a nack, the lease would expire as after a crash.
         if ((error as MillraceError | undefined)?.status === 400 && 'delaySeconds' in settlement)
-          this.settle(job, { verb: 'nack', reason: settlement.reason });
-        else this.remove(job);
+          this.#settle(job, { verb: 'nack', reason: settlement.reason });
+        else this.#remove(job);
       },
     };
-    if (settlement.verb === 'ack') this.receiver.ack(job.result);
-    else this.settler.send(settlement, job.result);
-    this.wake();
+    if (settlement.verb === 'ack') this.#receiver.ack(job.result);
+    else this.#settler.send(settlement, job.result);
+    this.#wake();
   }
 
-  private remove(job: Job<Data>): void {
-    this.jobs.delete(job);
-    this.wake();
+  #remove(job: Job<Data>): void {
+    this.#jobs.delete(job);
+    this.#wake();
   }
 
-  private timeoutSecondsOf({ leaseSeconds }: QueueMessage): number {
-    return this.options.timeoutSeconds ?? Math.max(DEFAULT_TIMEOUT_SECONDS, leaseSeconds);
+  #timeoutSecondsOf({ leaseSeconds }: QueueMessage): number {
+    return this.#options.timeoutSeconds ?? Math.max(DEFAULT_TIMEOUT_SECONDS, leaseSeconds);
   }
 
   /** A running worker outwaits any outage. A stopping one gives up. */
-  private limitSaving(job: Job<Data>): void {
-    this.giveUpAfter(job, Math.min(job.message.leaseSeconds, GIVE_UP_SECONDS));
+  #limitSaving(job: Job<Data>): void {
+    this.#giveUpAfter(job, Math.min(job.message.leaseSeconds, GIVE_UP_SECONDS));
   }
 
-  private giveUpAfter(job: Job<Data>, seconds: number): void {
+  #giveUpAfter(job: Job<Data>, seconds: number): void {
     job.giveUpAt = performance.now() + seconds * 1000;
-    this.alarm.setBy(job.giveUpAt);
+    this.#alarm.setBy(job.giveUpAt);
   }
 
-  private checkDeadlines(): void {
+  #checkDeadlines(): void {
     const now = performance.now();
     let next = Infinity;
-    for (const job of this.jobs) {
-      if (now >= job.giveUpAt) this.giveUp(job);
+    for (const job of this.#jobs) {
+      if (now >= job.giveUpAt) this.#giveUp(job);
       job.lease.extendIfDue(now);
-      if (this.jobs.has(job)) next = Math.min(next, job.giveUpAt, job.lease.dueAt);
+      if (this.#jobs.has(job)) next = Math.min(next, job.giveUpAt, job.lease.dueAt);
     }
-    this.alarm.setBy(next);
+    this.#alarm.setBy(next);
   }
 
   /** A handler that takes too long is left behind, because nothing can end it. */
-  private giveUp(job: Job<Data>): void {
+  #giveUp(job: Job<Data>): void {
     if (job.result) {
       job.result.isOpen = false;
       return job.result.reject(leaseLost());
     }
-    const error = timedOut(this.timeoutSecondsOf(job.message));
-    this.finish(job, settlementFor(error));
+    const error = timedOut(this.#timeoutSecondsOf(job.message));
+    this.#finish(job, settlementFor(error));
     job.lease.revoke(error);
   }
 
-  private noteStall(stall: QueueStall | undefined): void {
-    const isNew = stall !== undefined && stall.reason !== this.stallReason;
-    this.stallReason = stall?.reason;
+  #noteStall(stall: QueueStall | undefined): void {
+    const isNew = stall !== undefined && stall.reason !== this.#stallReason;
+    this.#stallReason = stall?.reason;
     if (!isNew) return;
     const { reason, message } = stall;
     try {
-      if (this.options.onStall) this.options.onStall({ reason, message });
-      else warn(`The queue ${this.id} is stalled. ${message}`);
+      if (this.#options.onStall) this.#options.onStall({ reason, message });
+      else warn(`The queue ${this.#id} is stalled. ${message}`);
     } catch (thrown) {
-      this.fail(thrown);
+      this.#fail(thrown);
     }
   }
 
-  private notify(error: unknown, message: QueueMessage): void {
-    const { onError = logError } = this.options;
+  #notify(error: unknown, message: QueueMessage): void {
+    const { onError = logError } = this.#options;
     try {
       onError(error, message);
     } catch (thrown) {
-      this.fail(thrown);
+      this.#fail(thrown);
     }
   }
 }
