@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { JsonWriter } from './json-writer.js';
+import { Fragment, JsonWriter } from './json-writer.js';
 
 type Step = readonly [write: (out: JsonWriter) => void, text: string];
 
@@ -11,6 +11,7 @@ const anyText = fc.oneof(
 
 const step: fc.Arbitrary<Step> = fc.oneof(
   anyText.map((text): Step => [(out) => out.text(text), text]),
+  anyText.map((text): Step => [(out) => out.fragment(new Fragment(text)), text]),
   fc
     .oneof(anyText, fc.constant('\ud800'))
     .map((text): Step => [(out) => out.string(text), JSON.stringify(text)]),

@@ -1,6 +1,6 @@
 /**
  * Helps to handle bytes four at a time. V8 needs as long for a word of a DataView as for one byte
- * of a Buffer. All words are little-endian. No constant is exported, because V8 loads an imported one at each use.
+ * of a Buffer. All words are little-endian.
  */
 
 /** The highest bit of each byte of a word. */
