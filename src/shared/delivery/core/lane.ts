@@ -28,6 +28,8 @@ export interface LaneLimits {
   /** The same while it catches up. */
   readonly catchUpWaiting: number;
   readonly catchUpBytes: number;
+  /** Queues only: with this many ready deliveries, catching up waits unless workers want more. */
+  readonly catchUpReady: number;
   /** Deliveries among which tenants take turns. Beyond `catchUpBytes`, they have no records. */
   readonly lookAhead: number;
   /** A delivery that is not settled after this time becomes a row, so no floor waits longer. */
@@ -45,6 +47,7 @@ export const defaultLaneLimits: LaneLimits = {
   maxWaitingBytes: 4 * 1024 * 1024,
   catchUpWaiting: 256,
   catchUpBytes: 1024 * 1024,
+  catchUpReady: 256,
   lookAhead: 10_000,
   settleWithinMs: 1_000,
   maxRepeated: 16,
@@ -186,7 +189,7 @@ export class Lane {
   }
 
   /** Whether it reads far ahead to find other tenants' events. */
-  private get looksAhead(): boolean {
+  protected get looksAhead(): boolean {
     return this.hasTenants && this.options.takesTurns?.() === true;
   }
 

@@ -34,11 +34,15 @@ export class LeasingLane extends Lane {
   /** Requested retries of `delayed` rows that are not recalled yet: operations by offset. */
   private readonly requested = new Map<number, string>();
 
-  /** @param onFault called for each event that becomes a dead letter when it is read */
+  /**
+   * @param onFault called for each event that becomes a dead letter when it is read
+   * @param wantedReady how many ready deliveries the present requests need
+   */
   constructor(
     options: LaneOptions,
     keeper: DelayKeeper,
     private readonly onFault: () => void,
+    private readonly wantedReady: () => number,
   ) {
     super(options);
     this.delays = new LaneDelays(this.queue, this.rows, this.journal, keeper);
@@ -50,7 +54,16 @@ export class LeasingLane extends Lane {
 
   /** A paused lane reads too, so users can count its events and look at them. */
   override get wantsMore(): boolean {
-    return this.isMatching && this.hasRoomToCatchUp;
+    return this.isMatching && this.hasRoomToCatchUp && !this.hasEnoughReady;
+  }
+
+  /**
+   * Whether reading further would give no worker a message sooner. Deliveries that wait long
+   * outlive the young generation of the heap, which costs more than all else that a lane does.
+   */
+  private get hasEnoughReady(): boolean {
+    const enough = Math.max(this.options.limits.catchUpReady, this.wantedReady());
+    return this.queue.size >= enough && !this.looksAhead;
   }
 
   /** Whether the lane waits for a checkpoint or for `rematch` before it goes on. */

@@ -160,6 +160,23 @@ describe('a queue', () => {
     },
   );
 
+  it('reads a backlog only as far as workers need, but further to count it', async () => {
+    await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
+      const { simulation } = run;
+      await run.publish(Array.from({ length: 30 }, () => PLAIN));
+      for (let count = 0; count < 12; count += 1) {
+        expect(await run.receive(1)).toHaveLength(1);
+        await run.settle(0, { verb: 'ack' });
+      }
+      // Slices have three events, and the window has room for four.
+      const { reads } = simulation;
+      for (let count = 0; count < 5; count += 1) await run.wait(0, null);
+      expect(simulation.reads).toBe(reads);
+      expect(await simulation.owner.subscriber.counts()).toMatchObject({ ready: 6 });
+      expect(simulation.reads).toBe(reads + 1);
+    });
+  });
+
   it('leases messages as one run, and keeps their order if they are released', async () => {
     await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
       await run.publish([PLAIN, PLAIN, PLAIN]);

@@ -87,6 +87,10 @@ export class PullSubscriber extends Subscriber {
   private passedOver: LaneLeases | undefined;
   /** Monotonic: until when lanes read; undefined: they do not. */
   private readsUntil: number | undefined;
+  /** The most events that a worker has asked for since lanes began to read. */
+  private largestDemand = 0;
+  /** Calls that wait until lanes have read as far ahead as they may. */
+  private readingAhead = 0;
   private readonly delayed: DelayedMessages;
   /** Unix milliseconds: since when it holds messages back, and has handed out none. */
   private heldSince: number | undefined;
@@ -138,7 +142,9 @@ export class PullSubscriber extends Subscriber {
   }
 
   override createLane(options: LaneOptions): LeasingLane {
-    return new LeasingLane(options, this.delayed, this.services.deadLettered);
+    // One response, and the next one while the lane reads again.
+    const wantedReady = (): number => (this.readingAhead > 0 ? Infinity : 2 * this.largestDemand);
+    return new LeasingLane(options, this.delayed, this.services.deadLettered, wantedReady);
   }
 
   override attach(owned: SubscriberLane): void {
@@ -171,6 +177,7 @@ export class PullSubscriber extends Subscriber {
    * @returns none if none came in time, the signal was aborted, or the taken ones are gone
    */
   async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedRun[]> {
+    this.largestDemand = Math.max(this.largestDemand, demand.maxEvents);
     // Otherwise, the first poll after a quiet time would get the events of one partition only.
     if (!this.readsOn) await this.readAhead();
     const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
@@ -304,6 +311,7 @@ export class PullSubscriber extends Subscriber {
   /** Without workers, waiting events stay in the log instead of in memory. */
   private stopReading(): void {
     this.readsUntil = undefined;
+    this.largestDemand = 0;
     for (const owned of this.lanes) {
       const { reason } = owned.lane.position;
       if (reason !== null) owned.goBehind(reason);
@@ -311,9 +319,14 @@ export class PullSubscriber extends Subscriber {
   }
 
   private async readAhead(): Promise<void> {
-    this.readFor(0);
-    const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
-    while (this.catchesUp(until)) await pause(CHECK_AGAIN_MS);
+    this.readingAhead += 1;
+    try {
+      this.readFor(0);
+      const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
+      while (this.catchesUp(until)) await pause(CHECK_AGAIN_MS);
+    } finally {
+      this.readingAhead -= 1;
+    }
   }
 
   /** Whether to wait for lanes that are still being claimed or read. @param until monotonic */

@@ -67,9 +67,12 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
   detach(): void {
     if (this.isDetached) return;
     this.isDetached = true;
+    const range = this.known?.data?.range;
+    const response = range?.buffer;
     this.record.detach?.();
-    // A view is cheap to make again, and a parsed payload may refer to the response.
-    this.known = undefined;
+    // A view follows its record. The data of a structured record does not, nor does a payload.
+    if (range?.buffer === response) this.known = undefined;
+    this.prepared = undefined;
   }
 
   get key(): Buffer | null {

@@ -45,6 +45,7 @@ export const limits: LaneLimits = {
   maxWaitingBytes: 1_000,
   catchUpWaiting: 4,
   catchUpBytes: 1_000,
+  catchUpReady: Infinity,
   lookAhead: 9,
   settleWithinMs: 1_000,
   maxRepeated: 0,

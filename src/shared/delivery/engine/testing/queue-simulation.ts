@@ -17,7 +17,8 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
   ) {
     // Small windows make lanes leave and rejoin the live reader often.
     const small = { maxWaiting: 5, catchUpWaiting: 4, catchUpBytes: 8_000, lookAhead: 12 };
-    super({ ...pullLimits, maxPending, lane: { ...pullLimits.lane, ...small } });
+    const lane = { ...pullLimits.lane, ...small, catchUpReady: 1 };
+    super({ ...pullLimits, maxPending, lane });
   }
 
   protected createSubscriber(state: SubscriptionState, shared: SubscriberServices): PullSubscriber {
