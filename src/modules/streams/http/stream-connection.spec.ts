@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { PassThrough } from 'node:stream';
+import { PassThrough, Writable } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
 
 import type {
@@ -79,6 +79,28 @@ describe('a stream on a connection', () => {
     await serveStream(connection.response, reader, serverSentEvents, limits);
     expect(connection.destroyed).toBe(true);
     expect(state.pulls).toBeLessThan(5);
+  });
+
+  it('overwrites no batch of a backlog that the socket still needs', async () => {
+    const cursors = ['c1', 'c2', 'c3'];
+    const left = [...cursors];
+    const pull = async (sink: ItemSink): Promise<Pulled> => {
+      sink.control({ ...gap, cursor: left.shift()! });
+      const ended = left.length === 0 ? 'shutdown' : undefined;
+      return { count: 1, left: budget, cursor: 'c', hasBacklog: true, ended };
+    };
+    const sent: unknown[] = [];
+    const slowSocket = new Writable({
+      write: (bytes: Buffer, _, done) =>
+        void setImmediate(() => {
+          sent.push(JSON.parse(bytes.toString()));
+          done();
+        }),
+    });
+    const response = Object.assign(slowSocket, { writeHead() {}, flushHeaders() {} });
+    const reader = { pull } as unknown as Reader;
+    await serveStream(response as unknown as ServerResponse, reader, ndjson, defaultStreamLimits);
+    expect(sent).toMatchObject(cursors.map((cursor) => ({ cursor })));
   });
 
   it('gives every message an id and data, and all but events a name', async () => {

@@ -7,7 +7,7 @@ import type { StreamFormat } from './stream-format.js';
 
 /**
  * Writes a reader's items to a connection until either ends. It pulls the next slice only when the
- * socket has accepted the last one, so a slow client uses memory for two batches at most. It
+ * socket has accepted the last one, so a slow client uses memory for one batch. It
  * disconnects a client that accepts nothing for a long time.
  */
 export async function serveStream(
@@ -53,11 +53,13 @@ async function pump(
     const pulled = await reader.pull(sink, options);
     if (gone.aborted) return;
     out.text(closingOf(pulled, format));
-    const taken = out.length === 0 || response.write(out.take());
-    if (!taken && !(await drained(response, limits.stallMs, gone))) {
+    // The batches of a backlog share one buffer. `take` frees it, so an idle connection holds none.
+    const bytes = pulled.hasBacklog === true ? out.view() : out.take();
+    if (bytes.length > 0 && !(await write(response, bytes, limits.stallMs, gone))) {
       response.destroy();
       return;
     }
+    out.truncate(0);
     if (pulled.ended !== undefined) {
       response.end();
       return;
@@ -74,19 +76,25 @@ function closingOf({ count, cursor, ended }: Pulled, format: StreamFormat): stri
   return ended === 'shutdown' ? '' : format.control('end', cursor, { reason: ended });
 }
 
-/** @returns false if the client accepted nothing in time, or has disconnected */
-function drained(response: ServerResponse, ms: number, gone: AbortSignal): Promise<boolean> {
+/**
+ * Writes bytes, and waits until the socket no longer needs them.
+ * @returns false if the client did not accept them in time, or has disconnected
+ */
+function write(
+  response: ServerResponse,
+  bytes: Buffer,
+  ms: number,
+  gone: AbortSignal,
+): Promise<boolean> {
   return new Promise((resolve) => {
-    const finish = (taken: boolean) => (): void => {
+    const finish = (isWritten: boolean): void => {
       clearTimeout(timer);
-      response.off('drain', onDrain);
-      gone.removeEventListener('abort', onGone);
-      resolve(taken);
+      gone.removeEventListener('abort', giveUp);
+      resolve(isWritten);
     };
-    const onDrain = finish(true);
-    const onGone = finish(false);
-    const timer = setTimeout(onGone, ms);
-    response.once('drain', onDrain);
-    gone.addEventListener('abort', onGone, { once: true });
+    const giveUp = (): void => finish(false);
+    const timer = setTimeout(giveUp, ms);
+    gone.addEventListener('abort', giveUp);
+    response.write(bytes, (error) => finish(!error));
   });
 }

@@ -1,6 +1,6 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { writeEnvelope, type EventPosition } from '#common/events/event-envelope.js';
-import type { JsonWriter } from '#common/json/json-writer.js';
+import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
 
 /** The format of a stream on a connection. */
 export interface StreamFormat {
@@ -15,13 +15,15 @@ export interface StreamFormat {
 
 /** Puts the cursor and the members of the envelope between three fixed texts. */
 function framed(...texts: readonly [string, string, string]): StreamFormat['event'] {
-  const [before, between, after] = texts;
+  const before = new Fragment(texts[0]);
+  const between = new Fragment(texts[1]);
+  const after = new Fragment(texts[2]);
   return (out, event, position, cursor) => {
-    out.ascii(before);
+    out.fragment(before);
     out.raw(cursor);
-    out.ascii(between);
+    out.fragment(between);
     writeEnvelope(out, event, position);
-    out.ascii(after);
+    out.fragment(after);
   };
 }
 

@@ -29,7 +29,14 @@ export class Puller {
       const waitMs = deadline - performance.now();
       const stopped = reader.ended !== undefined || options.signal?.aborted === true;
       const over = stopped || waitMs <= 0 || (options.storedOnly === true && more === 'none');
-      if (count > 0 || over) return { count, left, cursor: reader.cursor, ended: reader.ended };
+      if (count > 0 || over)
+        return {
+          count,
+          left,
+          hasBacklog: more === 'now',
+          cursor: reader.cursor,
+          ended: reader.ended,
+        };
       if (!this.mustYield) await this.wakeUp.wait(waitMs, options.signal);
     }
   }

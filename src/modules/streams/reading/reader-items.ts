@@ -42,6 +42,8 @@ export interface Pulled {
   readonly left: Budget;
   /** The cursor after the last item and all events that were skipped since. */
   readonly cursor: string;
+  /** Whether the log is known to have further records for the next pull. */
+  readonly hasBacklog?: boolean;
   /** Set if nothing follows. */
   readonly ended?: EndReason;
 }
