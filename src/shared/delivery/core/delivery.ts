@@ -2,7 +2,6 @@ import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shape
 import type { Batch } from './batch.js';
 import type { PendingName, KeptRecord, LeaseId } from './checkpoint.js';
 import type { Keyed } from './key-table.js';
-import type { LeaseGroup } from './lease-ends.js';
 import type { RetryPause } from './retry-schedule.js';
 
 /** The states of a delivery. docs/engine.md draws them, and a test compares the names. */
@@ -44,6 +43,15 @@ export const requestedRetryStates = ['requested', 'running', 'finished'] as cons
 export interface RequestedRetry {
   readonly operationId: string;
   readonly state: (typeof requestedRetryStates)[number];
+}
+
+/** The leases of a lane that end at one time. */
+export interface LeaseGroup {
+  /** Unix milliseconds. */
+  readonly until: number;
+  /** A lease that has ended leaves a hole, so a slow worker keeps no other record in memory. */
+  readonly members: (Delivery | undefined)[];
+  size: number;
 }
 
 /** The initial properties of a delivery. */

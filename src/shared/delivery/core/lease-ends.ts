@@ -1,14 +1,5 @@
-import type { Delivery } from './delivery.js';
+import type { Delivery, LeaseGroup } from './delivery.js';
 import { DueHeap } from './due-heap.js';
-
-/** The leases of a lane that end at one time. */
-export interface LeaseGroup {
-  /** Unix milliseconds. */
-  readonly until: number;
-  /** A lease that has ended leaves a hole, so a slow worker keeps no other record in memory. */
-  readonly members: (Delivery | undefined)[];
-  size: number;
-}
 
 /**
  * The running leases of a lane, by their ends. The leases of a response end together, so they share
