@@ -1,12 +1,14 @@
 import { messageIdBytes } from '#common/events/message-id.js';
-import { JsonWriter } from '#common/json/json-writer.js';
+import { Fragment, JsonWriter } from '#common/json/json-writer.js';
 import type { StoredEvents } from './stored-events.js';
 
 const CLOSE_BRACE = 0x7d;
 const COMMA = 0x2c;
-const ID = Buffer.from('{"id":');
-const MESSAGE_ID = Buffer.from(',"messageId":"');
-const OFFSET = Buffer.from(',"offset":');
+const ID = new Fragment('{"id":');
+const MESSAGE_ID = new Fragment(',"messageId":"');
+const TOPIC = new Fragment('","topic":');
+const PARTITION = new Fragment(',"partition":');
+const OFFSET = new Fragment(',"offset":');
 
 /**
  * The response to a publish request as JSON: a `PublishedEvent` for each event.
@@ -17,18 +19,19 @@ export function writeResponse(
   batch: boolean,
 ): Buffer {
   const out = new JsonWriter();
-  const afterMessageId = Buffer.from(`","topic":${JSON.stringify(topic)},"partition":`);
   if (batch) out.ascii('{"events":[');
   positions.forEach(({ partition, offset }, index) => {
     const { event } = accepted[index]!;
     if (index > 0) out.byte(COMMA);
-    out.raw(ID);
+    out.fragment(ID);
     out.string(event.id);
-    out.raw(MESSAGE_ID);
+    out.fragment(MESSAGE_ID);
     out.raw(messageIdBytes(topic, event));
-    out.raw(afterMessageId);
+    out.fragment(TOPIC);
+    out.string(topic);
+    out.fragment(PARTITION);
     out.integer(partition);
-    out.raw(OFFSET);
+    out.fragment(OFFSET);
     out.integer(offset);
     out.byte(CLOSE_BRACE);
   });
