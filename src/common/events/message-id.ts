@@ -73,3 +73,6 @@ export const messageId = (topic: string, event: Identity): string =>
 
 /** Whether a text has the form of a message id. */
 export const isMessageId = (text: string): boolean => /^msg_[a-z2-7]{26}$/.test(text);
+
+/** The end of a message id. It tells an event from another one that took its offset in a truncated log. */
+export const markOf = (event: { readonly messageId: string }): string => event.messageId.slice(-8);

@@ -1,13 +1,14 @@
 /** The JSON of a response with messages. Payloads keep their exact bytes. */
 import { writeEnvelope } from '#common/events/event-envelope.js';
+import { markOf } from '#common/events/message-id.js';
 import { headersNamed } from '#common/events/record-headers.js';
-import { JsonWriter } from '#common/json/json-writer.js';
+import { Fragment, JsonWriter } from '#common/json/json-writer.js';
 import type { Hold, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
 import type {
   SubscriptionState,
   SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import { markOf, type LeasedRun } from '#shared/delivery/engine/lane-leases.js';
+import type { LeasedRun } from '#shared/delivery/engine/lane-leases.js';
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
 import type { Receipts } from './receipt.js';
 
@@ -18,6 +19,7 @@ const COMMA = 0x2c;
 const OPEN = 0x7b;
 const CLOSE = 0x7d;
 const LIST_START = '{"messages":[';
+const RECEIPT_START = new Fragment('"receipt":"');
 
 type Queue = Pick<SubscriptionState, 'uid' | 'topic' | 'recordHeaders'>;
 
@@ -100,7 +102,7 @@ function writeRuns(
     const members = Buffer.from(`",${leaseMembers(run)}`);
     for (const event of events) {
       const start = openMessage(list);
-      list.ascii('"receipt":"');
+      list.fragment(RECEIPT_START);
       writeReceipt(list, event.offset, markOf(event), isKept ? -1 : event.timestamp);
       list.raw(members);
       if (!closeMessage(list, queue, event, name.partition, start, maxBytes)) return count;

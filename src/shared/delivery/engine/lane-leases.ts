@@ -1,3 +1,4 @@
+import { markOf } from '#common/events/message-id.js';
 import type { Clock } from '#common/time/clock.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type {
@@ -55,9 +56,6 @@ const RETURNED: AttemptFault = {
 
 const returnedFor = (reason: string | undefined): AttemptFault =>
   reason ? { ...RETURNED, message: reason } : RETURNED;
-
-/** Tells an event from another one that a truncated log has at its offset. */
-export const markOf = ({ messageId }: DeliverableEvent): string => messageId.slice(-8);
 
 /** Above 0: the first lease came later. */
 const compare = (one: LeaseId, other: LeaseId): number =>

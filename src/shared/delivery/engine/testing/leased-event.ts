@@ -1,5 +1,6 @@
+import { markOf } from '#common/events/message-id.js';
 import type { LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
-import { markOf, type LeasedRun } from '../lane-leases.js';
+import type { LeasedRun } from '../lane-leases.js';
 
 /** One event of a run, as its worker knows it. */
 export interface LeasedEvent extends Omit<LeasedRun, 'events'> {
