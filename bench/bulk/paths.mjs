@@ -10,6 +10,7 @@ import { request } from 'undici';
 import { writeFiles } from '../batches/measurements.mjs';
 import { JsonClient } from '../queues/clients.mjs';
 import { dataOf, eventType } from '../webhooks/events.mjs';
+import { bareQueue } from './floors/bare-queue.mjs';
 
 const LINE_FEED = 10;
 const WORKERS = 8;
@@ -151,7 +152,7 @@ export const paths = {
   ndjson: { title: 'stream as NDJSON', aim: 0.25, run: readStream('application/x-ndjson') },
   sse: { title: 'stream as SSE', aim: 0.25, run: readStream('text/event-stream') },
   export: { title: 'millrace export', aim: 0.25, run: exportTopic },
-  queue: { title: 'queue: receive 100, ack 100', aim: 0.25, run: drainQueue },
+  queue: { title: 'queue: receive 100, ack 100', aim: 0.25, run: drainQueue, floor: bareQueue },
   batched: {
     title: 'webhooks of 100 events',
     aim: 0.35,
