@@ -1,4 +1,4 @@
-import { dataViewOf, escapeMarks, wordsOf } from './words.js';
+import { dataViewOf, escapeMarks, firstMarked, wordsOf } from './words.js';
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -6,6 +6,8 @@ const ZERO = 0x30;
 const SPACE = 0x20;
 const FIRST_NON_ASCII = 0x80;
 const WORD_BYTES = 4;
+/** Beyond the bytes of a string: its longest escape, and a word that is written ahead. */
+const ESCAPE_ROOM = 6 + WORD_BYTES;
 
 /** Up to these lengths, a loop copies faster than a call of Node's native code. */
 const SHORT_BYTES = 16;
@@ -119,25 +121,33 @@ export class JsonWriter {
   /** Writes bytes as a JSON string. They must be valid UTF-8. */
   stringOfBytes(bytes: Uint8Array, start = 0, end = bytes.length): void {
     const source = wordsOf(bytes);
-    let buffer = this.reserve(end - start + 2);
+    let buffer = this.reserve(end - start + ESCAPE_ROOM);
     let to = this.end;
     buffer[to++] = QUOTE;
     for (let at = start; at < end;) {
       // Zero bytes need an escape, so the last bytes go one by one.
       const word = at + WORD_BYTES <= end ? source.getInt32(at, true) : 0;
-      if (escapeMarks(word) === 0) {
-        this.words.setInt32(to, word, true);
-        at += WORD_BYTES;
-        to += WORD_BYTES;
+      const marks = escapeMarks(word);
+      const plainBytes = marks === 0 ? WORD_BYTES : firstMarked(marks);
+      this.words.setInt32(to, word, true);
+      at += plainBytes;
+      to += plainBytes;
+      if (marks === 0) continue;
+      const byte = bytes[at++]!;
+      if (!needsEscape(byte)) {
+        buffer[to++] = byte;
         continue;
       }
-      const byte = bytes[at++]!;
-      if (needsEscape(byte)) {
-        this.end = to;
+      this.end = to;
+      buffer = this.reserve(end - at + ESCAPE_ROOM);
+      // JSON text in a string has many quotes.
+      if (byte === QUOTE) {
+        buffer[to++] = BACKSLASH;
+        buffer[to++] = QUOTE;
+      } else {
         this.ascii(escapes[byte]!);
-        buffer = this.reserve(end - at + 1);
         to = this.end;
-      } else buffer[to++] = byte;
+      }
     }
     buffer[to++] = QUOTE;
     this.end = to;

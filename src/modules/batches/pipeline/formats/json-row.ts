@@ -6,17 +6,34 @@ import { keyRange } from '#common/events/codec/record-bytes.js';
 import { writeAttribute, writeMessageId } from '#common/events/codec/write-event.js';
 import { headersNamed } from '#common/events/record-headers.js';
 import { recordTime } from '#common/events/record-time.js';
-import type { JsonWriter } from '#common/json/json-writer.js';
+import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
+import type { LogRecord } from '#kafka/client/event-log.js';
 import type { FileEvent } from '../../domain/ports.js';
 import { hasTextPayload, isText, payloadOf } from './row-values.js';
 
 const QUOTE = 0x22;
 const COMMA = 0x2c;
+const COLON = 0x3a;
+const CLOSE_BRACKET = 0x5d;
+const CLOSE_BRACE = 0x7d;
 
-const attributes = knownAttributes.map((name) => ({ name, member: `,"${name}":` }));
+const member = (name: string): Fragment => new Fragment(`,"${name}":`);
+
+const NULL = new Fragment('null');
+const ROW_START = new Fragment('{"message_id":"');
+const TOPIC = member('topic');
+const PARTITION = member('partition');
+const OFFSET = member('offset');
+const TIMESTAMP = member('timestamp');
+const EXTENSIONS = new Fragment(',"extensions":{');
+const HEADERS = new Fragment(',"headers":[');
+const HEADER_START = new Fragment('{"name":');
+const ROW_END = new Fragment('}\n');
+
+const attributes = knownAttributes.map((name) => ({ name, start: member(name) }));
 
 /** The members of a value that is text, or else base64. */
-const pairOf = (name: string) => ({ text: `,"${name}":`, base64: `,"${name}_base64":` });
+const pairOf = (name: string) => ({ text: member(name), base64: member(`${name}_base64`) });
 const [VALUE, KEY, DATA] = [pairOf('value'), pairOf('key'), pairOf('data')];
 
 function writePair(
@@ -25,41 +42,53 @@ function writePair(
   bytes: ByteRange | undefined,
   asText: boolean,
 ): void {
-  out.ascii(pair.text);
-  if (bytes !== undefined && asText)
-    out.stringOfBytes(bytes.buffer, bytes.start, bytes.start + bytes.length);
-  else out.ascii('null');
-  out.ascii(pair.base64);
-  if (bytes === undefined || asText) return out.ascii('null');
+  out.fragment(pair.text);
+  if (bytes === undefined || !asText) out.fragment(NULL);
+  else out.stringOfBytes(bytes.buffer, bytes.start, bytes.start + bytes.length);
+  out.fragment(pair.base64);
+  if (bytes === undefined || asText) return out.fragment(NULL);
   out.byte(QUOTE);
   out.base64(bytes.bytes);
   out.byte(QUOTE);
 }
 
+function writePosition(out: JsonWriter, { topic, partition, offset, timestamp }: LogRecord): void {
+  const time = recordTime(timestamp);
+  out.fragment(TOPIC);
+  out.string(topic);
+  out.fragment(PARTITION);
+  out.integer(partition);
+  out.fragment(OFFSET);
+  out.integer(offset);
+  out.fragment(TIMESTAMP);
+  if (time === undefined) out.fragment(NULL);
+  else out.string(time);
+}
+
 function writeExtensions(out: JsonWriter, { extensions }: CloudEvent): void {
-  out.ascii(',"extensions":{');
+  out.fragment(EXTENSIONS);
   const start = out.length;
   for (const name in extensions) {
     if (out.length > start) out.byte(COMMA);
     out.string(name);
-    out.ascii(':');
+    out.byte(COLON);
     out.string(String(extensions[name]));
   }
-  out.ascii('}');
+  out.byte(CLOSE_BRACE);
 }
 
 function writeHeaders(out: JsonWriter, headers: readonly KafkaHeader[]): void {
-  out.ascii(',"headers":[');
+  out.fragment(HEADERS);
   const start = out.length;
   for (const { name, value } of headers) {
-    if (out.length > start) out.byte(COMMA);
-    out.ascii('{"name":');
-    out.string(name);
     const bytes = ByteRange.of(value);
+    if (out.length > start) out.byte(COMMA);
+    out.fragment(HEADER_START);
+    out.string(name);
     writePair(out, VALUE, bytes, isText(bytes));
-    out.ascii('}');
+    out.byte(CLOSE_BRACE);
   }
-  out.ascii(']');
+  out.byte(CLOSE_BRACKET);
 }
 
 /** Writes one line. @param recordHeaders the names of the headers to keep, in lower case */
@@ -69,27 +98,18 @@ export function writeJsonRow(
   recordHeaders: readonly string[],
 ): void {
   const { record, event } = fileEvent;
-  const { topic } = record;
   const key = keyRange(record);
-  const timestamp = recordTime(record.timestamp);
-  out.ascii('{"message_id":"');
-  writeMessageId(out, topic, event);
-  out.ascii('","topic":');
-  out.string(topic);
-  out.ascii(',"partition":');
-  out.integer(record.partition);
-  out.ascii(',"offset":');
-  out.integer(record.offset);
-  out.ascii(',"timestamp":');
-  if (timestamp === undefined) out.ascii('null');
-  else out.string(timestamp);
-  for (const { name, member } of attributes) {
-    out.ascii(member);
-    if (!writeAttribute(out, event, name)) out.ascii('null');
+  out.fragment(ROW_START);
+  writeMessageId(out, record.topic, event);
+  out.byte(QUOTE);
+  writePosition(out, record);
+  for (const { name, start } of attributes) {
+    out.fragment(start);
+    if (!writeAttribute(out, event, name)) out.fragment(NULL);
   }
   writeExtensions(out, event);
   writeHeaders(out, headersNamed(record, recordHeaders));
   writePair(out, KEY, key, isText(key));
   writePair(out, DATA, payloadOf(fileEvent), hasTextPayload(fileEvent));
-  out.ascii('}\n');
+  out.fragment(ROW_END);
 }
