@@ -9,6 +9,8 @@ const EMPTY_FOOTER = '03000000000000000000';
 const CHECKSUM_AT = 2;
 const LENGTH_AT = 6;
 const NEWLINE = 0x0a;
+/** Level 4 takes 1.7 times as long for files that are 5 to 7 % smaller. */
+const LEVEL = 3;
 
 const footer = ({ notes }: Encoded): Buffer => Buffer.from(notes[0] ?? EMPTY_FOOTER, 'hex');
 
@@ -19,7 +21,7 @@ const footer = ({ notes }: Encoded): Buffer => Buffer.from(notes[0] ?? EMPTY_FOO
 export const ndjson: Format = {
   rowEnd: (lines, start) => lines.indexOf(NEWLINE, start) + 1 || lines.length,
   block(lines, before) {
-    const deflated = deflateRawSync(lines, { level: 4, finishFlush: constants.Z_SYNC_FLUSH });
+    const deflated = deflateRawSync(lines, { level: LEVEL, finishFlush: constants.Z_SYNC_FLUSH });
     const content = before.bytes === 0 ? Buffer.concat([HEADER, deflated]) : deflated;
     const end = footer(before);
     end.writeUInt32LE(crc32(lines, end.readUInt32LE(CHECKSUM_AT)), CHECKSUM_AT);
