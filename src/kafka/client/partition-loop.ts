@@ -23,6 +23,8 @@ export interface LoopOwner {
   readonly next: ReadFrom;
   /** Resolves when the loop may read the next slice. `false` ends the loop. */
   ready(signal: AbortSignal): Promise<boolean>;
+  /** Resolves when a slice may be used. The loop drops the slice if the position jumps meanwhile. */
+  beforeTake?(slice: LogSlice): Promise<void>;
   /** Uses a slice and moves the position past it. */
   take(slice: LogSlice): void;
   /**
@@ -160,6 +162,7 @@ export class PartitionLoop {
       if (!stands() || (isLoss(error) && (await this.recover(error, signal)))) return;
       throw error;
     }
+    if (this.owner.beforeTake !== undefined) await this.owner.beforeTake(slice);
     if (!stands()) return;
     this.note(from, slice);
     this.owner.take(slice);

@@ -5,7 +5,6 @@ import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { Reporter } from '#shared/attempt-log/reporter.js';
 import { defaultLaneLimits } from './core/lane.js';
 import { DELIVERY_POLICIES, type DeliveryMode } from './delivery-module.options.js';
-import { BulkPace } from './engine/bulk-pace.js';
 import {
   defaultDeliveryLimits,
   type CreateSubscriber,
@@ -41,7 +40,6 @@ export const pullLimits: DeliveryLimits = {
 @Injectable()
 export class PullDelivery implements DeliveryMode {
   readonly wholeTopics = true;
-  private readonly bulk = new BulkPace(1);
   private engine: DeliveryEngine | undefined;
   private readonly deadLetters: Counter;
   private readonly stalls = new StallReporter((stalls) => this.stallStore.put(stalls));
@@ -70,10 +68,10 @@ export class PullDelivery implements DeliveryMode {
   }
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
-    const { policies, bulk, delayedRows, store: deadLetters } = this;
+    const { policies, delayedRows, store: deadLetters } = this;
     const deadLettered = (): void => this.deadLetters.inc();
     const { recorder } = this.reporter;
-    const own = { policies, bulk, delayedRows, deadLetters, deadLettered, recorder };
+    const own = { policies, delayedRows, deadLetters, deadLettered, recorder };
     return new PullSubscriber(state, { ...services, ...own });
   };
 

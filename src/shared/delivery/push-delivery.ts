@@ -8,17 +8,13 @@ import {
   type DeliveryReporter,
 } from './delivery-module.options.js';
 import { BatchingSubscriber } from './engine/batching-subscriber.js';
-import { BulkPace } from './engine/bulk-pace.js';
 import type { CreateSubscriber, DeliveryEngine } from './engine/delivery-engine.js';
 import type { DeliveryTargets } from './engine/ports.js';
 import { ShareQueues } from './engine/share-queues.js';
 
-const REPLAYS_PER_TURN = 4;
-
 /** Sends the events of subscriptions to their receivers. */
 @Injectable()
 export class PushDelivery implements DeliveryMode {
-  private readonly replays = new BulkPace(REPLAYS_PER_TURN);
   private readonly shareQueues = new ShareQueues();
 
   constructor(
@@ -29,7 +25,7 @@ export class PushDelivery implements DeliveryMode {
   ) {}
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
-    const { targets, listener, quotas, shareQueues, replays } = this;
+    const { targets, listener, quotas, shareQueues } = this;
     return new BatchingSubscriber(state, {
       ...services,
       recorder: this.reporter.recorder,
@@ -38,7 +34,6 @@ export class PushDelivery implements DeliveryMode {
       attempts: quotas.of('webhook_requests'),
       extraAttempts: quotas.of('webhook_growth'),
       shareQueues,
-      replays,
     });
   };
 

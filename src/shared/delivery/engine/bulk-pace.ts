@@ -1,30 +1,63 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Clock } from '#common/time/clock.js';
+
+/** How long steps may run in one turn of the event loop. The last one may take longer. */
+const TURN_MS = 0.5;
 /**
- * Starts only a few steps of bulk work in each turn of the event loop: attempts of replays, or
- * large responses to workers. A live event needs several turns from its publisher to its receiver,
- * and would wait for all that work in each of them. This sets no rate: turns follow each other at
- * once.
+ * In a busy process they get this part of the time between two of their turns. It is small, because
+ * that time includes what they have caused, such as responses.
+ */
+const BUSY_SHARE = 1 / 4;
+/** A live event needs this many turns from a response of Kafka to its request. */
+const FREE_TURNS = 3;
+/** In a busy process, free turns would starve bulk work. */
+const FREE_MS = 3;
+
+/** Resolves when everything has run that promises can run at present. */
+const afterMicrotasks = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
+
+/**
+ * Lets bulk work run for only a moment in each turn of the event loop: slices and attempts of lanes
+ * that are behind, and large responses to workers. A live event needs several turns from its
+ * publisher to its receiver, and would wait for all that work in each of them. This sets no rate:
+ * turns follow each other at once.
  */
 export class BulkPace {
   private readonly waiting: (() => void)[] = [];
-  /** Other steps that have started while bulk work waited for this turn. */
-  private others = 0;
+  private isRunning = false;
 
-  constructor(private readonly perTurn: number) {}
+  constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
-  /** Resolves when a step may start, in the order of the calls. */
+  /** Resolves when a step may run, in the order of the calls. It counts until it waits for I/O. */
   turn(): Promise<void> {
-    if (this.waiting.length === 0) setImmediate(() => this.release());
+    if (!this.isRunning) void this.run();
     return new Promise((resolve) => this.waiting.push(resolve));
   }
 
-  /** Bulk work may start as many steps as other work, so it also catches up in a busy process. */
-  otherStarted(): void {
-    if (this.waiting.length > 0) this.others += 1;
+  private async run(): Promise<void> {
+    const { clock } = this;
+    this.isRunning = true;
+    let freeTurns = 0;
+    do {
+      const pausedAt = clock.monotonicMs();
+      await nextTurn();
+      for (; freeTurns > 0 && clock.monotonicMs() - pausedAt < FREE_MS; freeTurns -= 1)
+        await nextTurn();
+      const now = clock.monotonicMs();
+      const wasLong = await this.runSteps(now + Math.max(TURN_MS, (now - pausedAt) * BUSY_SHARE));
+      freeTurns = wasLong ? FREE_TURNS : 0;
+    } while (this.waiting.length > 0);
+    this.isRunning = false;
   }
 
-  private release(): void {
-    for (const start of this.waiting.splice(0, this.perTurn + this.others)) start();
-    this.others = 0;
-    if (this.waiting.length > 0) setImmediate(() => this.release());
+  /** Runs at least one step. @returns whether the time ran out */
+  private async runSteps(until: number): Promise<boolean> {
+    // Steps that these cause wait for the next turn.
+    for (let left = this.waiting.length; left > 0; left -= 1) {
+      this.waiting.shift()!();
+      await afterMicrotasks();
+      if (this.clock.monotonicMs() >= until) return true;
+    }
+    return false;
   }
 }

@@ -15,6 +15,8 @@ import { ReadEvent } from './read-event.js';
 
 const SLICE_RECORDS = 256;
 const SLICE_BYTES = 256 * 1024;
+/** Slices with this many records take turns. */
+const BULK_RECORDS = 32;
 /** Changes wake a waiting reader. This limits the delay if a wake-up is missing. */
 const LONGEST_SLEEP_MS = 30_000;
 /** The log has everything before the live offset. If it returns nothing yet, it soon will. */
@@ -107,6 +109,10 @@ export class CatchUp implements LoopOwner {
       await this.wakeUp.wait(LONGEST_SLEEP_MS, signal);
     }
     return false;
+  }
+
+  async beforeTake({ records }: LogSlice): Promise<void> {
+    if (records.length >= BULK_RECORDS) await this.owned.owner.services.bulk.turn();
   }
 
   take(slice: LogSlice): void {

@@ -20,6 +20,7 @@ import {
 } from '../core/checkpoint.js';
 import { defaultLaneLimits, type LaneLimits } from '../core/lane.js';
 import type { WindowLimits } from '../core/read-window.js';
+import { BulkPace } from './bulk-pace.js';
 import { Checkpointer } from './checkpointer.js';
 import { claimPartitions, type ClaimServices } from './claim-partitions.js';
 import { PartitionOwner, type PartitionClaim } from './partition-owner.js';
@@ -113,6 +114,7 @@ export class DeliveryEngine implements PartitionGroupListener {
     this.checkpointer = new Checkpointer(store, (owner) => this.onFenced(owner), log);
     this.services = {
       clock: options.clock,
+      bulk: new BulkPace(options.clock),
       records: new RecordLoader(store, eventLog),
       log,
       partitionCount: (topic) => eventLog.partitionCount(topic),
@@ -296,6 +298,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       eventLog,
       clock,
       log,
+      bulk: this.services.bulk,
       laneLimits: this.limits.lane,
       lookAhead: this.options.lookAhead,
       windowLimits: this.limits.window,

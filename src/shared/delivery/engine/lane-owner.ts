@@ -3,12 +3,14 @@ import type { Clock } from '#common/time/clock.js';
 import type { EventLog } from '#kafka/client/event-log.js';
 import type { PartitionName } from '../core/checkpoint.js';
 import type { LaneLimits } from '../core/lane.js';
+import type { BulkPace } from './bulk-pace.js';
 import type { DeliveryLog } from './ports.js';
 
 /** Services of the process that lanes use. */
 export interface LaneServices {
   readonly eventLog: EventLog;
   readonly clock: Clock;
+  readonly bulk: BulkPace;
   readonly log: DeliveryLog;
   readonly laneLimits: LaneLimits;
   /** Bytes that lanes use to read ahead, so that tenants can take turns. */

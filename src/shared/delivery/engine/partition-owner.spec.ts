@@ -6,6 +6,7 @@ import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { OF_LANE, type PartitionCheckpoint } from '../core/checkpoint.js';
 import { defaultLaneLimits } from '../core/lane.js';
+import { BulkPace } from './bulk-pace.js';
 import { PartitionOwner } from './partition-owner.js';
 import {
   Subscriber,
@@ -74,6 +75,7 @@ describe('a partition with idle lanes', () => {
         eventLog: { read: () => reader } as unknown as EventLog,
         clock,
         log: { log: ignore, warn: ignore },
+        bulk: new BulkPace(clock),
         laneLimits: defaultLaneLimits,
         lookAhead: new Quota(Infinity),
         windowLimits: { records: 100, bytes: 100 },

@@ -16,7 +16,6 @@ import type { LaneOptions } from '../core/lane.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import { holdOf } from '../core/queue-hold.js';
 import { comesAlone } from '../core/redelivery.js';
-import type { BulkPace } from './bulk-pace.js';
 import { DelayedMessages, type DelayedRows } from './delayed-messages.js';
 import { LaneLeases, mapInOrderOf, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
 import type { DeliverableEvent, DeliveryPolicies, PullPolicy } from './ports.js';
@@ -47,7 +46,6 @@ export interface PullServices extends SubscriberServices {
     ): Promise<ReadonlySet<EventPosition>>;
   };
   readonly delayedRows: DelayedRows;
-  readonly bulk: BulkPace;
   readonly deadLettered: () => void;
 }
 

@@ -5,7 +5,6 @@ import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.j
 import type { Delivery } from '../core/delivery.js';
 import { notBeforeOf, pauseAfter } from '../core/retry-schedule.js';
 import { entriesOfRequest } from './attempt-entry.js';
-import type { BulkPace } from './bulk-pace.js';
 import type {
   AttemptOutcome,
   DeliveryListener,
@@ -32,7 +31,6 @@ export interface PushServices extends SubscriberServices {
   /** Those beyond where their limits begin. */
   readonly extraAttempts: Quota;
   readonly shareQueues: ShareQueues;
-  readonly replays: BulkPace;
 }
 
 interface Taken {
@@ -207,11 +205,11 @@ export class PushSubscriber extends Subscriber {
         if (!this.maySendNow(owned, delivery)) return this.takeBack(owned, delivery);
       }
       const startedAt = this.services.clock.monotonicMs();
-      if (owned.lane.position.reason === 'seek') {
+      if (this.isBulk(owned)) {
         // The wait counts as time of the attempt, so the limit does not rise because of it.
-        await this.services.replays.turn();
+        await this.services.bulk.turn();
         if (!this.maySendNow(owned, delivery)) return this.takeBack(owned, delivery);
-      } else this.services.replays.otherStarted();
+      }
       const outcome = await this.send(owned, delivery);
       const tookMs = this.services.clock.monotonicMs() - startedAt;
       ended = { delivered: outcome.outcome === 'delivered', tookMs };
@@ -233,6 +231,12 @@ export class PushSubscriber extends Subscriber {
         this.limit.ended({ delivered, tookMs, timeoutMs: this.attemptTimeoutMs, among, heldBack });
       }
     }
+  }
+
+  /** Whether the lane works off a backlog that no rate limit paces. */
+  private isBulk({ lane: { position }, owner }: SubscriberLane): boolean {
+    const hasBacklog = !position.followsLive && position.nextOffset < owner.liveOffset;
+    return hasBacklog && this.policy.maxPerSecond === null;
   }
 
   protected take(owned: SubscriberLane, now: number, probe?: number): Delivery | undefined {

@@ -53,18 +53,26 @@ describe("a subscription's concurrent attempts", () => {
     expect(simulation.open).toHaveLength(16);
   });
 
-  it('of a replay start a few in each turn, more beside others, and none after a pause', async () => {
-    const simulation = start({ from: 100, to: 100 });
-    simulation.lane.goBehind('seek', 0);
+  it.each([
+    ['of a backlog wait for their turn', 1_000, null, 0],
+    ['of a backlog with a rate limit start at once', 1_000, 1_000_000, 10],
+    ['of a lane that has read everything start at once', 0, null, 10],
+  ])('%s', async (_, liveOffset, rate, atOnce) => {
+    const simulation = start({ from: 10, to: 10 }, { liveOffset });
+    simulation.limitTo(rate);
+    simulation.nowMs += 1_000;
     simulation.fill(100);
-    await nextTurn();
-    expect(simulation.open).toHaveLength(4);
-    simulation.replays.otherStarted();
-    await nextTurn();
-    expect(simulation.open).toHaveLength(9);
+    expect(simulation.open).toHaveLength(atOnce);
+    await simulation.bulk.turn();
+    expect(simulation.open).toHaveLength(10);
+  });
+
+  it('that wait for their turn do not start after a pause', async () => {
+    const simulation = start({ from: 10, to: 10 }, { liveOffset: 1_000 });
+    simulation.fill(100);
     simulation.subscriber.update({ ...simulation.subscriber.state, status: 'paused' });
-    await simulation.replays.turn();
-    expect([simulation.open.length, simulation.subscriber.busy]).toEqual([9, 9]);
+    await simulation.bulk.turn();
+    expect([simulation.open.length, simulation.subscriber.busy]).toEqual([0, 0]);
   });
 
   it('never exceed a limit that somebody set', async () => {

@@ -10,6 +10,7 @@ import { PendingBudget } from '../core/pending-budget.js';
 import { RateLimit } from '../core/rate-limit.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 import { SubscriptionIndex } from '../core/subscription-index.js';
+import type { BulkPace } from './bulk-pace.js';
 import type { LaneOwner } from './lane-owner.js';
 import type { DeliverableEvent, LoggedEvent, DeliveryLog, DeliveryPolicy } from './ports.js';
 import type { LoadingLane, RecordLoader } from './record-loader.js';
@@ -17,6 +18,7 @@ import type { LoadingLane, RecordLoader } from './record-loader.js';
 /** Services that all subscribers of a process share. */
 export interface SubscriberServices {
   readonly clock: Clock;
+  readonly bulk: BulkPace;
   readonly records: RecordLoader;
   readonly log: DeliveryLog;
   /** Undefined: the attempt log is switched off. */

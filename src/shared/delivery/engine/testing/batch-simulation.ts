@@ -5,7 +5,6 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import type { BatchLimits } from '../../core/batch.js';
 import type { LaneLimits } from '../../core/lane.js';
 import { BatchingSubscriber } from '../batching-subscriber.js';
-import { BulkPace } from '../bulk-pace.js';
 import { defaultDeliveryLimits } from '../delivery-engine.js';
 import type { AttemptOutcome, DeliverableEvent, DeliveryTarget, PushPolicy } from '../ports.js';
 import { ShareQueues } from '../share-queues.js';
@@ -110,7 +109,6 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
       attempts: new Quota(Infinity),
       shareQueues: new ShareQueues(),
       extraAttempts: new Quota(0),
-      replays: new BulkPace(4),
     });
   }
 

@@ -1,6 +1,5 @@
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { pullLimits } from '../../pull-delivery.js';
-import { BulkPace } from '../bulk-pace.js';
 import type { PullPolicy } from '../ports.js';
 import { PullSubscriber } from '../pull-subscriber.js';
 import type { SubscriberServices } from '../subscriber.js';
@@ -30,7 +29,6 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
       ...shared,
       policies: { policyOf: () => policy },
       delayedRows: this.store,
-      bulk: new BulkPace(1),
       deadLetters: this.store,
       deadLettered: () => undefined,
     });

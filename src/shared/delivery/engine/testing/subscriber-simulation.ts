@@ -40,7 +40,7 @@ export class SubscriberSimulation {
   private offset = 0;
   private sent = 0;
   readonly lane: Lane;
-  readonly replays = new BulkPace(4);
+  readonly bulk = new BulkPace({ monotonicMs: () => this.nowMs });
   readonly subscriber: PushSubscriber;
 
   constructor(
@@ -51,6 +51,7 @@ export class SubscriberSimulation {
       shareQueues = new ShareQueues(),
       id = 'u',
       tenant = state.tenant,
+      liveOffset = 0,
     } = {},
   ) {
     const schedule = { pausesMs: [1_000], jitter: 0 };
@@ -80,7 +81,7 @@ export class SubscriberSimulation {
       attempts,
       extraAttempts,
       shareQueues,
-      replays: this.replays,
+      bulk: this.bulk,
     };
     this.subscriber = new PushSubscriber({ ...state, id, tenant }, services);
     this.lane = new Lane({
@@ -96,7 +97,7 @@ export class SubscriberSimulation {
       liveOffset: 0,
       filterRevision: 1,
     });
-    this.subscriber.attach(this.owned());
+    this.subscriber.attach(this.owned(liveOffset));
   }
 
   /** As many events arrive that `waiting` have not been sent. */
@@ -162,7 +163,7 @@ export class SubscriberSimulation {
   }
 
   /** Its lane. The subscriber of another simulation can attach it as a further partition. */
-  owned(): SubscriberLane {
+  owned(liveOffset = 0): SubscriberLane {
     const ignore = (): void => undefined;
     return {
       lane: this.lane,
@@ -170,7 +171,7 @@ export class SubscriberSimulation {
         name: { topic: 't', partition: 0 },
         topicId: 't',
         ownerEpoch: 1,
-        liveOffset: 0,
+        liveOffset,
         leaderEpochOf: () => -1,
       },
       tenant: null,
