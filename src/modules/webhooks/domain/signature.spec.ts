@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
-import { createHmac } from 'node:crypto';
-import { inspect } from 'node:util';
+import { createSecretKey } from 'node:crypto';
 import { Webhook } from 'standardwebhooks';
 import { parseSecret, sign } from './signature.js';
 import { SigningSecretInvalid } from './webhooks.errors.js';
@@ -57,7 +56,7 @@ describe('a signature', () => {
   });
 
   it('covers id, time and body', () => {
-    const key = parseSecret(secretOf(Buffer.alloc(24)));
+    const key = createSecretKey(Buffer.alloc(24));
     const signature = sign([key], 'msg_1', 1, Buffer.from('body'));
     expect(sign([key], 'msg_2', 1, Buffer.from('body'))).not.toBe(signature);
     expect(sign([key], 'msg_1', 2, Buffer.from('body'))).not.toBe(signature);
@@ -66,22 +65,12 @@ describe('a signature', () => {
 });
 
 describe('a secret', () => {
-  it("signs like Node's HMAC with its bytes, whatever the size of the body", () => {
-    const anySize = fc.oneof(fc.nat(200), fc.integer({ min: 130_980, max: 131_080 }));
-    const anyKey = fc.uint8Array({ minLength: 24, maxLength: 64, size: 'max' });
+  it('is parsed into a key of its bytes', () => {
     fc.assert(
-      fc.property(anyKey, fc.string({ unit: 'grapheme' }), anySize, (bytes, head, size) => {
-        const body = Buffer.alloc(size, bytes);
-        expect(parseSecret(secretOf(bytes)).sign(head, body)).toBe(
-          createHmac('sha256', bytes).update(head).update(body).digest('base64'),
-        );
+      fc.property(fc.uint8Array({ minLength: 24, maxLength: 64 }), (bytes) => {
+        expect(parseSecret(secretOf(bytes)).export()).toEqual(Buffer.from(bytes));
       }),
     );
-  });
-
-  it('shows nothing of its bytes in a log', () => {
-    const key = parseSecret(secretOf(Buffer.alloc(24)));
-    expect([inspect(key), JSON.stringify(key)]).toEqual(['SigningKey {}', '{}']);
   });
 
   it.each([

@@ -1,3 +1,5 @@
+import type { Dispatcher } from 'undici';
+
 import type { Clock } from '#common/time/clock.js';
 import { classifyBatchResponse } from '../domain/batch-response.js';
 import {
@@ -9,9 +11,9 @@ import {
 import {
   connectionFailure,
   isLostConnection,
+  isUnreadable,
   type ConnectionFailure,
 } from './connection-failure.js';
-import { ResponseMalformed } from './response-parser.js';
 import { interimResponses, openEndedBodyMs, responseBodyBytes } from './send-limits.js';
 
 /** The received part of a response. */
@@ -98,16 +100,19 @@ export interface AttemptListener {
   preferSingle(): void;
 }
 
-/** The connection that carries a request. */
-export interface Carrier {
-  /** Closes it, unless the response is complete. */
-  abort(): void;
-  /** How many requests it carried before. Undefined: it is the request's own. */
-  readonly carriedBefore?: number;
+/** A connection that can serve several attempts, one after the other. */
+export interface SharedConnection {
+  /** Number of its attempts, including the present one. */
+  carried: number;
+}
+
+/** The functions of an HTTP client that an attempt uses. */
+interface Controller {
+  abort(reason: Error): void;
 }
 
 /**
- * One attempt, from its start to its result. It has exactly one result.
+ * One attempt with undici's events, from its start to its result. It has exactly one result.
  *
  * An error on a shared connection may have nothing to do with this request. The request is then
  * sent a second time, within the same deadline and over a connection of its own, if:
@@ -115,10 +120,10 @@ export interface Carrier {
  *   close an idle connection at any moment, even while a request is on its way.
  * - It served another attempt before, and the receiver ends it with a 400, 408 or 501: it waited
  *   too long, or mistook the unread body of the former request for the next one.
- * - The response is malformed. A client that reads only one response may be less strict.
+ * - Undici cannot parse the response. A client that reads only one response may be less strict.
  *
- * One deadline covers connection, headers and body. A timeout that restarts with every byte would
- * let a slow receiver block an attempt for ever.
+ * One deadline covers connection, headers and body. Undici's own timeouts are accurate to half a
+ * second and restart with every byte, so a slow receiver could block an attempt for ever.
  *
  * If the body of a response is incomplete:
  * - Because it is too large: the status decides. The limit is ours, and the receiver has succeeded.
@@ -132,12 +137,13 @@ export interface Carrier {
  *
  * A 2xx response to a batch counts only with its whole body, which may reject events.
  */
-export class Attempt {
+export class Attempt implements Dispatcher.DispatchHandler {
   /** Maintained by AttemptsUnderWay: its index there. */
   index = -1;
   private done = false;
   private waitsFor: keyof typeof timeouts = 'connection';
-  private carrier: Carrier | undefined;
+  private connection: SharedConnection | undefined;
+  private controller: Controller | undefined;
   private answered = false;
   private readonly startedMs: number;
   private readonly deadline: NodeJS.Timeout;
@@ -171,9 +177,14 @@ export class Attempt {
     this.listener.abandoned(reason);
   }
 
-  /** The request is about to be written. */
-  onRequestStart(carrier: Carrier): void {
-    this.carrier = carrier;
+  /** The connection that will carry the attempt. */
+  useConnection(connection: SharedConnection): void {
+    this.connection = connection;
+  }
+
+  onRequestStart(controller: Controller): void {
+    if (this.connection !== undefined) this.connection.carried += 1;
+    this.controller = controller;
     if (this.done) this.hangUp();
     else this.waitsFor = 'headers';
   }
@@ -183,7 +194,7 @@ export class Attempt {
     this.answered = true;
   }
 
-  onResponseStart(status: number, headers: WebhookResponse['headers']): void {
+  onResponseStart(_: Controller, status: number, headers: WebhookResponse['headers']): void {
     if (status < 200) return this.onInterim(status);
     this.waitsFor = 'body';
     this.response.status = status;
@@ -194,7 +205,7 @@ export class Attempt {
       this.openEnd = setTimeout(() => this.endByStatus(), openEndedBodyMs);
   }
 
-  onResponseData(chunk: Buffer): void {
+  onResponseData(_: Controller, chunk: Buffer): void {
     if (this.response.addBody(chunk)) this.endByStatus();
   }
 
@@ -206,24 +217,26 @@ export class Attempt {
     else this.repeat(status === 408 ? undefined : status);
   }
 
-  onResponseError(error: Error): void {
+  onResponseError(_: Controller | undefined, error: Error): void {
     if (this.done) return;
     const { status, successful } = this.response;
     if (status !== 0 && !successful) this.finishByStatus();
-    else if (error instanceof ResponseMalformed) this.repeat(0);
+    else if (this.connection !== undefined && isUnreadable(error)) this.repeat(0);
     else if (this.isNext && !this.answered && isLostConnection(error)) this.repeat();
     else this.finish((durationMs) => failure(connectionFailure(error), durationMs));
   }
 
-  /** Whether its connection served another attempt before. */
+  /** Whether its connection served another attempt before. This one may not have started yet. */
   private get isNext(): boolean {
-    return (this.carrier?.carriedBefore ?? 0) > 0;
+    const { carried = 0 } = this.connection ?? {};
+    return carried > (this.controller === undefined ? 0 : 1);
   }
 
   private repeat(doubted?: number): void {
     this.doubted = doubted;
     clearTimeout(this.openEnd);
-    this.carrier = undefined;
+    this.connection = undefined;
+    this.controller = undefined;
     this.waitsFor = 'connection';
     this.response = new PartialResponse(this.batchEvents > 0);
     this.listener.repeat();
@@ -281,7 +294,7 @@ export class Attempt {
 
   /** Closes the connection, if there is one, without reading the rest of the response. */
   private hangUp(): void {
-    this.carrier?.abort();
+    this.controller?.abort(new Error('The attempt has ended.'));
   }
 }
 
@@ -292,6 +305,7 @@ export interface Post {
   readonly origin: string;
   /** Path and query. */
   readonly path: string;
+  readonly method: 'POST';
   /** Names and values in turn, without the headers for host, length and connection. */
   readonly headers: string[];
   readonly body: Buffer;

@@ -4,7 +4,6 @@ import { certificateAdvice } from '#common/net/certificate-advice.js';
 import { AddressForbidden } from '#common/net/guarded-lookup.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import { connectionLostText } from '../domain/batch-response.js';
-import { ResponseHeadersTooLarge, ResponseMalformed } from './response-parser.js';
 
 /** An attempt that ended without a complete response. */
 export interface ConnectionFailure {
@@ -21,21 +20,24 @@ const nameCode = /^(?:ENOTFOUND|EAI_.*|ENODATA|ESERVFAIL)$/;
 
 const isTimeout = (error: unknown): boolean => error instanceof errors.ConnectTimeoutError;
 
-/** The connection ended before the response was complete. */
-export class ConnectionClosed extends Error {
-  override readonly name = 'ConnectionClosed';
-}
-
 /** The receiver or a server on the way closed or reset the connection. */
 export const isLostConnection = (error: Error): boolean =>
-  error instanceof ConnectionClosed ||
-  /^(?:ECONNRESET|EPIPE|ECONNABORTED)$/.test(errorCode(error) ?? '');
+  /^(?:ECONNRESET|EPIPE|ECONNABORTED|UND_ERR_SOCKET)$/.test(errorCode(error) ?? '');
 
-const isInvalidResponse = (error: Error): boolean =>
-  error instanceof ResponseMalformed ||
-  error instanceof ResponseHeadersTooLarge ||
+/** The data is not the HTTP response to one request, according to the client that read it. */
+export const isUnreadable = (error: Error): boolean =>
+  error instanceof errors.HTTPParserError ||
+  error instanceof errors.ResponseContentLengthMismatchError ||
+  // An unexpected 100 has no error class of its own.
+  (error instanceof errors.SocketError && error.message === 'bad response') ||
   // Errors of Node's parser.
   errorCode(error)?.startsWith('HPE_') === true;
+
+const isInvalidResponse = (error: Error): boolean =>
+  isUnreadable(error) ||
+  error instanceof errors.HeadersOverflowError ||
+  // A 101 has no error class of its own either.
+  (error instanceof errors.SocketError && error.message === 'bad upgrade');
 
 const failed = (code: string, message: string): ConnectionFailure => ({
   outcome: 'failed',
@@ -62,7 +64,7 @@ const describeTls = (cause: string): string => {
 };
 
 /**
- * Translates an error of a connection into one for the subscription's owner. The result contains
+ * Translates an error of undici or Node into one for the subscription's owner. The result contains
  * the error's code but not its text, which may reveal internal addresses.
  */
 export function connectionFailure(error: Error): ConnectionFailure {

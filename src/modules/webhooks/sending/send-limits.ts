@@ -13,9 +13,6 @@ export const interimResponses = 16;
 /** How long an idle connection stays open if the receiver does not specify it. */
 export const idleConnectionMs = 4_000;
 
-/** An idle connection closes this much earlier than its receiver has announced. */
-export const idleMarginMs = 2_000;
-
 /** The longest time for which an idle connection stays open, whatever the receiver specifies. */
 export const longestIdleConnectionMs = 30_000;
 

@@ -25,6 +25,7 @@ describe('a single connection', () => {
         attempt: new Attempt(60_000, systemClock, listener),
         origin: `http://127.0.0.1:${port}`,
         path: '/',
+        method: 'POST',
         headers: [],
         body: Buffer.alloc(LARGE_BYTES),
       });

@@ -1,8 +1,8 @@
 import { request, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
+import { urlToHttpOptions } from 'node:url';
 import type { buildConnector } from 'undici';
 import type { Post } from './attempt.js';
-import { connectTo } from './connect-to.js';
 import { responseHeaderBytes } from './send-limits.js';
 
 /** An interim response as Node reports it. */
@@ -10,8 +10,8 @@ type Interim = Pick<IncomingMessage, 'headers'> & { readonly statusCode: number 
 
 /**
  * Opens a new connection for each request with Node's own client. This client accepts more than
- * `ResponseParser`: violations of HTTP that are harmless if no other response follows. It reports
- * to attempts in the same way.
+ * undici: an unexpected 100, and violations of HTTP that are harmless if no other response follows.
+ * It reports to attempts in the same way.
  */
 export class SingleConnections {
   private readonly underWay = new Set<Promise<void>>();
@@ -31,31 +31,44 @@ export class SingleConnections {
   private async exchange(post: Post): Promise<void> {
     let socket: Socket | undefined;
     try {
-      socket = await connectTo(new URL(post.origin), this.connect);
+      socket = await this.connectTo(post.origin);
       const closed = new Promise((resolve) => socket?.once('close', resolve));
       sendOver(socket, post);
       await closed;
     } catch (error) {
       socket?.destroy();
-      post.attempt.onResponseError(error as Error);
+      post.attempt.onResponseError(undefined, error as Error);
     }
+  }
+
+  private connectTo(origin: string): Promise<Socket> {
+    const url = new URL(origin);
+    const { protocol, host, port } = url;
+    const hostname = urlToHttpOptions(url).hostname ?? '';
+    return new Promise((resolve, reject) => {
+      this.connect({ protocol, host, hostname, port }, (...[error, socket]) => {
+        if (error === null) resolve(socket);
+        else reject(error);
+      });
+    });
   }
 }
 
-function sendOver(socket: Socket, { attempt, origin, path, headers, body }: Post): void {
+function sendOver(socket: Socket, { attempt, origin, path, method, headers, body }: Post): void {
   const { host } = new URL(origin);
   const length = String(body.length);
   const sent = request({
     createConnection: () => socket,
     path,
-    method: 'POST',
+    method,
     headers: ['host', host, 'connection', 'close', ...headers, 'content-length', length],
     maxHeaderSize: responseHeaderBytes,
     insecureHTTPParser: true,
   });
+  const controller = { abort: (reason: Error) => void sent.destroy(reason) };
   const start = ({ statusCode = 0, headers: given }: Partial<Interim>): void =>
-    attempt.onResponseStart(statusCode, given ?? {});
-  const fail = (error: Error): void => attempt.onResponseError(error);
+    attempt.onResponseStart(controller, statusCode, given ?? {});
+  const fail = (error: Error): void => attempt.onResponseError(controller, error);
   sent.on('error', fail);
   sent.on('information', start);
   sent.on('upgrade', (response) => {
@@ -64,7 +77,7 @@ function sendOver(socket: Socket, { attempt, origin, path, headers, body }: Post
   });
   sent.on('response', (response) => {
     start(response);
-    response.on('data', (chunk: Buffer) => attempt.onResponseData(chunk));
+    response.on('data', (chunk: Buffer) => attempt.onResponseData(controller, chunk));
     response.on('end', () => {
       attempt.onResponseEnd();
       // Otherwise Node waits, perhaps for ever, until the receiver has read the whole request.
@@ -72,6 +85,6 @@ function sendOver(socket: Socket, { attempt, origin, path, headers, body }: Post
     });
     response.on('error', fail);
   });
-  attempt.onRequestStart({ abort: () => void sent.destroy(new Error('The attempt has ended.')) });
+  attempt.onRequestStart(controller);
   sent.end(body);
 }

@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import { ShuttingDown } from '#common/http/request-errors.js';
 import type { AddressGuard } from '#common/net/address-guard.js';
 import { ExpiringSet } from '#common/net/expiring-set.js';
@@ -123,8 +125,7 @@ export class WebhookSender {
       const batchEvents = 'items' in request ? request.items.length : 0;
       const attempt = new Attempt(target.timeoutMs, this.clock, listener, batchEvents);
       underWay?.add(attempt);
-      const connections = this.singleOrigins.has(target.origin) ? this.single : this.pooled;
-      connections.send(this.postOf(request, attempt));
+      this.dispatch(this.postOf(request, attempt));
     });
   }
 
@@ -134,6 +135,8 @@ export class WebhookSender {
   }
 
   private async closeConnections(): Promise<void> {
+    // Wait for the attempts that were started in this turn of the event loop.
+    await nextTurn();
     await this.pooled.close();
     // An attempt may have moved from a pooled connection to its own one.
     await this.single.close();
@@ -156,9 +159,19 @@ export class WebhookSender {
       attempt,
       origin: target.origin,
       path: target.path,
+      method: 'POST',
       headers: this.headersOf(request, payload),
       body: payload.body,
     };
+  }
+
+  private dispatch(post: Post): void {
+    const connections = this.singleOrigins.has(post.origin) ? this.single : this.pooled;
+    // A connection becomes free only after the turn of the event loop in which its response ended.
+    // Sending at once would open a second connection.
+    setImmediate(() => {
+      if (!post.attempt.ended) connections.send(post);
+    });
   }
 
   private headersOf(request: WebhookRequest | WebhookBatchRequest, payload: Payload): string[] {

@@ -1,7 +1,8 @@
+import type { KeyObject } from 'node:crypto';
+
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { WebhookPayload } from '#kafka/contracts/webhook-settings.js';
 import { confidentialTexts } from '../domain/hidden-values.js';
-import type { SigningKey } from '../domain/signature.js';
 
 /** The sender's name in requests (RFC 9110, section 10.1.5), with the version from package.json. */
 const userAgent = 'Millrace/0.1.0';
@@ -13,7 +14,7 @@ export interface WebhookTargetSettings {
   /** Headers that the subscription defines. */
   readonly headers: Readonly<Record<string, string>>;
   /** Newest first. Each one signs. */
-  readonly secrets: readonly [SigningKey, ...SigningKey[]];
+  readonly secrets: readonly [KeyObject, ...KeyObject[]];
   /** For the whole attempt, from the connection to the end of the response. */
   readonly timeoutSeconds: number;
 }
@@ -28,7 +29,7 @@ export interface WebhookTarget {
   readonly headers: readonly string[];
   /** Texts of those headers that no result may contain. */
   readonly confidential: readonly string[];
-  readonly secrets: readonly SigningKey[];
+  readonly secrets: readonly KeyObject[];
   readonly timeoutMs: number;
   /** Set if nothing can be sent there, with the reason. */
   readonly refusal?: AttemptFault;

@@ -1,4 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
+import type { KeyObject } from 'node:crypto';
 import { Cipher } from '#common/encryption/cipher.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { headersNamed } from '#common/events/record-headers.js';
@@ -27,7 +28,7 @@ import { causeOf, resultOfOnly } from '../domain/batch-response.js';
 import { passedHeaders } from '../domain/passed-headers.js';
 import { batchFrameBytes, batchItemBytes } from '../domain/payload.js';
 import type { AttemptResult } from '../domain/response.js';
-import { parseSecret, type SigningKey } from '../domain/signature.js';
+import { parseSecret } from '../domain/signature.js';
 import { WebhookSender } from './webhook-sender.js';
 import { prepareTarget, type WebhookTarget } from './webhook-target.js';
 
@@ -63,7 +64,7 @@ export function asWebhook(subscription: SubscriptionState): WebhookSubscription 
 
 /** A decrypted secret, and how long it signs: Unix milliseconds. */
 interface DecryptedSecret {
-  readonly key: SigningKey;
+  readonly key: KeyObject;
   readonly until: number;
 }
 

@@ -11,13 +11,13 @@ async function stepsByTurn(steps: number, stepMs: number, othersMs = 0): Promise
   const pace = new BulkPace({ monotonicMs: () => nowMs });
   const order: number[] = [];
   const turns: number[] = [];
-  for (let step = 0; step < steps; step += 1) {
-    void pace.turn().then(async () => {
-      for (let depth = 0; depth < 10; depth += 1) await Promise.resolve();
-      nowMs += stepMs;
-      order.push(step);
-    });
-  }
+  const run = async (step: number): Promise<void> => {
+    await pace.turn();
+    for (let depth = 0; depth < 10; depth += 1) await Promise.resolve();
+    nowMs += stepMs;
+    order.push(step);
+  };
+  for (let step = 0; step < steps; step += 1) void run(step);
   while (order.length < steps) {
     const before = order.length;
     nowMs += othersMs;

@@ -52,6 +52,15 @@ describe('an event that was read', () => {
     expect(read.messageId).toBe(sentAs);
   });
 
+  it('forgets its payloads whenever it has to wait', () => {
+    const read = ReadEvent.of(recordIn('{}', 'application/json').record);
+    for (const payload of ['first', 'second']) {
+      read.prepared = payload;
+      read.detach();
+      expect(read.prepared).toBeUndefined();
+    }
+  });
+
   it('is parsed from its own copy if it is first accessed later', () => {
     const { record, answer } = recordIn('{"total":1}', 'application/json');
     const read = ReadEvent.of(record);

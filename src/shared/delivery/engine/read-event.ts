@@ -63,8 +63,12 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return key === null ? null : orderKeyOf(key, this.event.tenant);
   }
 
-  /** Copies the record out of its response: it may wait long after the others are delivered. */
+  /**
+   * Copies the record out of its response, and forgets what targets made of it: it may wait long
+   * after the others are delivered.
+   */
   detach(): void {
+    this.prepared = undefined;
     if (this.isDetached) return;
     this.isDetached = true;
     const range = this.known?.data?.range;

@@ -58,6 +58,7 @@ describe.each([
         attempt: new Attempt(timeoutMs, systemClock, listener),
         origin,
         path: '/',
+        method: 'POST',
         headers: [],
         body: Buffer.from('{}'),
       });

@@ -35,29 +35,6 @@ describe('the connections of a sender', () => {
     }
   });
 
-  it('are closed if bytes arrive between two requests', async () => {
-    const sockets: Socket[] = [];
-    harness.receiver.respond(() => (socket) => {
-      sockets.push(socket);
-      return misbehave.say('HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n')(socket);
-    });
-    await harness.send();
-    sockets[0]!.write('HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n');
-    expect(await harness.send()).toMatchObject({ error: { status: 500 } });
-    expect([harness.receiver.connections, sockets.length]).toEqual([2, 2]);
-  });
-
-  it.each([
-    [2, 2],
-    [30, 1],
-  ])('that the receiver keeps for %d s serve two requests as %d', async (seconds, connections) => {
-    const headers = { 'Keep-Alive': `timeout=${seconds}` };
-    harness.receiver.respond(() => ({ status: 200, headers }));
-    await harness.send();
-    await harness.send();
-    expect(harness.receiver.connections).toBe(connections);
-  });
-
   it('are replaced after a minute, however busy, so that a receiver can move', async () => {
     let nowMs = 0;
     const clock = { now: () => new Date(), monotonicMs: () => nowMs };

@@ -48,11 +48,11 @@ describe('a receiver that has the event and', () => {
   });
 });
 
-describe('a receiver whose responses are malformed', () => {
+describe('a receiver whose responses undici cannot parse', () => {
   let harness: SendingHarness;
   beforeEach(async () => {
     harness = await SendingHarness.start();
-    harness.receiver.respond(() => misbehave.say(ok.replaceAll('\r', '')));
+    harness.receiver.respond(() => misbehave.say(goOn + ok));
   });
   afterEach(() => harness.stop());
 

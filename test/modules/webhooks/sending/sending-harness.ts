@@ -69,9 +69,9 @@ export class SendingHarness {
     return this.sender.send({ target, event: outgoing() }, signal);
   }
 
-  /** Makes each later attempt use its own connection, because the receiver omits CR. */
+  /** Makes each later attempt use its own connection, because the receiver has sent a 100. */
   async haveSingleConnections(): Promise<void> {
-    this.receiver.respond(() => misbehave.say('HTTP/1.1 204 Ok\n\n'));
+    this.receiver.respond(() => misbehave.say('HTTP/1.1 100 Go on\r\n\r\nHTTP/1.1 204 Ok\r\n\r\n'));
     await this.send();
   }
 
