@@ -71,7 +71,8 @@ export class CatchUp implements LoopOwner {
     if (this.loop === undefined) return;
     const { lane, owner, subscriber } = this.owned;
     const { followsLive, nextOffset } = lane.position;
-    const mayEnd = followsLive || nextOffset >= owner.liveOffset || subscriber.rests;
+    const isAtLive = nextOffset >= owner.liveOffset;
+    const mayEnd = followsLive || subscriber.rests || (isAtLive && this.mayRejoin());
     if (mayEnd || this.mayRead()) this.wakeUp.wake();
   }
 
@@ -122,7 +123,7 @@ export class CatchUp implements LoopOwner {
     const taken: ReadEvent[] = [];
     for (const record of slice.records) {
       if (record.offset >= owner.liveOffset) break;
-      const read = ReadEvent.of(record);
+      const read = owner.recentEvents?.of(record) ?? ReadEvent.of(record);
       if (this.owned.offer(read, readAt)) taken.push(read);
     }
     detachIfFew(taken);
@@ -182,13 +183,18 @@ export class CatchUp implements LoopOwner {
     return lane.wantsMore && subscriber.readsOn && owner.mayDeliver;
   }
 
-  private rejoined(): boolean {
+  private mayRejoin(): boolean {
     const { lane, owner, subscriber } = this.owned;
-    if (lane.position.followsLive) return true;
     const keepsUpSince = owner.services.clock.monotonicMs() - KEEPS_UP_MS;
     // If time holds events back, they may be read just now and still leave live again soon.
     const readBefore = subscriber.waitsUntil > keepsUpSince ? Infinity : keepsUpSince;
-    if (!subscriber.readsOn || !lane.canRejoin(owner.liveOffset, readBefore)) return false;
+    return subscriber.readsOn && lane.canRejoin(owner.liveOffset, readBefore);
+  }
+
+  private rejoined(): boolean {
+    const { lane, owner } = this.owned;
+    if (lane.position.followsLive) return true;
+    if (!this.mayRejoin()) return false;
     lane.rejoin(owner.liveOffset);
     owner.laneChanged(lane.subscriptionUid);
     return true;

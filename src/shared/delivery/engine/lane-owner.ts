@@ -5,6 +5,7 @@ import type { PartitionName } from '../core/checkpoint.js';
 import type { LaneLimits } from '../core/lane.js';
 import type { BulkPace } from './bulk-pace.js';
 import type { DeliveryLog } from './ports.js';
+import type { RecentEvents } from './recent-events.js';
 
 /** Services of the process that lanes use. */
 export interface LaneServices {
@@ -29,6 +30,8 @@ export interface LaneOwner {
   /** Whether this process is certain to own the partition. */
   readonly mayDeliver: boolean;
   readonly services: LaneServices;
+  /** Set while several lanes catch up. */
+  readonly recentEvents: RecentEvents | undefined;
   /** The record that was read at this offset has no newer leader epoch; -1: unknown. */
   leaderEpochOf(offset: number): number;
   /** A lane may have changed. Without this call, checkpoints do not look at a lane that was idle. */

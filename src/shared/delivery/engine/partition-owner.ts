@@ -26,6 +26,7 @@ import { detachIfFew } from './detach-if-few.js';
 import type { LaneOwner, LaneServices } from './lane-owner.js';
 import { OwnedLane } from './owned-lane.js';
 import { ReadEvent } from './read-event.js';
+import { RecentEvents } from './recent-events.js';
 import type { Subscriber, TopicSubscribers } from './subscriber.js';
 
 /** Sequence of the checkpoint that the claim writes. */
@@ -82,6 +83,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   readonly name: PartitionName;
   readonly topicId: string;
   readonly ownerEpoch: number;
+  recentEvents: RecentEvents | undefined;
   private readonly lanes = new Map<string, OwnedLane>();
   /** All lanes that may not be idle. Slices and checkpoints look at no others. */
   private readonly active = new Set<OwnedLane>();
@@ -329,6 +331,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       // A lane with a part in this checkpoint is not idle, so it stays until the next one.
       if (lane.isIdle) this.active.delete(lane);
     }
+    this.reviewRecentEvents();
     const moved = floor !== this.storedFloor;
     const changed = [...this.active].filter(
       ({ lane }) => lane.hasChanges || (moved && lane.hasDone),
@@ -409,6 +412,14 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.lanes.set(uid, lane);
     lane.start();
     subscriber.pump();
+  }
+
+  /** Remembering events pays only if another lane reads them soon. */
+  private reviewRecentEvents(): void {
+    let readers = 0;
+    for (const { lane, subscriber } of this.active)
+      if (!lane.position.followsLive && subscriber.readsOn) readers += 1;
+    this.recentEvents = readers > 1 ? (this.recentEvents ?? new RecentEvents()) : undefined;
   }
 
   private presentFloor(): number {

@@ -41,6 +41,10 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return new ReadEvent({ ...positioned, fallbackId: names?.eventId }, names?.messageId);
   }
 
+  isOf(record: LogRecord): boolean {
+    return this.record === record;
+  }
+
   /** A record without a CloudEvent counts as one, as the binding requires. */
   get event(): CloudEvent {
     return (this.known ??= fromRecord(this.record));

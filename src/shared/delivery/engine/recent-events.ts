@@ -1,0 +1,25 @@
+import type { LogRecord } from '#kafka/client/event-log.js';
+import { ReadEvent } from './read-event.js';
+
+/** How far lanes may be apart and still share: some slices of a catch-up reader. */
+const SLOTS = 1_024;
+/** Larger records would take much memory, and cost little beside their size. */
+const MOST_BYTES = 4_096;
+
+/**
+ * The events that the catch-up readers of one partition have read last. Lanes that catch up side by
+ * side get the same objects, as live ones do, so ids and payloads are made once.
+ */
+export class RecentEvents {
+  private readonly slots: (ReadEvent | undefined)[] = Array.from({ length: SLOTS });
+
+  of(record: LogRecord): ReadEvent {
+    const slot = record.offset % SLOTS;
+    const known = this.slots[slot];
+    // Only the same object proves the same event: after a truncation, an offset names another one.
+    if (known?.isOf(record)) return known;
+    const read = ReadEvent.of(record);
+    this.slots[slot] = record.bytes <= MOST_BYTES ? read : undefined;
+    return read;
+  }
+}
