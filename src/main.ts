@@ -5,6 +5,7 @@ import type { RequestedSettings } from '#common/config/settings.js';
 import { greeting } from '#platform/greeting.js';
 import { startPlatform, type Platform } from '#platform/platform.js';
 import { runProgram } from '#platform/run-program.js';
+import { tuneHeap } from '#platform/tune-heap.js';
 
 /** What to stop at shutdown. The platform may still be starting. */
 const running: { application?: () => Promise<void>; platform?: Promise<Platform> } = {};
@@ -29,6 +30,7 @@ async function start(
     ...platform.overrides,
   });
   running.application = () => stopApp(app);
+  tuneHeap();
   announce(requested, platform, urlOf(app), envFile);
 }
 

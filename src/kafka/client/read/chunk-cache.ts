@@ -22,7 +22,7 @@ export interface Chunk {
 export const FRESH_MS = 25_000;
 
 /** The newest chunks that readers have passed stay, for a reader that starts a little back. */
-export const PASSED_BYTES = 4 * 1024 * 1024;
+export const PASSED_BYTES = 1024 * 1024;
 
 /**
  * Caches chunks of all partitions up to a size and for `FRESH_MS`, and evicts the least recently

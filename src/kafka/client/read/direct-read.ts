@@ -7,7 +7,7 @@ import type { DamageCheck } from './damage-check.js';
 import { decodeFetched, isSuspicious, type FetchedChunks } from './fetched.js';
 import type { Fetcher, Leader } from './fetcher.js';
 
-const DIRECT_BYTES = 1024 * 1024;
+const DIRECT_BYTES = 512 * 1024;
 const RETRY_WITHIN_MS = 5_000;
 /** Brokers learn of a new topic late, so one response without it proves nothing. */
 const TRIES_BEFORE_GONE = 3;

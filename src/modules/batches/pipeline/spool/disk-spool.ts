@@ -17,9 +17,6 @@ let isTuned = false;
 function tuneHeaps(): void {
   if (isTuned) return;
   isTuned = true;
-  // All events of a slice live until it is spooled. V8 would conclude that events live long, and
-  // create them in the old generation, where they keep Kafka's responses in memory.
-  setFlagsFromString('--no-allocation-site-pretenuring');
   // The sizes of `npm start` would win over the limits of the encoder's thread. V8 reads them when
   // it creates a heap, so the main thread keeps its own.
   setFlagsFromString('--max-semi-space-size=0');
