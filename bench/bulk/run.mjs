@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- bulk [path …] [--against <commit>] [--rounds 3] [--events 300000] [--minutes 10]`:
+ * `npm run bench -- bulk [path …] [--against <commit>] [--rounds 3] [--events 200000] [--minutes 10]`:
  * processor time and memory of the application where events travel together. Linux only.
  */
 import { join } from 'node:path';
@@ -18,7 +18,6 @@ import { storedToNdjson } from './floors/stored-to-ndjson.mjs';
 import { paths, publishAll } from './paths.mjs';
 
 const PARTITIONS = 4;
-const WARM_UP_EVENTS = 30_000;
 /** A process that has just started still loads its tables and joins its groups. */
 const SETTLING_MS = 2_000;
 const MEMORY_AIM = 0.4;
@@ -29,7 +28,7 @@ const { positionals, values } = parseArgs({
   options: {
     against: { type: 'string' },
     rounds: { type: 'string', default: '3' },
-    events: { type: 'string', default: '300000' },
+    events: { type: 'string', default: '200000' },
     minutes: { type: 'string', default: '10' },
   },
 });
@@ -47,41 +46,38 @@ function note(title, aim, column, value) {
   process.stdout.write(`${column}, ${title}: ${value.toFixed(1)}\n`);
 }
 
-/** Starts a build and stores its events. It runs only while it is measured. */
+/** Starts a build and stores its events. */
 async function prepare(column, root, bench) {
   const platform = await Platform.create({ root });
-  const topicOf = (name, count) => ({ platform, bench, name, count });
-  const warmUp = topicOf('warm-up', WARM_UP_EVENTS);
-  const backlog = topicOf('backlog', Number(values.events));
-  builds.push({ column, platform, warmUp, backlog });
-  for (const topic of [warmUp, backlog]) {
-    await platform.call('PUT', `/v1/topics/${topic.name}`, { partitions: PARTITIONS });
-    await publishAll(topic);
-  }
+  const backlog = { platform, bench, name: 'backlog', count: Number(values.events) };
+  builds.push({ column, platform, backlog });
+  await platform.call('PUT', `/v1/topics/${backlog.name}`, { partitions: PARTITIONS });
+  await publishAll(backlog);
   await platform.stop();
 }
 
-/** Runs `measure` in a new process, so that earlier work does not count as memory at rest. */
-async function afresh(platform, measure) {
-  await platform.start();
+/** Runs `measure` with new processes, so that earlier work does not count as memory at rest. */
+async function afresh(running, measure) {
+  await Promise.all(running.map(({ platform }) => platform.start()));
   await pause(SETTLING_MS);
   await measure();
-  await platform.stop();
+  await Promise.all(running.map(({ platform }) => platform.stop()));
 }
 
-async function measurePath({ title, aim, run }, { column, platform, warmUp, backlog }) {
-  const growth = await watchMemory(platform);
-  await run(warmUp);
-  const before = await cpuSecondsOf(platform.pid);
-  const count = (await run(backlog)) ?? backlog.count;
-  const seconds = (await cpuSecondsOf(platform.pid)) - before;
-  note(`${title}, µs`, aim, column, (seconds * 1e6) / count);
-  note(`${title}, MB above rest`, MEMORY_AIM, column, await growth());
-}
-
-async function measureFloor(name, { backlog }) {
-  const { title, aim, floor = storedToNdjson } = paths[name];
-  note(`${title}, µs`, aim, 'floor', await floor(backlog));
+/** The builds take turns. Round 0 does not count: V8 compiles the code meanwhile. */
+async function measurePath({ title, aim, run, floor = storedToNdjson }) {
+  const growths = await Promise.all(builds.map(({ platform }) => watchMemory(platform)));
+  for (let round = 0; round <= Number(values.rounds); round += 1) {
+    for (const { column, platform, backlog } of round % 2 ? builds : builds.toReversed()) {
+      const before = await cpuSecondsOf(platform.pid);
+      const count = (await run(backlog)) ?? backlog.count;
+      const seconds = (await cpuSecondsOf(platform.pid)) - before;
+      if (round > 0) note(`${title}, µs`, aim, column, (seconds * 1e6) / count);
+    }
+  }
+  note(`${title}, µs`, aim, 'floor', await floor(builds[0].backlog));
+  for (const [index, { column }] of builds.entries())
+    note(`${title}, MB above rest`, MEMORY_AIM, column, await growths[index]());
 }
 
 async function measureMixed({ column, platform }, bench) {
@@ -117,17 +113,10 @@ const builds = [];
 try {
   await prepare('present', join(import.meta.dirname, '../..'), bench);
   if (former) await prepare('former', former.folder, bench);
-  const [present] = builds;
-  for (let round = 1; round <= Number(values.rounds); round += 1) {
-    for (const name of names.filter((each) => each !== MIXED)) {
-      for (const build of builds)
-        await afresh(build.platform, () => measurePath(paths[name], build));
-      await measureFloor(name, present);
-    }
-    builds.reverse();
-  }
+  for (const name of names.filter((each) => each !== MIXED))
+    await afresh(builds, () => measurePath(paths[name]));
   if (names.includes(MIXED))
-    for (const build of builds) await afresh(build.platform, () => measureMixed(build, bench));
+    for (const build of builds) await afresh([build], () => measureMixed(build, bench));
   process.stdout.write(
     `\nNode ${process.versions.node}\n${formatTable([...rows].map(tableRow))}\n`,
   );
