@@ -157,6 +157,11 @@ describe('API keys', () => {
     }
     const admin = await create({ scopes: ['admin'] });
     expect((await access.call('GET', '/v1/keys', { key: admin.key })).status).toBe(200);
+    // The key is checked before the fields.
+    const statuses: number[] = [];
+    for (const each of [null, key, admin.key])
+      statuses.push((await access.call('GET', '/v1/keys/a?typo=1', { key: each })).status);
+    expect(statuses).toEqual([401, 403, 400]);
   });
 
   it('work without delay during a flood of invalid keys', async () => {

@@ -1,0 +1,74 @@
+import { problemOf } from '#common/http/problem.js';
+import { JsonWriter } from '#common/json/json-writer.js';
+import type { Quotas } from '#common/quota/quotas.js';
+import { systemClock } from '#common/time/clock.js';
+import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { ADMIN } from '#shared/auth/principal.js';
+import { noMessages } from '../domain/message-list.js';
+import { Receipts } from '../domain/receipt.js';
+import type { QueueAccess } from '../owners/queue-access.js';
+import type { QueueOwners } from '../owners/queue-owners.js';
+import { ReceiveMessages } from './receive-messages.js';
+import { SettleMessages } from './settle-messages.js';
+
+const receipts = new Receipts(Buffer.alloc(32));
+const queue = { uid: 'uid-1', id: 'payments', status: 'active' };
+const lease = { incarnation: 't', topicId: 't', partition: 0, seek: 0, ownerEpoch: 1, number: 1 };
+
+function receiptOf(offset: number): string {
+  const out = new JsonWriter();
+  receipts.writer(queue.uid, lease, [offset])(out, offset, 'abcdefgh', -1);
+  return out.take().toString();
+}
+
+/** Sends a receive with one ack for each result that the owner will give. */
+function receiveWith(results: readonly SettleResult[]) {
+  const steps: string[] = [];
+  const owner = {
+    async settle() {
+      await new Promise(setImmediate);
+      steps.push('settled');
+      return results;
+    },
+    async receive() {
+      steps.push('leased');
+      return noMessages();
+    },
+    hold: async () => null,
+  };
+  const access = {
+    require: async () => queue,
+    requireStill: () => queue,
+  } as unknown as QueueAccess;
+  const owners = {
+    with: (_uid: string, work: (found: typeof owner) => unknown) => work(owner),
+  } as unknown as QueueOwners;
+  const quotas = { of: () => ({ take: () => () => undefined }) } as unknown as Quotas;
+  const topics = new Map() as unknown as StateTable<TopicState>;
+  const settling = new SettleMessages(access, owners, receipts, topics, systemClock);
+  const useCase = new ReceiveMessages(access, owners, quotas, settling);
+  const ack = results.map((_, offset) => receiptOf(offset));
+  const worker = { gone: new AbortController().signal, maxBytes: 1_000_000 };
+  return { steps, receiving: useCase.execute(ADMIN, queue.id, { ack }, worker) };
+}
+
+describe('a receive that carries acks', () => {
+  it('leases after they are saved, and reports those that will never count', async () => {
+    const { steps, receiving } = receiveWith(['leased-again', 'done']);
+    expect(JSON.parse((await receiving).json.toString())).toMatchObject({
+      results: [{ problem: { code: 'QUEUES.LEASED_AGAIN' } }, { ok: true }],
+    });
+    expect(steps).toEqual(['settled', 'leased']);
+  });
+
+  it.each([
+    ['not-saved', 'QUEUES.RESULTS_NOT_SAVED'],
+    ['elsewhere', 'QUEUES.OWNER_UNAVAILABLE'],
+  ] as const)('fails with 503 and leases nothing if one of them is %s', async (result, code) => {
+    const { steps, receiving } = receiveWith(['done', 'leased-again', result]);
+    expect(await receiving.catch(problemOf)).toMatchObject({ status: 503, body: { code } });
+    expect(steps).toEqual(['settled']);
+  });
+});
