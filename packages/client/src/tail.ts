@@ -96,7 +96,8 @@ export async function* tailBytes(
   for await (const lines of readLines(connection, call, signal)) {
     cursor = lastCursorOf(lines);
     for (const part of partsOf(lines)) {
-      if (part instanceof Uint8Array) {
+      // Not `instanceof`: in a sandbox such as jsdom, a Buffer is no instance of Uint8Array.
+      if (ArrayBuffer.isView(part)) {
         yield part;
         continue;
       }
