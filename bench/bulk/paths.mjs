@@ -10,6 +10,8 @@ import { request } from 'undici';
 import { writeFiles } from '../batches/measurements.mjs';
 import { JsonClient } from '../queues/clients.mjs';
 import { dataOf, eventType } from '../webhooks/events.mjs';
+import { bodyToRecords } from './floors/body-to-records.mjs';
+import { gzipped, signed, snappy } from './floors/further-steps.mjs';
 import { bareQueue } from './floors/bare-queue.mjs';
 
 const LINE_FEED = 10;
@@ -112,21 +114,24 @@ const BATCHES = {
   batch: { maxEvents: 100, maxSeconds: 0.1 },
 };
 
+function bodyOf(name, first, length) {
+  const eventOf = (number) =>
+    `{"specversion":"1.0","id":"${name}-${number}","source":"/bench","type":"${eventType}",` +
+    `"partitionkey":"key-${number % 1000}","data":${dataOf(number)}}`;
+  return `[${Array.from({ length }, (_, index) => eventOf(first + index))}]`;
+}
+
 /** Publishes `count` events to a topic, 500 a request. */
 export async function publishAll({ platform, name, count }) {
   const { origin, authorization } = platform;
   const client = new JsonClient(origin);
   const headers = { authorization, 'content-type': 'application/cloudevents-batch+json' };
-  const eventOf = (number) =>
-    `{"specversion":"1.0","id":"${name}-${number}","source":"/bench","type":"${eventType}",` +
-    `"partitionkey":"key-${number % 1000}","data":${dataOf(number)}}`;
   let next = 0;
   await atOnce(PUBLISHERS, async () => {
     while (next < count) {
       const [first, length] = [next, Math.min(EVENTS_A_REQUEST, count - next)];
       next += length;
-      const body = `[${Array.from({ length }, (_, index) => eventOf(first + index))}]`;
-      await client.send('POST', `/v1/topics/${name}/events`, headers, body);
+      await client.send('POST', `/v1/topics/${name}/events`, headers, bodyOf(name, first, length));
     }
   });
   await client.close();
@@ -156,11 +161,11 @@ export const paths = {
   batched: {
     title: 'webhooks of 100 events',
     aim: 0.35,
-    run: (backlog) => deliver(backlog, 1, BATCHES),
+    run: (backlog) => deliver(backlog, 1, BATCHES), floor: signed,
   },
-  files: { title: 'NDJSON files', aim: 0.5, run: files('ndjson') },
-  parquet: { title: 'Parquet files', aim: 0.5, run: files('parquet') },
-  publish: { title: 'publish, 500 a request', aim: 0.5, run: publishToNewTopic },
+  files: { title: 'NDJSON files', aim: 0.5, run: files('ndjson'), floor: gzipped },
+  parquet: { title: 'Parquet files', aim: 0.5, run: files('parquet'), floor: snappy },
+  publish: { title: 'publish, 500 a request', aim: 0.5, run: publishToNewTopic, floor: () => bodyToRecords(bodyOf('floor', 0, EVENTS_A_REQUEST)) },
   'fan-out': {
     title: 'single webhooks, fan-out of ten',
     aim: 0.65,

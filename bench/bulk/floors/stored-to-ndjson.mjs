@@ -11,7 +11,7 @@ const [QUOTE, COLON, COMMA] = Buffer.from('":,');
 const output = Buffer.alloc(1 << 20);
 
 /** Writes the lines of all records in a segment. @returns their number */
-function convert(log) {
+function convert(log, send) {
   let [at, end, count] = [0, 0, 0];
   const varint = () => {
     let value = 0;
@@ -33,7 +33,10 @@ function convert(log) {
   while (at + BATCH_HEADER_BYTES < log.length && log.readInt32BE(at + 8) > 0) {
     let left = log.readInt32BE(at + BATCH_HEADER_BYTES - 4);
     for (at += BATCH_HEADER_BYTES; left > 0; left -= 1, count += 1) {
-      if (end > output.length / 2) end = 0;
+      if (end > output.length / 2) {
+ send(output.subarray(0, end));
+ end = 0;
+}
       // Length, attributes, timestamp and offset.
       for (let field = 0; field < 4; field += 1) varint();
       const keyLength = varint();
@@ -66,12 +69,15 @@ async function segmentsOf({ platform: { dataDir }, name }) {
   return [];
 }
 
-/** @returns CPU microseconds an event, with a message id and a JSON check; NaN on another Kafka */
-export async function storedToNdjson(backlog) {
+/**
+ * @param send further work on each half megabyte of lines
+ * @returns CPU microseconds an event, with a message id and a JSON check; NaN on another Kafka
+ */
+export async function storedToNdjson(backlog, send = () => undefined) {
   const segments = await segmentsOf(backlog);
-  segments.forEach(convert);
+  for (const segment of segments) convert(segment, send);
   const before = process.cpuUsage();
-  const count = segments.reduce((sum, segment) => sum + convert(segment), 0);
+  const count = segments.reduce((sum, segment) => sum + convert(segment, send), 0);
   const { user, system } = process.cpuUsage(before);
   return count === 0 ? Number.NaN : (user + system) / count;
 }
