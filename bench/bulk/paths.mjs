@@ -161,11 +161,17 @@ export const paths = {
   batched: {
     title: 'webhooks of 100 events',
     aim: 0.35,
-    run: (backlog) => deliver(backlog, 1, BATCHES), floor: signed,
+    run: (backlog) => deliver(backlog, 1, BATCHES),
+    floor: signed,
   },
   files: { title: 'NDJSON files', aim: 0.5, run: files('ndjson'), floor: gzipped },
   parquet: { title: 'Parquet files', aim: 0.5, run: files('parquet'), floor: snappy },
-  publish: { title: 'publish, 500 a request', aim: 0.5, run: publishToNewTopic, floor: () => bodyToRecords(bodyOf('floor', 0, EVENTS_A_REQUEST)) },
+  publish: {
+    title: 'publish, 500 a request',
+    aim: 0.5,
+    run: publishToNewTopic,
+    floor: () => bodyToRecords(bodyOf('floor', 0, EVENTS_A_REQUEST)),
+  },
   'fan-out': {
     title: 'single webhooks, fan-out of ten',
     aim: 0.65,

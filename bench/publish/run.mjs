@@ -28,7 +28,7 @@ const here = (name) => join(import.meta.dirname, name);
 async function start(program, args = [], env = {}) {
   const child = fork(program, args, {
     env: { ...process.env, ...env },
-    execArgv: startArguments,
+    execArgv: startArguments(),
   });
   const message = await new Promise((resolve, reject) => {
     child.once('message', resolve);

@@ -1,9 +1,8 @@
-/** The flags of Node's that `npm start` runs Millrace with. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const { scripts } = JSON.parse(
-  readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8'),
-);
-
-export const startArguments = scripts.start.split(' ').filter((word) => word.startsWith('--'));
+/** The flags of Node's that `npm start` runs Millrace with, in the checkout `root`. */
+export function startArguments(root = join(import.meta.dirname, '../..')) {
+  const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  return scripts.start.split(' ').filter((word) => word.startsWith('--'));
+}

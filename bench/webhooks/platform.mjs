@@ -14,16 +14,16 @@ const ROOT = join(import.meta.dirname, '../..');
  * `BENCH_CPU_PROF=directory` writes a profile for Chrome's developer tools when it ends.
  * `BENCH_NODE_FLAGS` adds flags of Node's.
  */
-function nodeFlags() {
+function nodeFlags(root) {
   const { BENCH_CPU_PROF: profiles, BENCH_NODE_FLAGS: flags } = process.env;
   const profiling = profiles ? ['--cpu-prof', `--cpu-prof-dir=${profiles}`] : [];
-  return [...startArguments, ...profiling, ...(flags ? flags.split(' ') : [])];
+  return [...startArguments(root), ...profiling, ...(flags ? flags.split(' ') : [])];
 }
 
 /** `npm start` runs a bundle. Without one, it would make it beside the first measurement. */
 function bundle(root) {
   const bundler = join(root, 'scripts/bundle.mjs');
-  if (existsSync(bundler)) spawnSync(process.execPath, [...startArguments, bundler]);
+  if (existsSync(bundler)) spawnSync(process.execPath, [...startArguments(root), bundler]);
 }
 
 const ended = (child) =>
@@ -81,7 +81,7 @@ export class Platform {
   /** Starts, or starts again after a kill: on the same ports and the same directory. */
   async start() {
     const program = join(this.root, 'scripts/start.mjs');
-    this.child = fork(program, [], { env: this.environment, execArgv: nodeFlags() });
+    this.child = fork(program, [], { env: this.environment, execArgv: nodeFlags(this.root) });
     this.origin = await new Promise((resolve, reject) => {
       this.child.once('message', ({ url }) => resolve(url));
       this.child.once('exit', (code) => reject(new Error(`Millrace ended with ${code}`)));

@@ -34,9 +34,9 @@ function convert(log, send) {
     let left = log.readInt32BE(at + BATCH_HEADER_BYTES - 4);
     for (at += BATCH_HEADER_BYTES; left > 0; left -= 1, count += 1) {
       if (end > output.length / 2) {
- send(output.subarray(0, end));
- end = 0;
-}
+        send(output.subarray(0, end));
+        end = 0;
+      }
       // Length, attributes, timestamp and offset.
       for (let field = 0; field < 4; field += 1) varint();
       const keyLength = varint();

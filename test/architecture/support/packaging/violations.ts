@@ -26,7 +26,7 @@ const ofTheDockerfile: readonly (readonly [fault: string, from: string, to: stri
   ['which is not built', 'dist/main.js"]', 'dist/server.js"]'],
   ['which is not built', 'dist/main.js"]', 'scripts/start.mjs"]'],
   ['CMD lacks --enable-source-maps', '"--enable-source-maps", ', ''],
-  ['CMD lacks --max-semi-space-size=32', '-size=32', '-size=16'],
+  ['CMD lacks --max-semi-space-size=16', '-size=16', '-size=32'],
   ['ENTRYPOINT stands before CMD', 'EXPOSE 8080', 'EXPOSE 8080\nENTRYPOINT ["sh"]'],
   ['STOPSIGNAL is not SIGTERM', 'STOPSIGNAL SIGTERM', 'STOPSIGNAL SIGKILL'],
   ['which is no probe', '/livez', '/health'],
