@@ -187,8 +187,8 @@ export class WebhookSender {
       sign(target.secrets, id, timestamp, payload.body),
     ];
     if (payload.contentType !== undefined) headers.push('content-type', payload.contentType);
-    headers.push(...target.headers, ...payload.headers);
-    if ('headers' in request && request.headers !== undefined) headers.push(...request.headers);
-    return headers;
+    const more = ('items' in request ? undefined : request.headers) ?? [];
+    // No spread: a foreign record may have more headers than a call can have arguments.
+    return headers.concat(target.headers, payload.headers, more);
   }
 }

@@ -123,7 +123,7 @@ export class CatchUp implements LoopOwner {
     const taken: ReadEvent[] = [];
     for (const record of slice.records) {
       if (record.offset >= owner.liveOffset) break;
-      const read = owner.recentEvents?.of(record) ?? ReadEvent.of(record);
+      const read = owner.recentEvents?.of(record, readAt) ?? ReadEvent.of(record);
       if (this.owned.offer(read, readAt)) taken.push(read);
     }
     detachIfFew(taken);

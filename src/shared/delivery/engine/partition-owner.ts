@@ -332,6 +332,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
       if (lane.isIdle) this.active.delete(lane);
     }
     this.reviewRecentEvents();
+    this.recentEvents?.forgetIfUnusedSince(readBefore);
     const moved = floor !== this.storedFloor;
     const changed = [...this.active].filter(
       ({ lane }) => lane.hasChanges || (moved && lane.hasDone),

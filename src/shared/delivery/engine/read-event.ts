@@ -80,7 +80,6 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     this.record.detach?.();
     // A view follows its record. The data of a structured record does not, nor does a payload.
     if (range?.buffer === response) this.known = undefined;
-    this.prepared = undefined;
   }
 
   get key(): Buffer | null {

@@ -12,8 +12,11 @@ const MOST_BYTES = 4_096;
  */
 export class RecentEvents {
   private readonly slots: (ReadEvent | undefined)[] = Array.from({ length: SLOTS });
+  private usedAt = Infinity;
 
-  of(record: LogRecord): ReadEvent {
+  /** @param readAt monotonic milliseconds */
+  of(record: LogRecord, readAt: number): ReadEvent {
+    this.usedAt = readAt;
     const slot = record.offset % SLOTS;
     const known = this.slots[slot];
     // Only the same object proves the same event: after a truncation, an offset names another one.
@@ -21,5 +24,12 @@ export class RecentEvents {
     const read = ReadEvent.of(record);
     this.slots[slot] = record.bytes <= MOST_BYTES ? read : undefined;
     return read;
+  }
+
+  /** Lanes may stand still for hours, and these events keep Kafka's responses in memory. */
+  forgetIfUnusedSince(time: number): void {
+    if (this.usedAt >= time) return;
+    this.slots.fill(undefined);
+    this.usedAt = Infinity;
   }
 }

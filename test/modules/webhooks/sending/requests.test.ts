@@ -114,6 +114,14 @@ describe('a webhook request', () => {
     ]);
   });
 
+  it('has a result even with more headers than a call can have arguments', async () => {
+    const names = Array.from({ length: 100_000 }, (_, index) => [`x${index}`, 'a'] as const);
+    const crowded = { ...plainEvent(event), extensions: Object.fromEntries(names) };
+    const target = targetAt(harness.receiver.url, { payload: 'cloudevents-binary' });
+    const result = await harness.sender.send({ target, event: outgoing(crowded) });
+    expect(result.outcome).not.toBe('delivered');
+  });
+
   it('keeps the query of the URL', async () => {
     const target = targetAt(`${harness.receiver.url}/a%20b?token=1&x`);
     await harness.sender.send({ target, event: outgoing() });
