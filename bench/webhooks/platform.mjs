@@ -113,6 +113,7 @@ export class Platform {
 
   /** Ends it and keeps what it stored. */
   async stop() {
+    if (this.child === undefined) return;
     this.child.kill('SIGTERM');
     await ended(this.child);
   }
