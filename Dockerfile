@@ -59,4 +59,4 @@ STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=30s --timeout=5s --start-period=90s \
   CMD ["node", "-e", "fetch('http://127.0.0.1:' + process.env.MILLRACE_HTTP_PORT + '/livez').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
 # The flags are those of `npm start`. No compiler and no npm in between: signals reach the program.
-CMD ["node", "--enable-source-maps", "--max-semi-space-size=16", "--initial-old-space-size=96", "dist/main.js"]
+CMD ["node", "--enable-source-maps", "--max-semi-space-size=16", "--initial-old-space-size=96", "--heap-growing-percent=50", "dist/main.js"]
