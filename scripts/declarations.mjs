@@ -1,5 +1,5 @@
 /** Makes the type declarations of a package. */
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import ts from 'typescript';
 
 function fail(diagnostics) {
@@ -11,23 +11,38 @@ function fail(diagnostics) {
  * The declarations of the entry points and of all files that they name, directly or not, by path.
  * @param config the path of a tsconfig file that includes only the entry points
  * @param rewrite changes the text of each declaration before its imports are followed
- * @throws if the sources have type errors
+ * @throws if a declaration cannot be made. Only `npm run typecheck` finds other type errors.
  */
 export function declarations(config, rewrite = (_path, text) => text) {
   const host = { ...ts.sys, onUnRecoverableConfigFileDiagnostic: (fault) => fail([fault]) };
-  const parsed = ts.getParsedCommandLineOfConfigFile(config, {}, host);
-  const program = ts.createProgram(parsed.fileNames, parsed.options);
-  const written = new Map();
-  const { diagnostics } = program.emit(undefined, (path, text) =>
-    written.set(resolve(path), rewrite(resolve(path), text)),
-  );
-  const faults = [...parsed.errors, ...ts.getPreEmitDiagnostics(program), ...diagnostics];
+  const parsed = ts.getParsedCommandLineOfConfigFile(config, { noCheck: true }, host);
+  const { rootDir, outDir } = parsed.options;
+  const program = ts.createProgram({
+    rootNames: parsed.fileNames,
+    options: parsed.options,
+    host: Object.assign(ts.createCompilerHost(parsed.options), {
+      // As in tsc. The declarations keep their comments.
+      jsDocParsingMode: ts.JSDocParsingMode.ParseForTypeErrors,
+    }),
+  });
+  const faults = [
+    ...parsed.errors,
+    ...program.getOptionsDiagnostics(),
+    ...program.getSyntacticDiagnostics(),
+  ];
   if (faults.length > 0) fail(faults);
+
   const needed = new Map();
   const add = (path) => {
     if (needed.has(path)) return;
-    needed.set(path, written.get(path));
-    for (const { fileName } of ts.preProcessFile(written.get(path)).importedFiles)
+    const name = join(rootDir, relative(outDir, path)).replace(/\.d\.ts$/, '.ts');
+    const source = program.getSourceFile(name);
+    if (source === undefined) throw new Error(`A declaration imports ${name}, which is missing.`);
+    const { diagnostics } = program.emit(source, (_, text) =>
+      needed.set(path, rewrite(path, text)),
+    );
+    if (diagnostics.length > 0) fail(diagnostics);
+    for (const { fileName } of ts.preProcessFile(needed.get(path)).importedFiles)
       if (fileName.startsWith('.')) add(join(dirname(path), fileName.replace(/\.js$/, '.d.ts')));
   };
   for (const entry of parsed.fileNames)

@@ -6,7 +6,7 @@ import { fileReaders, hasPython } from '../kafka/cached-tools.mjs';
 import { KAFKA_PAGE, readPages, ROOT, type Block } from './support/blocks.js';
 import { runPage } from './support/run-page.js';
 
-const PAGE_MS = 600_000;
+const PAGE_MS = 1_500_000;
 const isPythonHere = await hasPython();
 
 function canRun({ notes: { needs } }: Block): boolean {

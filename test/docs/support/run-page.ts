@@ -4,6 +4,9 @@ import { fits, hasLines } from './expected-output.js';
 import { Ports } from './ports.js';
 import { Session } from './session.js';
 
+/** The bound for output that comes later. A start on a busy machine takes up to a minute. */
+const OUTPUT_SECONDS = 180;
+
 async function succeed(session: Session, code: string): Promise<void> {
   if (!(await session.run(code)).ok) throw new Error('The command failed.');
 }
@@ -14,7 +17,7 @@ async function runCommand(session: Session, { code, notes }: Block, next?: Block
     hasLines(output, prints) && (next?.notes['output'] === undefined || fits(output, next));
   if (background !== undefined) {
     await succeed(session, `background ${background} source ${session.save(code)}`);
-    await eventually(() => isExpected(session.logOf(background)), Boolean);
+    await eventually(() => isExpected(session.logOf(background)), Boolean, OUTPUT_SECONDS);
     return;
   }
   const passes = async (): Promise<boolean> => {
@@ -22,7 +25,7 @@ async function runCommand(session: Session, { code, notes }: Block, next?: Block
     const { ok, output } = await (mayFail ? session.attempt(code) : session.run(code));
     return ('fails' in notes ? !ok : ok) && isExpected(output);
   };
-  if ('retry' in notes) await eventually(passes, Boolean);
+  if ('retry' in notes) await eventually(passes, Boolean, OUTPUT_SECONDS);
   else if (!(await passes())) throw new Error('The exit code or the output is not as expected.');
 }
 

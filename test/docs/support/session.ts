@@ -9,7 +9,9 @@ import { ROOT } from './blocks.js';
 
 const LINKED = ['docs', 'examples', 'node_modules', 'packages', 'scripts', 'tarballs'];
 const OWN_SETTING = /^(?:MILLRACE_|KAFKA_|DATABASE_URL$|NODE_OPTIONS$|NODE_ENV$|npm_.*prefix$)/;
-const COMMAND_SECONDS = 150;
+
+/** Only a hang takes this long. A busy machine needs minutes for an install or a build. */
+const HANG_SECONDS = 480;
 
 /** One bash in a temporary folder `millrace`, which stands for the repository. */
 export class Session {
@@ -80,7 +82,7 @@ export class Session {
     this.shell.stdin.write(
       `{ ${command}; } > "$SESSION/output" 2>&1 < /dev/null; echo $? > "$SESSION/status"; set -e\n`,
     );
-    await eventually(() => this.read('status') !== '' || this.hasEnded(), Boolean, COMMAND_SECONDS);
+    await eventually(() => this.read('status') !== '' || this.hasEnded(), Boolean, HANG_SECONDS);
     const ok = this.read('status') === '0\n' && !fs.existsSync(join(this.folder, 'http-error'));
     return { ok, output: this.read('output') };
   }

@@ -1,5 +1,6 @@
 import { Kafka, logLevel, type Consumer } from 'kafkajs';
 import { eventually } from '../../../../test/support/eventually.js';
+import { untilPasses } from '../../../../test/support/until-passes.js';
 import { brokerUnderTest, type BrokerUnderTest } from './support/broker-under-test.js';
 import {
   commit,
@@ -195,10 +196,9 @@ describe('a group of kafkajs consumers', () => {
         await consumer.run({ eachMessage: () => Promise.resolve() });
       }),
     );
-    await eventually(
-      () => [...assigned.values()],
-      (all) => all.length === 6 && all.every((partitions) => partitions.length === 1),
+    // Members learn of a generation one by one, so until the last one has, two may name a partition.
+    await untilPasses(async () =>
+      expect([...assigned.values()].sort()).toEqual([[0], [1], [2], [3], [4], [5]]),
     );
-    expect([...assigned.values()].flat().sort()).toEqual([0, 1, 2, 3, 4, 5]);
   });
 });
