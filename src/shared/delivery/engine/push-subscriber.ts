@@ -63,8 +63,10 @@ export class PushSubscriber extends Subscriber {
   private extra = 0;
   /** The delivery that tests the receiver while the breaker is open. */
   private probe: Delivery | undefined;
-  /** Monotonic: no attempt starts before this time. */
+  /** Monotonic: the receiver wants no request before this time. */
   private holdUntil = 0;
+  /** Monotonic: no attempt starts before this time, because a record could not be loaded. */
+  private loadAgainAt = 0;
   /** Monotonic: failures to load a record are not logged before this time. */
   private quietUntil = 0;
   /** Whether the receiver said that it is gone. A change of status resets this. */
@@ -114,6 +116,7 @@ export class PushSubscriber extends Subscriber {
   /** The breaker allows a probe now, and the receiver's pause ends. */
   retryNow(): void {
     this.holdUntil = 0;
+    this.loadAgainAt = 0;
     this.breaker.probeNow();
     this.search.passTurn();
     this.proceed();
@@ -150,7 +153,7 @@ export class PushSubscriber extends Subscriber {
   }
 
   private blockedUntil(now: number): number {
-    return Math.max(this.holdUntil, this.nextOfRate(now));
+    return Math.max(this.holdUntil, this.loadAgainAt, this.nextOfRate(now));
   }
 
   /** Whether the limits allow one more attempt. The end of each attempt makes room. */
@@ -265,12 +268,17 @@ export class PushSubscriber extends Subscriber {
     this.extra = extra;
   }
 
-  /** While an attempt waited, another process may have taken over, or a user paused delivery. */
-  protected maySendNow(owned: SubscriberLane, { startedAt }: Delivery): boolean {
+  /**
+   * While an attempt waited, another process may have taken over, a user may have paused delivery,
+   * or other attempts may have opened the breaker or got a Retry-After.
+   */
+  protected maySendNow(owned: SubscriberLane, delivery: Delivery): boolean {
     if (!owned.mayDeliver || this.halted || this.gone) return false;
+    if (this.breaker.state !== 'closed' && delivery !== this.probe) return false;
+    const mono = this.services.clock.monotonicMs();
+    if (mono < this.holdUntil) return false;
     // Attempts that all waited for a slow database would otherwise exceed the rate together.
-    const loadMs = this.services.clock.monotonicMs() - startedAt;
-    return this.policy.maxPerSecond === null || loadMs <= LONGEST_LOAD_MS;
+    return this.policy.maxPerSecond === null || mono - delivery.startedAt <= LONGEST_LOAD_MS;
   }
 
   /** The attempt ended without a result that says anything about the receiver. */
@@ -422,7 +430,7 @@ export class PushSubscriber extends Subscriber {
       this.services.log.warn(`${id}: cannot send offset ${delivery.offset} yet: ${String(error)}`);
     }
     this.putBack(owned, delivery, this.services.clock.now().getTime() + LOAD_AGAIN_MS);
-    this.holdUntil = Math.max(this.holdUntil, mono + LOAD_AGAIN_MS / 10);
+    this.loadAgainAt = mono + LOAD_AGAIN_MS / 10;
   }
 
   /** Sets a timer if only time delays the next delivery. All other changes call `pump`. */

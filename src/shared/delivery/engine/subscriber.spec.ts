@@ -75,6 +75,24 @@ describe("a subscription's concurrent attempts", () => {
     expect([simulation.open.length, simulation.subscriber.busy]).toEqual([0, 0]);
   });
 
+  it.each([
+    ['the breaker is open', 20, { slowDown: false }],
+    ['a Retry-After lasts', 1, { slowDown: true, retryAfterMs: 5_000 }],
+  ])('that wait for their turn do not start while %s', async (_, failures, response) => {
+    const simulation = start({ from: 30, to: 30 }, { liveOffset: 1_000 });
+    simulation.fill(failures);
+    await simulation.bulk.turn();
+    simulation.fill(10);
+    const error = { code: 'A', message: '' };
+    await simulation.answer(failures, 10, { outcome: 'failed', error, ...response });
+    await simulation.bulk.turn();
+    expect([simulation.open.length, simulation.subscriber.busy]).toEqual([0, 0]);
+    simulation.nowMs += 5_000;
+    simulation.subscriber.pump();
+    await simulation.bulk.turn();
+    expect(simulation.open).not.toHaveLength(0);
+  });
+
   it('never exceed a limit that somebody set', async () => {
     const simulation = start({ from: 20, to: 20 });
     await answerRounds(simulation, 100, 500);
