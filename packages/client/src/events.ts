@@ -70,6 +70,10 @@ export interface Gap {
 export const eventInvalid = (reason: string, cause?: unknown) =>
   new MillraceError('CLIENT.EVENT_INVALID', `The event is invalid: ${reason}.`, { cause });
 
+/** Not `instanceof`: in a sandbox such as Jest, a Buffer is no instance of Uint8Array. */
+const isBytes = (data: unknown): data is Uint8Array =>
+  (data as Uint8Array | undefined)?.[Symbol.toStringTag] === 'Uint8Array';
+
 const base64 = (bytes: Uint8Array): string =>
   btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 
@@ -108,7 +112,7 @@ export function encodeEvent(topic: string, event: NewEvent, id: string): string 
       tenant,
       partitionkey: key,
     };
-    if (data instanceof Uint8Array) own['data_base64'] = base64(data);
+    if (isBytes(data)) own['data_base64'] = base64(data);
     else own['data'] = data;
     const taken = Object.keys(extensions ?? {}).find((name) => Object.hasOwn(own, name));
     if (taken) throw new Error(`"${taken}" has its own field and cannot be an extension`);

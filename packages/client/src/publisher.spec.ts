@@ -1,5 +1,6 @@
 import { jest } from '@jest/globals';
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { runInNewContext } from 'node:vm';
 
 import { Millrace, type CloudEvent, type MillraceOptions, type Retry } from './index.js';
 import { outbox } from './outbox.js';
@@ -50,6 +51,12 @@ describe('publish', () => {
       Array.from({ length: 4 }, () => [{ id: stored!.id, data: { n: 1 } }]),
     );
     expect(retries.map(({ attempt }) => attempt)).toEqual([1, 2, 3]);
+  });
+
+  it("sends another realm's Uint8Array as bytes", async () => {
+    const { millrace, sent } = setUp();
+    await finish([millrace.publish('t', { data: runInNewContext('Uint8Array.of(1, 2, 3)') })]);
+    expect(sent).toMatchObject([[{ data_base64: 'AQID' }]]);
   });
 
   it('repeats only the failed events, after Retry-After and before later ones', async () => {
