@@ -57,6 +57,14 @@ describe('a list of leased messages', () => {
     });
   });
 
+  it('keeps its limit although the receipts of a cut run are longer', () => {
+    const first = (length: number) => [runOf(0, [...Array(length).keys()])];
+    const limit = respond(first(16), Infinity).bytes - 10;
+    const { texts, surplus } = respond(first(32), limit);
+    expect(texts).toEqual(respond(first(15), Infinity).texts);
+    expect(surplus[0]!.offsets).toHaveLength(17);
+  });
+
   it('has a first message of any size', () => {
     expect(respond(runs, 1)).toMatchObject({ count: 1, leases: [{ offsets: [3] }] });
   });

@@ -67,12 +67,15 @@ export function leasedMessages(
   maxBytes: number,
 ): LeasedMessages & { readonly surplus: readonly LeasedOffsets[] } {
   const list = startList();
-  const count = writeRuns(list, queue, runs, receipts, maxBytes);
-  const [given, surplus] = splitAt(runs, count);
-  if (surplus.length > 0) {
-    // The receipts so far also cover offsets that the worker does not get.
+  let count = writeRuns(list, queue, runs, receipts, maxBytes);
+  let [given, surplus] = splitAt(runs, count);
+  for (let isWhole = surplus.length === 0; !isWhole;) {
+    // The receipts so far also cover offsets that the worker does not get. New ones may be longer.
     list.truncate(LIST_START.length);
-    writeRuns(list, queue, given, receipts, Infinity);
+    const fitting = writeRuns(list, queue, given, receipts, maxBytes);
+    isWhole = fitting === count;
+    count = fitting;
+    [given, surplus] = splitAt(runs, count);
   }
   return { count, list, leases: given.map(offsetsOf), surplus: surplus.map(offsetsOf) };
 }

@@ -3,10 +3,10 @@ import { JsonWriter } from '#common/json/json-writer.js';
 import type { Quotas } from '#common/quota/quotas.js';
 import { systemClock } from '#common/time/clock.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type { Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { ADMIN } from '#shared/auth/principal.js';
-import { noMessages } from '../domain/message-list.js';
+import { noMessages, startList, type LeasedMessages } from '../domain/message-list.js';
 import { Receipts } from '../domain/receipt.js';
 import type { QueueAccess } from '../owners/queue-access.js';
 import type { QueueOwners } from '../owners/queue-owners.js';
@@ -23,18 +23,25 @@ function receiptOf(offset: number): string {
   return out.take().toString();
 }
 
+/** One message that is larger than the worker's limit. */
+function largeMessage(): LeasedMessages {
+  const list = startList();
+  list.string('x'.repeat(1_000_000));
+  return { count: 1, leases: [{ lease, offsets: [9], marks: [] }], list };
+}
+
 /** Sends a receive with one ack for each result that the owner will give. */
-function receiveWith(results: readonly SettleResult[]) {
+function receiveWith(results: readonly SettleResult[], messages = noMessages()) {
   const steps: string[] = [];
   const owner = {
-    async settle() {
+    async settle(_leases: unknown, { verb }: Settlement) {
       await new Promise(setImmediate);
-      steps.push('settled');
+      steps.push(verb);
       return results;
     },
     async receive() {
       steps.push('leased');
-      return noMessages();
+      return messages;
     },
     hold: async () => null,
   };
@@ -60,7 +67,19 @@ describe('a receive that carries acks', () => {
     expect(JSON.parse((await receiving).json.toString())).toMatchObject({
       results: [{ problem: { code: 'QUEUES.LEASED_AGAIN' } }, { ok: true }],
     });
-    expect(steps).toEqual(['settled', 'leased']);
+    expect(steps).toEqual(['ack', 'leased']);
+  });
+
+  it('releases a message that leaves no space for the results', async () => {
+    const { steps, receiving } = receiveWith(['done'], largeMessage());
+    const response: unknown = JSON.parse((await receiving).json.toString());
+    expect(steps).toEqual(['ack', 'leased', 'release']);
+    expect(response).toEqual({ messages: [], results: [{ index: 0, ok: true }] });
+  });
+
+  it('leaves such a message to a receive without acks', async () => {
+    const { receiving } = receiveWith([], largeMessage());
+    expect(JSON.parse((await receiving).json.toString()).messages).toHaveLength(1);
   });
 
   it.each([
@@ -69,6 +88,6 @@ describe('a receive that carries acks', () => {
   ] as const)('fails with 503 and leases nothing if one of them is %s', async (result, code) => {
     const { steps, receiving } = receiveWith(['done', 'leased-again', result]);
     expect(await receiving.catch(problemOf)).toMatchObject({ status: 503, body: { code } });
-    expect(steps).toEqual(['settled']);
+    expect(steps).toEqual(['ack']);
   });
 });

@@ -22,7 +22,7 @@ const MAX_RESULT_BYTES = 320;
 export interface Worker {
   /** Aborts when a response can no longer reach the worker. */
   readonly gone: AbortSignal;
-  /** Bytes of the messages in a response. The first message may be larger. */
+  /** Bytes of the messages in a response. The first message may be larger, unless the request has acks. */
   readonly maxBytes: number;
 }
 
@@ -57,10 +57,12 @@ export class ReceiveMessages {
     const acked = ack.length > 0 ? await this.acknowledge(principal, id, ack) : undefined;
     const leave = this.quotas.of('readers').take(holderOf(principal));
     if (leave === undefined) throw new ShareUsedUp('readers');
-    const { count, leases, list } = await this.poll(principal, queue, request, worker).finally(
-      leave,
-    );
-    if (count > 0 && !worker.gone.aborted)
+    const maxBytes = worker.maxBytes - ack.length * MAX_RESULT_BYTES;
+    const polling = this.poll(principal, queue, request, { gone: worker.gone, maxBytes });
+    const { count, leases, list } = await polling.finally(leave);
+    // A message that leaves no space for the results waits for a request without acks.
+    const fits = acked === undefined || list.length <= maxBytes;
+    if (count > 0 && fits && !worker.gone.aborted)
       return { json: endList(list, acked), undo: () => this.release(queue, leases) };
     await this.release(queue, leases);
     const { status } = this.access.requireStill(principal, queue);
@@ -89,10 +91,8 @@ export class ReceiveMessages {
     principal: Principal,
     queue: SubscriptionState,
     { max, waitSeconds, leaseSeconds, ack = [] }: ReceiveRequest,
-    worker: Worker,
+    { gone, maxBytes }: Worker,
   ): Promise<LeasedMessages> {
-    const { gone } = worker;
-    const maxBytes = worker.maxBytes - ack.length * MAX_RESULT_BYTES;
     // A worker that waits for the results of its acks gets only what is ready.
     const seconds = ack.length > 0 ? 0 : (waitSeconds ?? receiveDefaults.waitSeconds);
     const until = performance.now() + seconds * 1_000;
