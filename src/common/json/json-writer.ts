@@ -197,14 +197,33 @@ export class JsonWriter {
     const { buffer, end } = this;
     const written = Buffer.allocUnsafe(end);
     buffer.copy(written, 0, 0, end);
-    if (buffer.length > spare.buffer.length && buffer.length <= MAX_SPARE_BYTES) {
-      spare.buffer = buffer;
-      spare.words = this.words;
-    }
+    this.offerAsSpare();
     this.buffer = NOTHING;
     this.words = NO_WORDS;
     this.end = 0;
     return written;
+  }
+
+  /**
+   * Gives up memory beyond `maxBytes`, except what the written bytes need. Call it before you keep
+   * a writer for long: it may have got the large buffer of another one.
+   */
+  shrink(maxBytes: number): void {
+    const capacity = Math.max(maxBytes, this.end);
+    if (this.buffer.length <= capacity) return;
+    const smaller = Buffer.allocUnsafeSlow(capacity);
+    this.buffer.copy(smaller, 0, 0, this.end);
+    this.offerAsSpare();
+    this.buffer = smaller;
+    this.words = dataViewOf(smaller);
+  }
+
+  /** The caller must then replace the buffer. */
+  private offerAsSpare(): void {
+    const { buffer } = this;
+    if (buffer.length <= spare.buffer.length || buffer.length > MAX_SPARE_BYTES) return;
+    spare.buffer = buffer;
+    spare.words = this.words;
   }
 
   /** The buffer, with room for `bytes` more. */

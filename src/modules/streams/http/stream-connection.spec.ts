@@ -2,6 +2,7 @@ import type { ServerResponse } from 'node:http';
 import { PassThrough, Writable } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
 
+import { JsonWriter } from '#common/json/json-writer.js';
 import type {
   ControlItem,
   EndReason,
@@ -101,6 +102,29 @@ describe('a stream on a connection', () => {
     const reader = { pull } as unknown as Reader;
     await serveStream(response as unknown as ServerResponse, reader, ndjson, defaultStreamLimits);
     expect(sent).toMatchObject(cursors.map((cursor) => ({ cursor })));
+  });
+
+  it("keeps no other writer's large buffer while the socket needs a batch", async () => {
+    const other = new JsonWriter();
+    other.raw(Buffer.alloc(4 * 1024 * 1024));
+    other.take();
+    const pull = async (sink: ItemSink): Promise<Pulled> => {
+      sink.control(gap);
+      return { count: 1, left: budget, cursor: 'c', hasBacklog: true, ended: 'shutdown' };
+    };
+    const sent: Buffer[] = [];
+    const socket = new Writable({
+      write(bytes: Buffer, _, done) {
+        sent.push(bytes);
+        other.raw(Buffer.alloc(1_000));
+        done();
+      },
+    });
+    const response = Object.assign(socket, { writeHead() {}, flushHeaders() {} });
+    const reader = { pull } as unknown as Reader;
+    await serveStream(response as unknown as ServerResponse, reader, ndjson, defaultStreamLimits);
+    expect(sent[0]!.buffer.byteLength).toBeLessThanOrEqual(2 * defaultStreamLimits.batchBytes);
+    expect(JSON.parse(sent[0]!.toString())).toMatchObject({ cursor: 'c1' });
   });
 
   it('gives every message an id and data, and all but events a name', async () => {

@@ -53,6 +53,8 @@ async function pump(
     const pulled = await reader.pull(sink, options);
     if (gone.aborted) return;
     out.text(closingOf(pulled, format));
+    // A slow client keeps the buffer. A batch may pass its limit by one event.
+    if (pulled.hasBacklog === true) out.shrink(2 * limits.batchBytes);
     // The batches of a backlog share one buffer. `take` frees it, so an idle connection holds none.
     const bytes = pulled.hasBacklog === true ? out.view() : out.take();
     if (bytes.length > 0 && !(await write(response, bytes, limits.stallMs, gone))) {
