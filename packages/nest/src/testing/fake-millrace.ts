@@ -7,6 +7,8 @@ export class FakeMillrace {
   readonly waiting: string[] = [];
   /** `queue verb` of each request. */
   readonly requests: string[] = [];
+  /** The ids of the acknowledged messages, by either route. */
+  readonly acked: string[] = [];
   /** Replaces every response while it is set. */
   fault: (() => Response) | undefined;
 
@@ -16,15 +18,15 @@ export class FakeMillrace {
     if (this.fault) return this.fault();
     if (verb === 'peek') return Response.json({ messages: [] });
     const body = JSON.parse(init.body as string);
-    if (verb !== 'receive') {
-      const items: unknown[] = body.receipts ?? body.items;
-      return Response.json({ results: items.map(() => ({ status: 'ok' })) });
-    }
-    if (this.waiting.length === 0) await sleep(5);
+    const receipts: string[] | undefined = body.receipts ?? body.ack;
+    const results = receipts?.map((_, index) => ({ index, ok: true }));
+    if (verb === 'ack' || verb === 'receive') this.acked.push(...(receipts ?? []));
+    if (verb !== 'receive') return Response.json({ results });
+    if (this.waiting.length === 0 && results === undefined) await sleep(5);
     const messages = this.waiting
       .splice(0, body.max)
       .map((messageId) => ({ messageId, receipt: messageId, leaseSeconds: 600, event: {} }));
-    return Response.json({ messages });
+    return Response.json({ messages, results });
   };
 }
 

@@ -102,6 +102,14 @@ describe('@QueueWorker', () => {
     expect(server.waiting).toEqual(['2']);
   });
 
+  it('acknowledges a backlog with its receives', async () => {
+    server.waiting.push('1', '2', '3');
+    await start([Payments]);
+    await until(() => server.acked.includes('3'));
+    expect(server.acked).toEqual(['1', '2', '3']);
+    expect(server.requests.filter((request) => request.endsWith(' ack')).length).toBeLessThan(3);
+  });
+
   it('logs a failed message and returns it', async () => {
     server.waiting.push('bad');
     await start([Payments]);
