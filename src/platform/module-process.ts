@@ -22,6 +22,17 @@ export interface ModuleProcess {
 const START_TIMEOUT_MS = 90_000;
 const program = fileURLToPath(new URL('../main.js', import.meta.url));
 
+const HEAP_FLAG = /^--([a-z-]+-space-size|heap-growing-percent)=/;
+
+/**
+ * Node's flags for a module's process. It inherits those for the heap (ADR 158), and no others:
+ * with `--inspect`, all processes would want the same port.
+ */
+export const moduleFlags = (parentFlags: readonly string[]): string[] => [
+  '--enable-source-maps',
+  ...parentFlags.filter((flag) => HEAP_FLAG.test(flag)),
+];
+
 function environmentOf(settings: Settings, module: string, port: number): NodeJS.ProcessEnv {
   return {
     ...process.env,
@@ -69,7 +80,7 @@ export async function startModuleProcess(
     start: async () => {
       const child = fork(program, [], {
         detached: true,
-        execArgv: ['--enable-source-maps'],
+        execArgv: moduleFlags(process.execArgv),
         env: environmentOf(settings, module, port),
       });
       try {
