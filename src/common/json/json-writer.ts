@@ -170,6 +170,15 @@ export class JsonWriter {
     this.ascii(bytes.toString('base64'));
   }
 
+  /**
+   * Closes a list and the object that has it as a member.
+   * @param members follow the list; undefined ones are left out
+   */
+  closeList(members: object): void {
+    const more = JSON.stringify(members);
+    this.text(more === '{}' ? ']}' : `],${more.slice(1)}`);
+  }
+
   /** Writes four bytes, little-endian: for a binary format that frames its values by length. */
   int32(value: number): void {
     this.reserve(4);

@@ -1,4 +1,4 @@
-import { messageIdBytes } from '#common/events/message-id.js';
+import { writeMessageId } from '#common/events/codec/write-event.js';
 import { Fragment, JsonWriter } from '#common/json/json-writer.js';
 import type { StoredEvents } from './stored-events.js';
 
@@ -26,7 +26,7 @@ export function writeResponse(
     out.fragment(ID);
     out.string(event.id);
     out.fragment(MESSAGE_ID);
-    out.raw(messageIdBytes(topic, event));
+    writeMessageId(out, topic, event);
     out.fragment(TOPIC);
     out.string(topic);
     out.fragment(PARTITION);

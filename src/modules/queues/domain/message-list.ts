@@ -41,8 +41,7 @@ export function startList(): JsonWriter {
 
 /** Ends a response. @param members follow `messages`; undefined ones are left out */
 export function endList(list: JsonWriter, members: object = {}): Buffer {
-  const more = JSON.stringify(members);
-  list.text(more === '{}' ? ']}' : `],${more.slice(1)}`);
+  list.closeList(members);
   return list.take();
 }
 

@@ -15,7 +15,6 @@ export function eventBody({ event, position }: FoundEvent): Buffer {
 /**
  * An object with a list of events, further members, and `gaps` if there are any.
  * @param name of the list
- * @param members at least one of them must be set
  */
 export function listBody(
   name: string,
@@ -30,7 +29,6 @@ export function listBody(
     writeEnvelope(out, event, position);
     out.ascii('}');
   });
-  const rest = JSON.stringify(gaps.length === 0 ? members : { ...members, gaps });
-  out.text(`],${rest.slice(1)}`);
+  out.closeList(gaps.length === 0 ? members : { ...members, gaps });
   return out.take();
 }
