@@ -7,7 +7,7 @@ export type ExtensionValue = string | number | boolean;
 export const noExtensions: Readonly<Record<string, ExtensionValue>> = Object.freeze({});
 
 /**
- * What every event has. An event may be a view whose fields are getters, and a spread would lose
+ * The common fields. An event may be a view whose fields are getters, and a spread would lose
  * them, the tenant included. TypeScript knows this of a class's getters, so it rejects `{...event}`
  * wherever an event is needed. Use `plainEvent`.
  */

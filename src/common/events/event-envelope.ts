@@ -11,7 +11,7 @@ const MESSAGE_ID = new Fragment('"messageId":"');
 const OFFSET = new Fragment(',"offset":');
 const EVENT = new Fragment(',"event":');
 
-/** What stands between the message id and the partition, for the last topic. */
+/** The text between the message id and the partition, for the last topic. */
 let lastTopic = { topic: '', members: new Fragment('","topic":"","partition":') };
 
 function topicMembers(topic: string): Fragment {

@@ -42,7 +42,7 @@ const tableOf = (pattern: RegExp): Uint8Array =>
 const shortEscapes = tableOf(/["\\/bfnrt]/);
 const hexDigits = tableOf(/[\da-fA-F]/);
 
-/** What the scans saw since `checkJson` began. A second pass for these would cost as much again. */
+/** The scans' findings since `checkJson` began. A second pass for these would cost as much again. */
 const seen = { lineBreak: false, nonAscii: false };
 
 /** The closing byte of each open container. Deeper text gets a larger copy for one scan. */

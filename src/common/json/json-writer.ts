@@ -191,7 +191,7 @@ export class JsonWriter {
     this.words.setInt32(at, value, true);
   }
 
-  /** What was written, without a copy. It is valid until the next write or `take`. */
+  /** The written bytes, without a copy. They are valid until the next write or `take`. */
   view(): Buffer {
     return this.buffer.subarray(0, this.end);
   }

@@ -64,7 +64,7 @@ export const countMessages = defineQuery({
   partitions: 3,
 });
 
-/** What a worker asks for. */
+/** The fields of a worker's request for messages. */
 export const receiveFields = {
   max: optionalInteger(queueLimits.messages, 'The most messages to lease.', receiveDefaults.max),
   waitSeconds: optionalInteger(

@@ -25,7 +25,7 @@ function checkedBy(signal: AbortSignal, check: () => void): AbortSignal {
   });
 }
 
-/** What the leases of a worker share. */
+/** The services that the leases of a worker share. */
 export interface LeaseHolder {
   readonly settler: Settler;
   /** The lease was extended, or is lost. */

@@ -23,7 +23,7 @@ export interface Pending {
   reject(error: unknown): void;
 }
 
-/** What a response says about one receipt. */
+/** The result for one receipt in a response. */
 export interface Result {
   readonly problem?: { status: number; code: string; detail?: string };
 }

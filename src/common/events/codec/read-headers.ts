@@ -75,7 +75,7 @@ const contentTypes = new RecentValues((bytes): ContentType | undefined => {
   return { text, isValid: isValid('datacontenttype', text), isEvent: isEventFormat(text) };
 });
 
-/** What a header's name says about its value. */
+/** The meaning of a header's name. */
 interface HeaderName {
   readonly role: 'repeated' | 'unique' | 'extension' | 'invalid' | 'content-type' | 'other';
   /** The attribute's name; for other headers their name in lower case. */

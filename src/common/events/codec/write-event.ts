@@ -39,7 +39,7 @@ const CLOSE_BRACE = 0x7d;
 const MESSAGE_ID = 'millracemessageid';
 const MAX_ARRAY_INDEX = 2 ** 32 - 2;
 
-/** What precedes the value of each known attribute. */
+/** The text before the value of each known attribute. */
 const memberStarts = knownAttributes.map((name) => new Fragment(`,"${name}":`));
 const SPECVERSION = new Fragment('"specversion":"1.0"');
 const DATA = new Fragment(',"data":');

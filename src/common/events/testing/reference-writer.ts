@@ -44,7 +44,7 @@ function dataMember(bytes: Buffer, kind: DataKind): string {
   return `,"data":${kind === 'json' ? text : JSON.stringify(text)}`;
 }
 
-/** What `writeEvent` must write. */
+/** The text that `writeEvent` must write. */
 export function referenceText(
   event: CloudEvent,
   { singleLine = false, messageId }: { singleLine?: boolean; messageId?: string } = {},
@@ -59,7 +59,7 @@ export function referenceText(
   return `${JSON.stringify(json).slice(0, -1)}${data}}`;
 }
 
-/** What `messageId` must return. */
+/** The id that `messageId` must return. */
 export function referenceId(topic: string, { tenant = '', source, id }: CloudEvent): string {
   const parts = `${topic.length}:${topic}${tenant.length}:${tenant}${source.length}:${source}${id}`;
   const bits = [...createHash('sha256').update(parts).digest()]
@@ -75,7 +75,7 @@ function storedMembers(event: CloudEvent, storedAtMs: number): string {
   return /[\r\n]/.test(json) ? `${storedAt}"dataText":${JSON.stringify(json)},` : storedAt;
 }
 
-/** What `writeEnvelope` must write. */
+/** The text that `writeEnvelope` must write. */
 export function referenceEnvelope(event: CloudEvent, position: EventPosition): string {
   const { topic, partition, offset, headers = [] } = position;
   const id = position.messageId ?? referenceId(topic, event);

@@ -45,7 +45,7 @@ export function endList(list: JsonWriter, members: object = {}): Buffer {
   return list.take();
 }
 
-/** What a worker gets if no message is ready. */
+/** The result for a worker if no message is ready. */
 export const noMessages = (): LeasedMessages => ({ count: 0, leases: [], list: startList() });
 
 /** The members that say why a response has no messages. */

@@ -48,7 +48,7 @@ export interface DeliverableEvent {
   readonly timestamp: number;
   /** Headers of its Kafka record, decoded at each access. */
   readonly headers: readonly RecordHeader[];
-  /** What a target has made of the event. Subscriptions share it, so it depends on none of them. */
+  /** A target's form of the event. Subscriptions share it, so it depends on none of them. */
   prepared?: unknown;
 }
 

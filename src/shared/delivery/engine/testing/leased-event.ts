@@ -14,7 +14,7 @@ export const eventsOf = (runs: readonly LeasedRun[]): LeasedEvent[] =>
     events.map((event) => ({ ...run, offset: event.offset, mark: markOf(event) })),
   );
 
-/** What a worker sends to settle events. Neighbours of one run stay together. */
+/** The offsets that a worker sends to settle events. Neighbours of one run stay together. */
 export function runsOf(events: readonly LeasedEvent[]): LeasedOffsets[] {
   const runs: { lease: LeasedEvent['name']; offsets: number[]; marks: string[] }[] = [];
   for (const { name, offset, mark } of events) {
