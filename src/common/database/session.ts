@@ -79,7 +79,9 @@ export function describeDatabase(databaseUrl: string): string {
 
 /**
  * Sets everything that Millrace's SQL relies on, whatever the defaults of the server are. It uses a
- * statement, because poolers reject or drop startup parameters (ADR 132).
+ * statement, because poolers reject or drop startup parameters (ADR 132). A pooler may also pass on
+ * a session with the prepared statements of its last client, whose names would collide. So call this
+ * only on a new connection.
  * @param timeoutMs for a statement, and for a pause within a transaction; 0: none
  */
 export async function configureSession(
@@ -88,7 +90,8 @@ export async function configureSession(
   timeoutMs: number,
 ): Promise<void> {
   await client.query(
-    `SET search_path = ${client.escapeIdentifier(schema)};
+    `DEALLOCATE ALL;
+     SET search_path = ${client.escapeIdentifier(schema)};
      SET default_transaction_isolation = 'read committed';
      SET DateStyle = 'ISO';
      SET statement_timeout = ${timeoutMs};

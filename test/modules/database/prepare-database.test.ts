@@ -2,11 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Logger } from '@nestjs/common';
+import { Client } from 'pg';
 import { DataSource, type QueryRunner } from 'typeorm';
 import type { KeySettings } from '#common/config/keys.config.js';
 import { loadSettings } from '#common/config/load-settings.js';
 import { dataSourceOptions } from '#common/database/data-source-options.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
+import { configureSession } from '#common/database/session.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { checkDatabase, prepareDatabase } from '#platform/database/prepare-database.js';
 import { startPlatform } from '#platform/platform.js';
@@ -70,6 +72,16 @@ describe('a pooler', () => {
          WHERE locktype = 'advisory' AND datname = current_database()`,
       ),
     ).toEqual([]);
+  });
+
+  it('may pass on a session with the prepared statements of its last client', async () => {
+    const client = new Client(database.url);
+    afterwards.push(() => client.end());
+    await client.connect();
+    await client.query('PREPARE answer AS SELECT 1 AS value');
+    await configureSession(client, 'catalog', 0);
+    const { rows } = await client.query({ name: 'answer', text: 'SELECT 2 AS value' });
+    expect(rows).toEqual([{ value: 2 }]);
   });
 
   it.each(['last-used', 'in-turns'] as const)(
