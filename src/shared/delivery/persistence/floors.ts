@@ -39,6 +39,8 @@ export async function storeFloors(
   const arrays = ['text', 'int', 'bigint', 'text', 'bigint', 'int', 'bigint'].map(
     (type, index) => `$${also.parameters.length + index + 1}::${type}[]`,
   );
+  // The result has casts, because a prepared statement fails for good once a migration changes the
+  // type of its result.
   const sql = `WITH owned AS (
        SELECT topic, partition, c.topic_id, c.floor, c.leader_epoch, c.sequence,
          f.sequence AS before
@@ -52,7 +54,7 @@ export async function storeFloors(
      UPDATE partition_floors f SET topic_id = o.topic_id, floor = o.floor,
        leader_epoch = o.leader_epoch, sequence = o.sequence, updated_at = clock_timestamp()
      FROM owned o WHERE f.topic = o.topic AND f.partition = o.partition
-     RETURNING f.topic, f.partition, o.before`;
+     RETURNING f.topic::text, f.partition::int, o.before::bigint`;
   const [rows] = await manager.query<[(PartitionName & { readonly before: string })[], number]>(
     prepared(`floors-${also.name}`, sql),
     [

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 
 import { PostgresCheckpointStore } from '#shared/delivery/persistence/checkpoint.store.js';
+import { storeFloors } from '#shared/delivery/persistence/floors.js';
 import {
   checkpoint,
   claimOne,
@@ -346,6 +347,26 @@ describe('a checkpoint', () => {
     expect([await meet(1, 5), await meet(2, 3)]).toEqual([first, first]);
     const grown = await meet(5, 6);
     expect(grown.map(({ at }) => at === first[0]!.at)).toEqual([false]);
+  });
+
+  it('is still stored after a migration has changed the types of its columns', async () => {
+    const [partition] = freshPartitions(1);
+    const { ownerEpoch } = await claimOne(store, partition!);
+    const runner = schema.dataSource.createQueryRunner();
+    const storeFloor = (floor: number) =>
+      storeFloors(runner.manager, [checkpoint(partition!, ownerEpoch, { floor })]);
+    await runner.startTransaction();
+    try {
+      await storeFloor(1);
+      await runner.query(
+        `ALTER TABLE partition_floors ALTER topic TYPE varchar(300), ALTER partition TYPE bigint,
+           ALTER sequence TYPE numeric`,
+      );
+      expect((await storeFloor(2)).size).toBe(1);
+    } finally {
+      await runner.rollbackTransaction();
+      await runner.release();
+    }
   });
 
   it('sends no more statements than it has lists to write', async () => {
