@@ -10,6 +10,16 @@ import { DeadLetterStore } from '../persistence/dead-letter.store.js';
 /** A reply travels in a Kafka record of at most 2 MiB. The rest is for its other fields. */
 const LARGEST_EVENT_BYTES = 2_000_000;
 
+function fitsReply(value: object): boolean {
+  try {
+    return Buffer.byteLength(JSON.stringify(value)) <= LARGEST_EVENT_BYTES;
+  } catch (error) {
+    // A payload may be nested more deeply than the call stack lets `JSON.stringify` follow.
+    if (error instanceof RangeError) return false;
+    throw error;
+  }
+}
+
 /** Returns a dead letter with its event. */
 @Injectable()
 export class FindDeadLetter {
@@ -22,9 +32,7 @@ export class FindDeadLetter {
     const { summary, position, record } = found;
     const event = toJsonEvent(ReadEvent.at(record, position).event);
     const headers = showHeaders(applicationHeaders(record));
-    if (Buffer.byteLength(JSON.stringify({ event, headers })) > LARGEST_EVENT_BYTES) {
-      throw new DeadLetterTooLarge(id, position);
-    }
+    if (!fitsReply({ event, headers })) throw new DeadLetterTooLarge(id, position);
     return { deadLetter: summary, event, headers };
   }
 }
