@@ -50,6 +50,8 @@ const BETWEEN_MODULES = ['kafka-commands', 'read-your-writes.long', 'subscriptio
 const ONE_PROCESS = ['access-limits', 'openapi', '*.long'];
 /** Files about programs that call the routes which other files test in both layouts. */
 const CALLERS = ['client', 'command-line'];
+/** Files about what one module sends. `webhooks` covers how its settings and events reach it. */
+const INSIDE_A_MODULE = ['webhook-requests', 'webhook-retries'];
 
 /** The projects of `npm test`, of `npm run test:all`, and of the passes of `npm run test:kafka`. */
 export const suites = {
@@ -99,7 +101,7 @@ export default {
     project('split', [`test/e2e/{${BETWEEN_MODULES}}.test.ts`], withProcessPerModule),
     project('split-rest', ['test/e2e/*.test.ts'], {
       ...withProcessPerModule,
-      ...without(...BETWEEN_MODULES, ...ONE_PROCESS, ...CALLERS),
+      ...without(...BETWEEN_MODULES, ...ONE_PROCESS, ...CALLERS, ...INSIDE_A_MODULE),
     }),
     project('crash', ['test/crash/**/*.test.ts'], without('kill', '*.long')),
     project('long', ['test/**/*.long.test.ts', 'packages/*/test/**/*.long.test.ts'], withServers),

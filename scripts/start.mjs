@@ -12,13 +12,14 @@ import { getReadyToRun } from './ready-to-run.mjs';
 
 await getReadyToRun();
 const path = bundlePath();
+// Before the start, because Millrace sets a flag of V8, and the code's path depends on the flags.
+const hasCode = path !== undefined && existsSync(codePath(path));
 if (path !== undefined && existsSync(path)) {
   await runBundle(compileBundle(path), path).start();
 } else {
   const { started } = await import('../dist/main.js');
   await started;
 }
-const hasCode = path !== undefined && existsSync(codePath(path));
 // Node 20 has no compiler between the slow and the fast one, and at moderate load it is minutes until
 // all code is fast. This starts the fast one earlier. A start itself is quicker without it.
 if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=5000');

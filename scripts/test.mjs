@@ -36,10 +36,15 @@ const environment = {
   ...(isAll ? { MILLRACE_TEST_ALL_CASES: '1' } : {}),
 };
 
+/** `.ci/run` sets this variable. Then the projects that `npm run test:all` repeats run only there. */
+const quick = process.env.TEST_ALL_FOLLOWS
+  ? suites.quick.filter((project) => !suites.all.includes(project))
+  : suites.quick;
+
 /** Jest's arguments for each of its runs. A file that the user names runs once, in one process. */
 function jestRuns() {
   // Most quick tests wait for servers and receivers, so one more worker fills the cores.
-  if (isWholeSuite && !isAll) return [['--maxWorkers=4', '--selectProjects', ...suites.quick]];
+  if (isWholeSuite && !isAll) return [['--maxWorkers=4', '--selectProjects', ...quick]];
   if (isWholeSuite)
     return [
       ['--selectProjects', ...suites.all],

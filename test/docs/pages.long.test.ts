@@ -1,9 +1,9 @@
 import { execSync, spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 import { fileReaders, hasPython } from '../kafka/cached-tools.mjs';
-import { KAFKA_PAGE, readPages, ROOT, type Block } from './support/blocks.js';
+import { emptyInstallation } from '../support/empty-installation.js';
+import { KAFKA_PAGE, readPages, ROOT, START_SCRIPT, type Block } from './support/blocks.js';
 import { runPage } from './support/run-page.js';
 
 const PAGE_MS = 1_500_000;
@@ -17,14 +17,15 @@ function canRun({ notes: { needs } }: Block): boolean {
 async function variablesFor(blocks: readonly Block[]): Promise<Record<string, string>> {
   const usesPython = blocks.some(({ notes }) => notes['needs'] === 'python');
   const python = usesPython ? [join(await fileReaders(), 'bin')] : [];
-  return { PATH: [...python, process.env['PATH']].join(delimiter) };
+  return {
+    PATH: [...python, process.env['PATH']].join(delimiter),
+    EMPTY_INSTALLATION: await emptyInstallation(),
+  };
 }
 
 // `npm start` bundles in the background. Most pages end earlier, so each would start slowly.
 beforeAll(() => {
-  const manifest = readFileSync(join(ROOT, 'package.json'), 'utf8');
-  const { scripts } = JSON.parse(manifest) as { scripts: { start: string } };
-  execSync(scripts.start.replace('start.mjs', 'bundle.mjs'), { cwd: ROOT });
+  execSync(START_SCRIPT.replace('start.mjs', 'bundle.mjs'), { cwd: ROOT });
 }, PAGE_MS);
 
 describe.each(readPages().filter(({ path }) => path !== KAFKA_PAGE))('$path', ({ blocks }) => {

@@ -28,6 +28,10 @@ interface Sent {
   readonly sequence: number;
 }
 
+/** Failing requests of many publishers would take the core that a restart needs. */
+const FIRST_RETRY_MS = 20;
+const LONGEST_RETRY_MS = 400;
+
 const pause = (ms: number): Promise<void> =>
   new Promise((resolve) => {
     setTimeout(resolve, ms);
@@ -75,7 +79,7 @@ async function publishUntilStored(target: Target, plan: LoadPlan, events: readon
     } catch (error) {
       if (error instanceof RefusedPublish) throw error;
     }
-    await pause(20);
+    await pause(Math.min(FIRST_RETRY_MS * sends, LONGEST_RETRY_MS));
   }
 }
 

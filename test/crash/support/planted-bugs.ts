@@ -24,8 +24,8 @@ export const webhookBugs: readonly Bug[] = [
     name: 'a restart at the end of the log',
     plant: {
       file: 'shared/delivery/core/claim.js',
-      text: 'if (stored === undefined) {',
-      becomes: 'if (stored !== null) {',
+      text: 'if (stored === undefined)',
+      becomes: 'if (stored !== null)',
     },
     fault: /^busy-.*: lost/m,
   },

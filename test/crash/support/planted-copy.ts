@@ -1,9 +1,8 @@
-import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { randomUUID } from 'node:crypto';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 
-const root = join(import.meta.dirname, '../../..');
-/** Inside node_modules, so that the copy finds the packages. */
-const copies = join(root, 'node_modules/.cache');
+import { bundlePath } from '../../../scripts/bundled.mjs';
 
 /** A bug: a replacement for a line of the compiled program. */
 export interface Plant {
@@ -14,35 +13,42 @@ export interface Plant {
   readonly becomes: string;
 }
 
-/** The compiled program with a bug. Millrace itself knows nothing of such copies. */
+/** The bundler writes this comment before the code of each file. */
+const BEFORE_FILE = /^(?=\/\/ \S+$)/m;
+
+/** A text as the bundler prints it. SQL keeps its quotes, so both forms are tried. */
+const formsOf = (text: string): readonly string[] => [
+  text,
+  text.replaceAll('undefined', 'void 0').replaceAll("'", '"'),
+];
+
+/** @throws Error unless the text occurs exactly once in the file's part of the bundle */
+function withPlant(bundle: string, { file, text, becomes }: Plant): string {
+  const files = bundle.split(BEFORE_FILE);
+  const index = files.findIndex((code) => code.startsWith(`// dist/${file}\n`));
+  const parts = formsOf(text)
+    .map((form) => files[index]?.split(form))
+    .find((each) => each?.length === 2);
+  if (parts === undefined) throw new Error(`The bundle's ${file} has not exactly once: ${text}`);
+  return files.with(index, parts.join(becomes)).join('');
+}
+
+/** The bundled program with a bug. Millrace itself knows nothing of such copies. */
 export class PlantedCopy {
-  private constructor(private readonly directory: string) {}
+  private constructor(readonly program: string) {}
 
   /** @throws Error unless the text occurs exactly once: then update the planted bug */
   static async make(plant?: Plant): Promise<PlantedCopy> {
-    await mkdir(copies, { recursive: true });
-    const directory = await mkdtemp(join(copies, 'millrace-planted-'));
-    const copy = new PlantedCopy(directory);
-    await cp(join(root, 'package.json'), join(directory, 'package.json'));
-    await cp(join(root, 'dist'), join(directory, 'dist'), { recursive: true });
-    if (plant !== undefined) await copy.change(plant);
-    return copy;
-  }
-
-  get program(): string {
-    return join(this.directory, 'dist/main.js');
+    const path = bundlePath()!;
+    const bundle = await readFile(path, 'utf8');
+    const code = plant === undefined ? bundle : withPlant(bundle, plant);
+    // Beside the bundle, because it finds the broker and other files from there.
+    const program = join(dirname(path), `planted-${randomUUID()}.cjs`);
+    await writeFile(program, `${code}\nexports.start();\n`);
+    return new PlantedCopy(program);
   }
 
   async remove(): Promise<void> {
-    await rm(this.directory, { recursive: true, force: true });
-  }
-
-  private async change({ file, text, becomes }: Plant): Promise<void> {
-    const path = join(this.directory, 'dist', file);
-    const parts = (await readFile(path, 'utf8')).split(text);
-    if (parts.length !== 2) {
-      throw new Error(`dist/${file} has ${parts.length - 1} times: ${text}`);
-    }
-    await writeFile(path, parts.join(becomes));
+    await rm(this.program, { force: true });
   }
 }

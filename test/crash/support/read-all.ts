@@ -87,7 +87,7 @@ export class LiveReader {
     while (!this.hangUp.signal.aborted) {
       // This reader exists to survive lost connections: it connects again.
       await this.readConnection().catch(() => undefined);
-      await pause(20);
+      await pause(100);
     }
   }
 

@@ -5,10 +5,15 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { isRunning } from '#platform/running-processes.js';
+import { copyEmptyInstallation } from '../../support/empty-installation.js';
 import { eventually } from '../../support/eventually.js';
 import { call } from './rest.js';
 
-const start = join(import.meta.dirname, '../../../scripts/start.mjs');
+const start = join(import.meta.dirname, '../../support/run-millrace.mjs');
+
+/** With one of these settings, a first start leaves other data than with the defaults. */
+const SHAPES_DATA =
+  /^(?:DATABASE_URL|KAFKA_|MILLRACE_(?:KAFKA_PREFIX|MODULES|ENCRYPTION_KEY|NOTIFICATIONS_TOPIC))/;
 
 /** The parts to kill: all of them, or one while the others continue. */
 export type Part = 'everything' | 'application' | 'broker' | 'postgres';
@@ -33,8 +38,8 @@ export class RealMillrace {
   ) {}
 
   /**
-   * Starts on an empty data directory.
-   * @param program the program to run; default: that of `npm start`
+   * Starts a new installation.
+   * @param program the program to run; default: the bundle that `npm start` runs
    * @param settings environment variables in addition to those of all tests
    */
   static async create(
@@ -42,6 +47,8 @@ export class RealMillrace {
     settings: Readonly<Record<string, string>> = {},
   ): Promise<RealMillrace> {
     const dataDir = await mkdtemp(join(tmpdir(), 'millrace-crash-'));
+    if (!Object.keys(settings).some((name) => SHAPES_DATA.test(name)))
+      await copyEmptyInstallation(dataDir);
     const millrace = new RealMillrace(dataDir, program, settings);
     await millrace.start();
     return millrace;

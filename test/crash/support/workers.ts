@@ -7,7 +7,7 @@ import { call } from './rest.js';
 import { isUndecided, WatchedQueue, type Leased } from './watched-queue.js';
 
 const WORKERS = 4;
-const AGAIN_MS = 50;
+const AGAIN_MS = 150;
 const ACKS_BETWEEN = 100;
 
 /**

@@ -4,6 +4,10 @@ import { join, resolve } from 'node:path';
 
 export const ROOT = resolve(import.meta.dirname, '../../..');
 
+/** The command behind `npm start`. */
+export const START_SCRIPT: string = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
+  .scripts.start;
+
 /** This page needs librdkafka, so it runs with the foreign clients, in test/clients. */
 export const KAFKA_PAGE = 'docs/kafka.md';
 

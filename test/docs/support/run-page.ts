@@ -1,3 +1,5 @@
+import { setTimeout as delay } from 'node:timers/promises';
+
 import { eventually } from '../../support/eventually.js';
 import { isCommand, type Block } from './blocks.js';
 import { fits, hasLines } from './expected-output.js';
@@ -6,6 +8,8 @@ import { Session } from './session.js';
 
 /** The bound for output that comes later. A start on a busy machine takes up to a minute. */
 const OUTPUT_SECONDS = 180;
+/** Each try starts programs, which take the core from what the block waits for. */
+const RETRY_MS = 400;
 
 async function succeed(session: Session, code: string): Promise<void> {
   if (!(await session.run(code)).ok) throw new Error('The command failed.');
@@ -25,7 +29,8 @@ async function runCommand(session: Session, { code, notes }: Block, next?: Block
     const { ok, output } = await (mayFail ? session.attempt(code) : session.run(code));
     return ('fails' in notes ? !ok : ok) && isExpected(output);
   };
-  if ('retry' in notes) await eventually(passes, Boolean, OUTPUT_SECONDS);
+  const passesOrPauses = async (): Promise<boolean> => (await passes()) || delay(RETRY_MS, false);
+  if ('retry' in notes) await eventually(passesOrPauses, Boolean, OUTPUT_SECONDS);
   else if (!(await passes())) throw new Error('The exit code or the output is not as expected.');
 }
 

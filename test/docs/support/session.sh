@@ -13,6 +13,16 @@ curl() {
 # `npm ci` ran before the tests. Another run would remove their packages.
 npm() { [ "$1" = ci ] || command npm "$@"; }
 
+# npm's own start costs more than the command. So only a page's first `npx millrace` goes through it.
+npx() {
+  if [ "$1" = millrace ] && [ -e "$SESSION/used-npx" ] && [ -x node_modules/.bin/millrace ]; then
+    node_modules/.bin/millrace "${@:2}"
+  else
+    : > "$SESSION/used-npx"
+    command npx "$@"
+  fi
+}
+
 # background NAME COMMAND…: runs the command as in another terminal.
 background() {
   [ ! -e "$SESSION/$1.pid" ] || { echo "Stop $1 first."; return 1; }
@@ -23,7 +33,9 @@ background() {
   echo $! > "$SESSION/$1.pid"
 }
 
+# `ps` reads every process of the machine, so it is asked only when the shell's own job has ended.
 is_running() {
+  [[ $'\n'$(jobs -pr)$'\n' != *$'\n'$(< "$SESSION/$1.pid")$'\n'* ]] || return 0
   ps -A -o pgid= -o stat= | grep -E "^ *$(< "$SESSION/$1.pid") +[^Z ]" > /dev/null
 }
 
@@ -78,9 +90,13 @@ pick() {
     typeof part === 'string' ? part : JSON.stringify(part)"
 }
 
-# start_millrace [TOPIC…]: runs `npm start` as `millrace`, and creates the topics.
+run_start_script() { cd "$CHECKOUT" && exec $START_SCRIPT; }
+
+# start_millrace [TOPIC…]: runs the script of `npm start` as `millrace`, and creates the topics.
 start_millrace() {
-  background millrace npm --prefix "$CHECKOUT" start
+  [ -z "$EMPTY_INSTALLATION" ] || [ -e "$CHECKOUT/.millrace" ] ||
+    cp -a "$EMPTY_INSTALLATION" "$CHECKOUT/.millrace"
+  background millrace run_start_script
   until grep -q 'listens on' "$SESSION/millrace.log"; do
     is_running millrace
     sleep 0.2

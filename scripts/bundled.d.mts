@@ -1,0 +1,2 @@
+/** See bundled.mjs. */
+export function bundlePath(): string | undefined;
