@@ -1,7 +1,7 @@
 import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
 import type { CloudEvent } from './cloud-event.js';
 import type { KafkaHeader } from './codec/kafka-binding.js';
-import { isLineBreak, writeEvent, writeMessageId } from './codec/write-event.js';
+import { isLineBreak, writeEvent, writeMessageId, type DataOptions } from './codec/write-event.js';
 import { headersNamed, showHeaders } from './record-headers.js';
 import { recordTime } from './record-time.js';
 
@@ -54,11 +54,16 @@ export function positionOf(
 }
 
 /**
- * Writes an event with its position on one line, as members of an object that the caller opens and
- * closes: `"messageId","topic","partition","offset","headers","event"`, without `headers` if there
- * are none. The payload keeps its exact bytes.
+ * Writes an event with its position, as members of an object that the caller opens and closes:
+ * `"messageId","topic","partition","offset","headers","event"`, without `headers` if there are none.
+ * @param options by default, spaces replace the line breaks of a JSON payload
  */
-export function writeEnvelope(out: JsonWriter, event: CloudEvent, position: EventPosition): void {
+export function writeEnvelope(
+  out: JsonWriter,
+  event: CloudEvent,
+  position: EventPosition,
+  options: DataOptions = SINGLE_LINE,
+): void {
   const { topic, partition, offset, headers, storedAtMs } = position;
   out.fragment(MESSAGE_ID);
   if (position.messageId === undefined) writeMessageId(out, topic, event);
@@ -71,7 +76,7 @@ export function writeEnvelope(out: JsonWriter, event: CloudEvent, position: Even
   if (headers !== undefined && headers.length > 0)
     out.text(`,"headers":${JSON.stringify(showHeaders(headers))}`);
   out.fragment(EVENT);
-  writeEvent(out, event, SINGLE_LINE);
+  writeEvent(out, event, options);
 }
 
 /** `storedAt`, and `dataText` if the payload is JSON whose line breaks the envelope replaces. */

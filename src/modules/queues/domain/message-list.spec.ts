@@ -7,7 +7,7 @@ import { Receipts } from './receipt.js';
 const receipts = new Receipts(Buffer.alloc(32));
 const queue = { uid: 'queue', topic: 'orders', recordHeaders: [] };
 
-const runOf = (partition: number, offsets: number[], isKept = false): LeasedRun => ({
+const runOf = (partition: number, offsets: number[], isKept = false, data = EventData.json('é'.repeat(500))): LeasedRun => ({
   name: {
     incarnation: 'topic-id',
     topicId: 'topic-id',
@@ -27,7 +27,7 @@ const runOf = (partition: number, offsets: number[], isKept = false): LeasedRun 
       source: '/test',
       type: 'test',
       extensions: {},
-      data: EventData.json('é'.repeat(500)),
+      data,
     },
   })),
   deliveryCount: 1,
@@ -46,6 +46,13 @@ function respond(runs: LeasedRun[], maxBytes: number) {
 
 describe('a list of leased messages', () => {
   const runs = [runOf(0, [3, 1]), runOf(1, [5, 6, 7]), runOf(2, [0])];
+
+  it('keeps the line breaks of a payload', () => {
+    const payload = '{\r\n  "total": 1\n}';
+    const run = runOf(0, [0], false, EventData.received(Buffer.from(payload), 'application/json'));
+    const { list } = leasedMessages(queue, [run], receipts, Infinity);
+    expect(endList(list).toString()).toContain(`"data":${payload}`);
+  });
 
   it('ends at its limit of bytes, and its receipts cover nothing behind that', () => {
     const fitting = respond([runs[0]!, runOf(1, [5])], Infinity);

@@ -18,6 +18,7 @@ export const MAX_RESPONSE_BYTES = 4 * 1024 * 1024 - 2_048;
 const COMMA = 0x2c;
 const OPEN = 0x7b;
 const CLOSE = 0x7d;
+const AS_SENT = { singleLine: false } as const;
 const LIST_START = '{"messages":[';
 const RECEIPT_START = new Fragment('"receipt":"');
 
@@ -139,7 +140,7 @@ function closeMessage(
 ): boolean {
   const { event, offset, messageId } = logged;
   const headers = headersNamed(logged, recordHeaders);
-  writeEnvelope(list, event, { topic, partition, offset, headers, messageId });
+  writeEnvelope(list, event, { topic, partition, offset, headers, messageId }, AS_SENT);
   list.byte(CLOSE);
   if (list.length <= maxBytes || start === LIST_START.length) return true;
   list.truncate(start);
