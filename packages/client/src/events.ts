@@ -70,9 +70,12 @@ export interface Gap {
 export const eventInvalid = (reason: string, cause?: unknown) =>
   new MillraceError('CLIENT.EVENT_INVALID', `The event is invalid: ${reason}.`, { cause });
 
-/** Not `instanceof`: in a sandbox such as Jest, a Buffer is no instance of Uint8Array. */
-const isBytes = (data: unknown): data is Uint8Array =>
-  (data as Uint8Array | undefined)?.[Symbol.toStringTag] === 'Uint8Array';
+/**
+ * The class of a value that JSON would turn into `{}` or into an object of indexes: a typed array,
+ * an ArrayBuffer, a Map or a promise. `instanceof` would miss those of a sandbox, such as Jest's.
+ */
+const classOf = (data: unknown): string | undefined =>
+  (data as Uint8Array | undefined)?.[Symbol.toStringTag];
 
 const base64 = (bytes: Uint8Array): string =>
   btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
@@ -112,7 +115,9 @@ export function encodeEvent(topic: string, event: NewEvent, id: string): string 
       tenant,
       partitionkey: key,
     };
-    if (isBytes(data)) own['data_base64'] = base64(data);
+    const kind = classOf(data);
+    if (kind === 'Uint8Array') own['data_base64'] = base64(data as Uint8Array);
+    else if (kind && !(data as Partial<Date>).toJSON) throw new Error(`JSON has no ${kind}`);
     else own['data'] = data;
     const taken = Object.keys(extensions ?? {}).find((name) => Object.hasOwn(own, name));
     if (taken) throw new Error(`"${taken}" has its own field and cannot be an extension`);

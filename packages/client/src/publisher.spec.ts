@@ -137,6 +137,9 @@ describe('publish', () => {
   it.each<object>([
     { total: 1 },
     { data: 1n },
+    { data: new ArrayBuffer(1) },
+    { data: new Map([['total', 1]]) },
+    { data: Promise.resolve(1) },
     { extensions: { id: 'x' } },
     { time: new Date(NaN) },
   ])('rejects an event that it cannot send whole: %#', async (event) => {
