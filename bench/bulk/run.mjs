@@ -83,13 +83,10 @@ async function measurePath({ title, aim, run, floor = storedToNdjson }) {
 async function measureMixed({ column, platform }, bench) {
   const atRest = await residentMegabytes(platform);
   const load = { minutes: Number(values.minutes), perSecond: 400 };
-  const [megabytes] = Object.values(await mixed(bench, load, platform));
-  note(
-    `${load.minutes} minutes of mixed load, MB above rest`,
-    MEMORY_AIM,
-    column,
-    megabytes - atRest,
-  );
+  const [megabytes, perSecond] = Object.values(await mixed(bench, load, platform));
+  const title = `${load.minutes} minutes of mixed load`;
+  note(`${title}, MB above rest`, MEMORY_AIM, column, megabytes - atRest);
+  note(`${title}, events/s`, undefined, column, perSecond);
 }
 
 function tableRow([title, { aim, present, former, floor }]) {
@@ -101,7 +98,7 @@ function tableRow([title, { aim, present, former, floor }]) {
     ...(former && {
       [values.against]: showSpread(former),
       ratio: showSpread(ratios),
-      aim: `${aim}: ${median(ratios) <= aim ? 'met' : 'MISSED'}`,
+      aim: aim === undefined ? '' : `${aim}: ${median(ratios) <= aim ? 'met' : 'MISSED'}`,
     }),
   };
 }
@@ -116,7 +113,7 @@ try {
   for (const name of names.filter((each) => each !== MIXED))
     await afresh(builds, () => measurePath(paths[name]));
   if (names.includes(MIXED))
-    for (const build of builds) await afresh([build], () => measureMixed(build, bench));
+    await afresh(builds, () => Promise.all(builds.map((build) => measureMixed(build, bench))));
   process.stdout.write(
     `\nNode ${process.versions.node}\n${formatTable([...rows].map(tableRow))}\n`,
   );

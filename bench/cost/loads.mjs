@@ -1,6 +1,6 @@
 /** The loads whose cost is measured. Each returns figures by name. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { latencies, p50, p99 } from '../webhooks/figures.mjs';
+import { countStored, latencies, p50, p99 } from '../webhooks/figures.mjs';
 import { cpuDuring, residentMegabytes } from '../support/meters.mjs';
 
 const WARM_UP_SECONDS = 3;
@@ -62,7 +62,8 @@ export async function addIdleTopics({ platform }, count) {
 
 /**
  * `perSecond` events/s to 20 webhooks, of which one hangs and two fail, and to three streams.
- * @returns the resident memory afterwards
+ * It ends on time, also on a machine that is too slow for that rate.
+ * @returns the resident memory afterwards, and the rate that was reached
  */
 export function mixed(bench, { minutes, perSecond }, platform = bench.platform) {
   const capacity = Math.ceil(minutes * 60 * perSecond);
@@ -73,11 +74,15 @@ export function mixed(bench, { minutes, perSecond }, platform = bench.platform) 
     }
     const streams = new AbortController();
     const reading = [0, 1, 2].map((index) => readStream(topic, `${topic.name}-s${index}`, streams));
-    await topic.publish({ publishers: 16, perSecond, seconds: minutes * 60, capacity });
+    const seconds = minutes * 60;
+    const [published] = await Promise.all([
+      topic.publish({ publishers: 16, perSecond, seconds, capacity }),
+      pause(seconds * 1_000).then(() => bench.stopPublishing()),
+    ]);
     const memory = await residentMegabytes(topic.platform);
     streams.abort();
     await Promise.all(reading);
-    return { 'resident memory, MB': memory };
+    return { 'resident memory, MB': memory, 'events/s': countStored(published) / seconds };
   }, platform);
 }
 

@@ -7,7 +7,12 @@ import { Receipts } from './receipt.js';
 const receipts = new Receipts(Buffer.alloc(32));
 const queue = { uid: 'queue', topic: 'orders', recordHeaders: [] };
 
-const runOf = (partition: number, offsets: number[], isKept = false, data = EventData.json('é'.repeat(500))): LeasedRun => ({
+const runOf = (
+  partition: number,
+  offsets: number[],
+  isKept = false,
+  data = EventData.json('é'.repeat(500)),
+): LeasedRun => ({
   name: {
     incarnation: 'topic-id',
     topicId: 'topic-id',
