@@ -183,7 +183,7 @@ services:
 
 configs:
   gateway:
-    file: ./deploy/gateway.conf
+    file: ./deploy/helm/millrace/gateway.conf
 
 volumes:
   kafka-data:

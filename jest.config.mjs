@@ -41,7 +41,13 @@ const without = (...names) => ({
 });
 
 /** Architecture tests that pack, install or compile something. */
-const PACKAGING = ['broker-package', 'client-package', 'clients-setup', 'librdkafka-build'];
+const PACKAGING = [
+  'broker-package',
+  'client-package',
+  'clients-setup',
+  'helm-chart',
+  'librdkafka-build',
+];
 /** E2e files about HTTP and clients. They ask nothing of Kafka that other files do not ask. */
 const ABOVE_KAFKA = ['access-limits', 'command-line', 'openapi', 'webhook-requests'];
 /** Together they make modules exchange states, events and requests, and wait for each other. */

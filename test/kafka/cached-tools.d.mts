@@ -11,3 +11,9 @@ export function schemathesis(): Promise<string>;
 
 /** The folder of `node_modules` with Redocly's linter. */
 export function redocly(): Promise<string>;
+
+/** A virtual environment with these packages. */
+export function environmentWith(...requirements: string[]): Promise<string>;
+
+/** A folder whose `node_modules` has these packages, each given as `name@version`. */
+export function npmPackages(...packages: string[]): Promise<string>;

@@ -49,7 +49,7 @@ describe('A process per module', () => {
     }
   });
 
-  it('has all its routes in deploy/gateway.conf, whatever a topic or subscription is named', async () => {
+  it('has all its routes in deploy/helm/millrace/gateway.conf, whatever a topic or subscription is named', async () => {
     const route = await routerFor(installation.upstreams);
     const routes = (await Promise.all(installation.upstreams.map(routesOfProcess))).flat();
     expect(routes).toContainEqual({ method: 'POST', path: '/v1/topics/:topic/events' });

@@ -10,12 +10,15 @@ import type { Upstream } from '#platform/gateway/upstreams.js';
 import { ended } from '#platform/supervised-process.js';
 import { eventually } from '../../support/eventually.js';
 
-const config = readFileSync(join(import.meta.dirname, '../../../deploy/gateway.conf'), 'utf8');
+const config = readFileSync(
+  join(import.meta.dirname, '../../../deploy/helm/millrace/gateway.conf'),
+  'utf8',
+);
 
 /** Whether nginx is installed. */
 export const hasNginx = spawnSync('nginx', ['-v']).status === 0;
 
-/** The module that deploy/gateway.conf selects for a request, such as `GET /v1/keys`. */
+/** The module that deploy/helm/millrace/gateway.conf selects for a request, such as `GET /v1/keys`. */
 export function moduleInConfig(request: string): string | undefined {
   for (const [, pattern, module] of config.matchAll(/^ +"~(.+)" +(\S+);$/gm)) {
     const match = new RegExp(pattern!).exec(request);
@@ -24,7 +27,7 @@ export function moduleInConfig(request: string): string | undefined {
   return /^ +default +(\w+);$/m.exec(config)?.[1];
 }
 
-/** Runs nginx with deploy/gateway.conf. Local ports replace the names of containers. */
+/** Runs nginx with deploy/helm/millrace/gateway.conf. Local ports replace the names of containers. */
 export async function startNginx(upstreams: readonly Upstream[]): Promise<Gateway> {
   const folder = await mkdtemp(join(tmpdir(), 'millrace-nginx-'));
   // Under root, nginx's workers run as another user.

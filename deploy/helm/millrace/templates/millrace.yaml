@@ -1,0 +1,37 @@
+{{- $split := eq .Values.layout "split" }}
+{{- range $module, $own := .Values.modules }}
+{{- if and $own (not $split) }}{{ fail (printf "`modules.%s` needs `layout: split`." $module) }}{{ end }}
+{{- end }}
+{{- range $component, $own := $split | ternary .Values.modules (dict "all" dict) }}
+{{- $values := mergeOverwrite (pick $.Values "replicas" "resources" "settings" "secrets" | deepCopy) $own }}
+{{- $part := dict "root" $ "component" $component }}
+---
+{{ include "millrace.deployment" (dict "root" $ "component" $component "replicas" $values.replicas) }}
+      containers:
+        - name: millrace
+          image: {{ printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.AppVersion) | quote }}
+          imagePullPolicy: {{ $.Values.image.pullPolicy }}
+          env: {{- include "millrace.environment" (dict "component" $component "settings" $values.settings "secrets" $values.secrets) | trim | nindent 12 }}
+          resources: {{- $values.resources | default dict | toYaml | nindent 12 }}
+          {{- include "millrace.container" $ | nindent 10 }}
+          # Ten minutes for migrations, and for Kafka and Postgres to respond.
+          startupProbe:
+            httpGet: { path: /readyz, port: http }
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 300
+          readinessProbe:
+            httpGet: { path: {{ $.Values.readinessPath }}, port: http }
+            periodSeconds: 5
+            timeoutSeconds: 5
+          volumeMounts:
+            # Read-only: with an empty key in a Secret, a pod fails instead of generating its own.
+            - { name: data, mountPath: /var/lib/millrace, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
+            {{- with $.Values.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+      volumes:
+        - { name: data, emptyDir: {} }
+        - { name: tmp, emptyDir: {} }
+        {{- with $.Values.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
+{{ include "millrace.serviceAndBudget" (dict "root" $ "component" $component "name" (include "millrace.componentName" $part) "port" $.Values.service.port) }}
+{{- end }}

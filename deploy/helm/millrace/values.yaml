@@ -1,0 +1,95 @@
+# docs/kubernetes.md explains this chart. No cluster has run it yet.
+
+image:
+  # Required. No registry has Millrace's image: build the Dockerfile, and push it to yours.
+  repository: ''
+  # Empty: the chart's appVersion.
+  tag: ''
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# `whole`: each pod runs all modules. `split`: a Deployment per module, behind nginx.
+layout: whole
+
+# Environment variables (docs/configuration.md).
+settings:
+  # Required: `host:port`, separated by commas.
+  KAFKA_BROKERS: ''
+  # For each replica. An upgrade of two runs up to four, and Postgres allows 100 by default.
+  MILLRACE_DATABASE_CONNECTIONS: 20
+
+# Environment variables from Secrets that you create. The chart creates none.
+secrets:
+  DATABASE_URL: { name: millrace, key: database-url }
+  MILLRACE_ADMIN_KEY: { name: millrace, key: admin-key }
+  MILLRACE_ENCRYPTION_KEY: { name: millrace, key: encryption-key }
+
+# For each Deployment of Millrace.
+replicas: 2
+resources:
+  requests: { cpu: 100m, memory: 512Mi }
+
+# For the layout `split`. A module can override `replicas`, `resources`, `settings` and `secrets`.
+modules:
+  access: {}
+  catalog: {}
+  ingest: {}
+  subscriptions: {}
+  streams: {}
+  queues: {}
+  webhooks: {}
+  batches: {}
+  activity: {}
+  cluster: {}
+gateway:
+  image: nginx:1.28.0-alpine
+  replicas: 2
+  resources:
+    requests: { cpu: 50m, memory: 64Mi }
+
+service:
+  port: 8080
+
+# A pod gets requests once /readyz has passed, and then for as long as this path does. With /readyz
+# here, an outage of Postgres takes all pods out of the Service, although they can still publish.
+readinessPath: /livez
+
+# 5 s in which the Service drops the pod, 25 s to drain, and a margin.
+terminationGracePeriodSeconds: 35
+
+# A budget for each Deployment, which lets one pod go at a time.
+podDisruptionBudget:
+  enabled: true
+
+# Needs the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  # An API key for /metrics.
+  secret: { name: millrace, key: metrics-key }
+  interval: 30s
+  # The labels by which your Prometheus selects monitors.
+  labels: {}
+
+# Needs KEDA. Scales your own Deployments of workers by the backlog of their queues.
+keda:
+  # An API key with the scope `read`.
+  secret: { name: millrace, key: keda-key }
+  # Such as { deployment: invoice-workers, queue: invoices, maxReplicas: 20, messagesPerWorker: 100 }
+  workers: []
+
+# For Millrace's pods: a private certificate authority, or the directory of MILLRACE_FILES_DIR.
+volumes: []
+volumeMounts: []
+
+# For all pods.
+podAnnotations: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+nodeSelector: {}
+tolerations: []
+affinity: {}
