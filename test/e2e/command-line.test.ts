@@ -62,6 +62,93 @@ describe('the command line', () => {
     expect((await start(`topics show ${topic}`).ended).code).toBe(1);
   });
 
+  it('applies a file once, replaces hidden values, and prunes only what the file owns', async () => {
+    const [topic, id] = [uniqueName('topic'), uniqueName('applied')];
+    const head = `owns: { topics: ['${topic}*'], subscriptions: ['${id}*'] }
+topics:
+  ${topic}:
+    partitions: 1
+    enforceSchemas: true
+    schemas: { '*': { schema: { type: object, required: [id] }, compatibility: BACKWARD } }`;
+    const hook = `subscriptions:
+  ${id}-hook:
+    topic: ${topic}
+    kind: webhook
+    recordHeaders: [X-Request-Id]
+    filter: { any: [{ prefix: { type: a } }, { exact: { type: b } }] }
+    webhook: { url: 'http://127.0.0.1:9/hook', headers: { Authorization: 'Bearer \${TOKEN}' } }`;
+    const whole = `${head}
+  ${topic}-old: { partitions: 1, retentionSeconds: 60 }
+${hook}
+  ${id}-jobs: { topic: ${topic}-old, kind: queue, start: earliest }`;
+    const apply = (text: string, flags = '', host: Partial<Host> = {}) =>
+      start(`apply -f - ${flags}`.trim(), {
+        stdin: Readable.from([text]),
+        env: { TOKEN: 'first' },
+        ...host,
+      }).ended;
+
+    const forbidden = await apply(whole.replace('127.0.0.1:9', '169.254.169.254'));
+    expect(forbidden).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/stdin:9: .*ADDRESS_FORBIDDEN/),
+    });
+    const created = `+ topic ${topic}\n+ topic ${topic}-old\n+ schema * of ${topic}\n+ subscription ${id}-hook\n+ subscription ${id}-jobs\n`;
+    expect(await apply(whole, '--dry-run')).toMatchObject({ code: 0, stdout: created });
+    expect(await apply(whole)).toMatchObject({ code: 0, stdout: created });
+    expect(await apply(whole)).toEqual({ code: 0, stdout: '', stderr: 'Nothing to change.\n' });
+
+    const changed = whole
+      .replace('retentionSeconds: 60', 'retentionSeconds: 600')
+      .replace('start: earliest', 'queue: { delaySeconds: 120 }')
+      .replace('[id]', '[]');
+    expect(await apply(changed, '', { env: { TOKEN: 'second' } })).toMatchObject({
+      code: 0,
+      stdout: `~ schema * of ${topic}
+    schema.required: ["id"] → []
+~ topic ${topic}-old
+    retentionSeconds: 60 → 600
+~ subscription ${id}-hook
+    headers or credentials: "[hidden]" → "[hidden]"
+~ subscription ${id}-jobs
+    queue.delaySeconds: 0 → 120
+`,
+    });
+    const moved = await apply(changed.replace(`topic: ${topic}-old`, `topic: ${topic}`));
+    expect(moved).toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining('cannot change its topic'),
+    });
+
+    await must(`subscriptions create ${id}-theirs --topic ${topic} --kind stream --tenant acme`);
+    const less = `${head.replace('[id]', '[]')}\n${hook}`;
+    expect(await apply(less, '--prune --with-events', { env: { TOKEN: 'second' } })).toMatchObject({
+      code: 0,
+      stdout: `- subscription ${id}-jobs\n- topic ${topic}-old, with its events\n`,
+    });
+    await must(`subscriptions delete ${id}-theirs`);
+    await must(`subscriptions delete ${id}-hook`);
+  });
+
+  it('does not apply a file over a concurrent change', async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const fetch: Host['fetch'] = async (url, init) => {
+      if (init.method === 'PUT') await must(`topics create ${topic} --retention 3d`);
+      return routed(url, init);
+    };
+    const { ended } = startCommand('apply -f -', {
+      stdin: Readable.from([`topics: { ${topic}: { retentionSeconds: 60 } }`]),
+      env: { MILLRACE_API_KEY: millrace().installation.adminKey },
+      fetch,
+    });
+    expect(await ended).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('Another request'),
+    });
+    expect(await json(`topics show ${topic}`)).toMatchObject([{ retentionSeconds: 259_200 }]);
+  });
+
   it("exports by the stored time, whatever the publisher's clock says", async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const client = new Millrace({ apiKey: millrace().installation.adminKey, fetch: routed });

@@ -1,6 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { createRequire } from 'node:module';
 
+import { addApply } from './commands/apply.js';
 import { addCluster } from './commands/cluster.js';
 import { addDeadLetters } from './commands/dead-letters.js';
 import { addDoctor } from './commands/doctor.js';
@@ -25,6 +26,7 @@ const commands = [
   addListen,
   addTopics,
   addSubscriptions,
+  addApply,
   addDeadLetters,
   addSeek,
   addCluster,

@@ -30,7 +30,19 @@ interface Page<Entry> {
   readonly nextCursor: string | null;
 }
 
+type PageReader<Entry> = (query: { limit: number; cursor?: string }) => Promise<Page<Entry>>;
+
 const PROGRESS_MS = 2_000;
+
+/** Yields the entries of each page of a list. */
+export async function* pagesOf<Entry>(pageAt: PageReader<Entry>): AsyncGenerator<readonly Entry[]> {
+  let cursor: string | undefined;
+  do {
+    const { data, nextCursor } = await pageAt({ limit: 500, cursor });
+    yield data;
+    cursor = nextCursor ?? undefined;
+  } while (cursor !== undefined);
+}
 
 /** One run of a command: its client, its output, and the signal that stops it. */
 export class Session {
@@ -38,6 +50,7 @@ export class Session {
   readonly json: boolean;
   readonly client: Millrace;
   readonly patience: Patience;
+  private readonly apiKey: string;
   private readonly stopped = new AbortController();
   /** Aborts with the failure that stops the command. */
   readonly signal = this.stopped.signal;
@@ -52,17 +65,32 @@ export class Session {
     this.url = options.url ?? (host.env['MILLRACE_URL'] || 'http://127.0.0.1:8080');
     this.json = options.json ?? false;
     this.patience = new Patience(options.patience, (text) => this.note(text), stop);
-    this.client = new Millrace({
-      url: this.url,
-      apiKey: keyFor(this.url, host.env),
-      onRetry: (retry) => this.patience.onRetry(retry),
-      fetch: (url, init) => this.patience.watch(host.fetch(url, init)),
-    });
+    this.apiKey = keyFor(this.url, host.env);
+    this.client = this.clientOn(host.fetch);
   }
 
   /** The client's `request`, which stops with the command. */
   readonly request: Millrace['request'] = (method, path, options) =>
     this.client.request(method, path, { ...options, signal: this.signal });
+
+  /** Sends one request, and adds the `ETag` of its response to the entity. */
+  async tagged<Entity extends object>(
+    send: (request: Millrace['request']) => Promise<Entity>,
+  ): Promise<Entity & { readonly etag: string }> {
+    let etag: string | undefined;
+    const client = this.clientOn(async (url, init) => {
+      const response = await this.host.fetch(url, init);
+      // A proxy that compresses marks the tag as weak.
+      etag = response.headers.get('etag')?.replace(/^W\//, '');
+      return response;
+    });
+    const entity = await send((method, path, options) =>
+      client.request(method, path, { ...options, signal: this.signal }),
+    );
+    if (etag === undefined)
+      throw new Failure('failed', 'The response has no ETag. Let the proxy pass that header on.');
+    return { ...entity, etag };
+  }
 
   /** Writes a line to standard error. */
   note(text: string): void {
@@ -99,18 +127,11 @@ export class Session {
   }
 
   /** Prints all pages of a list. */
-  async list<Entry>(
-    pageAt: (query: { limit: number; cursor?: string }) => Promise<Page<Entry>>,
-    rowOf: (entry: Entry) => object,
-  ): Promise<void> {
+  async list<Entry>(pageAt: PageReader<Entry>, rowOf: (entry: Entry) => object): Promise<void> {
     const rows: object[] = [];
-    let cursor: string | undefined;
-    do {
-      const { data, nextCursor } = await pageAt({ limit: 500, cursor });
+    for await (const data of pagesOf(pageAt))
       if (this.json) await this.print(data.map((entry) => JSON.stringify(entry)));
       else rows.push(...data.map(rowOf));
-      cursor = nextCursor ?? undefined;
-    } while (cursor !== undefined);
     if (!this.json) await this.print([rows.length === 0 ? 'There are none.' : table(rows)]);
   }
 
@@ -118,5 +139,14 @@ export class Session {
   close(): void {
     clearInterval(this.progressTimer);
     this.patience.stop();
+  }
+
+  private clientOn(fetch: Host['fetch']): Millrace {
+    return new Millrace({
+      url: this.url,
+      apiKey: this.apiKey,
+      onRetry: (retry) => this.patience.onRetry(retry),
+      fetch: (url, init) => this.patience.watch(fetch(url, init)),
+    });
   }
 }

@@ -100,10 +100,11 @@ export class CreateSubscription {
     compileFilter(input.filter);
     const recordHeaders = requireRecordHeaders(kind, input.recordHeaders);
     requireNoneAdded(principal.tenant, [], recordHeaders);
-    const topic = await this.topics.lookup(input.topic);
-    if (topic === undefined) throw new TopicNotFound(input.topic);
     const kindAndSettings = await this.settings.create(uid, kind, input, principal);
     requireNoHeadersInBatches(kindAndSettings, recordHeaders);
+    // Last, so that a dry run checks the definition also for a topic that does not exist yet.
+    const topic = await this.topics.lookup(input.topic);
+    if (topic === undefined) throw new TopicNotFound(input.topic);
     if (kindAndSettings.kind === 'queue')
       requireWithinRetention(kindAndSettings.settings, topic.retentionSeconds);
     const { kafkaTopicId, offsets, leaderEpochs } = await this.positions.fixStart(

@@ -1,0 +1,562 @@
+/**
+ * Long because `npm run cli:schema` generates it from the bodies of the API. Do not edit it.
+ */
+export const fileSchema: object = {
+  "type": "object",
+  "additionalProperties": false,
+  "properties": {
+    "owns": {
+      "type": "object",
+      "additionalProperties": false,
+      "properties": {
+        "topics": {
+          "type": "array",
+          "items": {
+            "type": "string",
+            "pattern": "^[\\w.-]*\\*?$",
+            "minLength": 1
+          }
+        },
+        "subscriptions": {
+          "type": "array",
+          "items": {
+            "type": "string",
+            "pattern": "^[\\w.-]*\\*?$",
+            "minLength": 1
+          }
+        }
+      }
+    },
+    "topics": {
+      "type": "object",
+      "additionalProperties": {
+        "type": [
+          "object",
+          "null"
+        ],
+        "additionalProperties": false,
+        "properties": {
+          "partitions": {
+            "type": "integer",
+            "minimum": 1,
+            "maximum": 4096
+          },
+          "replicationFactor": {
+            "type": "integer",
+            "minimum": 1,
+            "maximum": 32
+          },
+          "retentionSeconds": {
+            "type": "integer",
+            "minimum": -1,
+            "maximum": 3153600000
+          },
+          "retentionBytes": {
+            "type": "integer",
+            "minimum": -1,
+            "maximum": 9007199254740991
+          },
+          "checkSchemas": {
+            "type": "boolean"
+          },
+          "enforceSchemas": {
+            "type": "boolean"
+          },
+          "requireSchemas": {
+            "type": "boolean"
+          },
+          "maxEventBytes": {
+            "type": "integer",
+            "minimum": 1024,
+            "maximum": 67108864
+          },
+          "schemas": {
+            "type": "object",
+            "additionalProperties": {
+              "type": "object",
+              "required": [
+                "schema"
+              ],
+              "additionalProperties": false,
+              "properties": {
+                "schema": {
+                  "oneOf": [
+                    {
+                      "type": "object",
+                      "additionalProperties": true
+                    },
+                    {
+                      "type": "boolean"
+                    }
+                  ],
+                  "description": "a JSON Schema: a mapping, true or false"
+                },
+                "compatibility": {
+                  "type": "string",
+                  "enum": [
+                    "NONE",
+                    "BACKWARD",
+                    "BACKWARD_LENIENT",
+                    "FORWARD",
+                    "FULL"
+                  ]
+                }
+              }
+            },
+            "propertyNames": {
+              "pattern": "^\\P{Cc}{1,256}$",
+              "description": "an event type of 1 to 256 characters, or *"
+            }
+          }
+        }
+      },
+      "propertyNames": {
+        "pattern": "^(?!millrace\\.|__)(?!\\.{1,2}$)[A-Za-z0-9._-]{1,249}$",
+        "description": "letters, digits, \".\", \"_\" and \"-\", and do not begin with \"millrace.\" or \"__\""
+      }
+    },
+    "subscriptions": {
+      "type": "object",
+      "additionalProperties": {
+        "type": "object",
+        "required": [
+          "topic",
+          "kind"
+        ],
+        "additionalProperties": false,
+        "properties": {
+          "topic": {
+            "type": "string",
+            "maxLength": 249
+          },
+          "kind": {
+            "type": "string",
+            "enum": [
+              "stream",
+              "queue",
+              "webhook",
+              "batch"
+            ]
+          },
+          "name": {
+            "type": [
+              "string",
+              "null"
+            ]
+          },
+          "filter": {
+            "type": [
+              "object",
+              "null"
+            ],
+            "additionalProperties": true
+          },
+          "recordHeaders": {
+            "type": [
+              "array",
+              "null"
+            ],
+            "items": {
+              "type": "string"
+            },
+            "maxItems": 32
+          },
+          "tenant": {
+            "type": [
+              "string",
+              "null"
+            ]
+          },
+          "queue": {
+            "type": [
+              "object",
+              "null"
+            ],
+            "additionalProperties": false,
+            "properties": {
+              "leaseSeconds": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 43200
+              },
+              "maxDeliveries": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 1000
+              },
+              "delaySeconds": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 0,
+                "maximum": 604800
+              },
+              "backoffSeconds": {
+                "type": [
+                  "array",
+                  "null"
+                ],
+                "items": {
+                  "type": "integer",
+                  "minimum": 0,
+                  "maximum": 604800
+                },
+                "maxItems": 32
+              },
+              "ordering": {
+                "type": [
+                  "string",
+                  "null"
+                ],
+                "enum": [
+                  "none",
+                  "key",
+                  null
+                ]
+              },
+              "maxOutstanding": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 100000
+              },
+              "maxPerSecond": {
+                "type": [
+                  "number",
+                  "null"
+                ],
+                "minimum": 0.01,
+                "maximum": 10000
+              }
+            }
+          },
+          "webhook": {
+            "type": [
+              "object",
+              "null"
+            ],
+            "additionalProperties": false,
+            "properties": {
+              "url": {
+                "type": "string",
+                "format": "uri"
+              },
+              "ordering": {
+                "type": [
+                  "string",
+                  "null"
+                ],
+                "enum": [
+                  "none",
+                  "key",
+                  null
+                ]
+              },
+              "maxInFlight": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 256
+              },
+              "maxPerSecond": {
+                "type": [
+                  "number",
+                  "null"
+                ],
+                "minimum": 0.01,
+                "maximum": 10000
+              },
+              "timeoutSeconds": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 60
+              },
+              "payload": {
+                "type": [
+                  "string",
+                  "null"
+                ],
+                "enum": [
+                  "standard",
+                  "cloudevents-binary",
+                  "cloudevents-structured",
+                  null
+                ]
+              },
+              "retry": {
+                "type": [
+                  "object",
+                  "null"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "scheduleSeconds": {
+                    "type": [
+                      "array",
+                      "null"
+                    ],
+                    "items": {
+                      "type": "integer",
+                      "minimum": 0,
+                      "maximum": 604800
+                    },
+                    "maxItems": 32
+                  },
+                  "jitter": {
+                    "type": [
+                      "number",
+                      "null"
+                    ],
+                    "minimum": 0,
+                    "maximum": 1
+                  }
+                }
+              },
+              "batch": {
+                "type": [
+                  "object",
+                  "null"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "maxEvents": {
+                    "type": [
+                      "integer",
+                      "null"
+                    ],
+                    "minimum": 1,
+                    "maximum": 1000
+                  },
+                  "maxBytes": {
+                    "type": [
+                      "integer",
+                      "null"
+                    ],
+                    "minimum": 1024,
+                    "maximum": 4194304
+                  },
+                  "maxSeconds": {
+                    "type": [
+                      "number",
+                      "null"
+                    ],
+                    "minimum": 0,
+                    "maximum": 300
+                  }
+                }
+              },
+              "headers": {
+                "type": [
+                  "object",
+                  "null"
+                ],
+                "additionalProperties": {
+                  "type": "string"
+                }
+              },
+              "secret": {
+                "type": "string"
+              }
+            }
+          },
+          "batch": {
+            "type": [
+              "object",
+              "null"
+            ],
+            "additionalProperties": false,
+            "properties": {
+              "maxEvents": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 10000000
+              },
+              "maxBytes": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1024,
+                "maximum": 268435456
+              },
+              "maxSeconds": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 86400
+              },
+              "files": {
+                "type": [
+                  "object",
+                  "null"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "url": {
+                    "type": [
+                      "string",
+                      "null"
+                    ],
+                    "maxLength": 512
+                  },
+                  "format": {
+                    "type": [
+                      "string",
+                      "null"
+                    ],
+                    "enum": [
+                      "ndjson",
+                      "parquet",
+                      null
+                    ]
+                  },
+                  "compression": {
+                    "type": [
+                      "string",
+                      "null"
+                    ],
+                    "enum": [
+                      "gzip",
+                      "snappy",
+                      "zstd",
+                      null
+                    ]
+                  },
+                  "partitionBy": {
+                    "type": [
+                      "string",
+                      "null"
+                    ],
+                    "enum": [
+                      "hour",
+                      "day",
+                      "none",
+                      null
+                    ]
+                  },
+                  "successMarker": {
+                    "type": [
+                      "boolean",
+                      "null"
+                    ]
+                  },
+                  "s3": {
+                    "type": [
+                      "object",
+                      "null"
+                    ],
+                    "additionalProperties": false,
+                    "properties": {
+                      "endpoint": {
+                        "type": [
+                          "string",
+                          "null"
+                        ]
+                      },
+                      "region": {
+                        "type": [
+                          "string",
+                          "null"
+                        ]
+                      },
+                      "pathStyle": {
+                        "type": [
+                          "boolean",
+                          "null"
+                        ]
+                      },
+                      "accessKeyId": {
+                        "type": [
+                          "string",
+                          "null"
+                        ],
+                        "maxLength": 256
+                      },
+                      "secretAccessKey": {
+                        "type": [
+                          "string",
+                          "null"
+                        ],
+                        "maxLength": 256
+                      },
+                      "sessionToken": {
+                        "type": [
+                          "string",
+                          "null"
+                        ],
+                        "maxLength": 8192
+                      }
+                    }
+                  }
+                }
+              }
+            }
+          },
+          "start": {
+            "oneOf": [
+              {
+                "type": "string",
+                "enum": [
+                  "earliest",
+                  "latest"
+                ]
+              },
+              {
+                "type": "object",
+                "required": [
+                  "time"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "time": {
+                    "type": "string",
+                    "format": "date-time"
+                  }
+                }
+              },
+              {
+                "type": "object",
+                "required": [
+                  "offsets"
+                ],
+                "additionalProperties": false,
+                "properties": {
+                  "offsets": {
+                    "type": "object",
+                    "additionalProperties": {
+                      "type": "integer"
+                    }
+                  }
+                }
+              }
+            ],
+            "description": "earliest, latest, { time: RFC 3339 } or { offsets: { 0: 12 } }"
+          }
+        }
+      },
+      "propertyNames": {
+        "pattern": "^[a-z0-9][a-z0-9._-]{0,63}$",
+        "description": "1 to 64 of a-z, 0-9, \".\", \"_\" and \"-\", and begin with a letter or digit"
+      }
+    }
+  }
+};

@@ -1,0 +1,205 @@
+import type { Definitions } from './definitions.js';
+import { plan, type Permissions, type State } from './plan.js';
+
+const topic = (name: string, more = {}) => ({
+  name,
+  etag: `"${name}"`,
+  status: 'active',
+  managed: true,
+  partitions: 4,
+  replicationFactor: 1,
+  retentionSeconds: 600,
+  ...more,
+});
+const subscription = (id: string, more = {}) => ({
+  id,
+  etag: `"${id}"`,
+  topic: 'orders',
+  tenant: null,
+  status: 'active',
+  queue: { leaseSeconds: 30, delaySeconds: 0 },
+  ...more,
+});
+const jobs = { topic: 'orders', kind: 'queue' } as const;
+
+interface Present {
+  readonly topics?: ReturnType<typeof topic>[];
+  readonly subscriptions?: ReturnType<typeof subscription>[];
+  readonly schemas?: object[];
+  readonly rehearsals?: Record<string, object>;
+}
+
+function planned(file: Definitions, present: Present, may: Permissions = {}) {
+  const { topics = [topic('orders')], subscriptions = [], schemas = [], rehearsals = {} } = present;
+  const state = {
+    topics: new Map(topics.map((each) => [each.name, each])),
+    subscriptions: new Map(subscriptions.map((each) => [each.id, each])),
+    rehearsals: new Map(Object.entries(rehearsals)),
+    subscribers: subscriptions,
+    schemas,
+  } as unknown as State;
+  const { changes, refusals, notes } = plan(file, state, may);
+  const steps = changes.map(({ action, kind, name }) => `${action} ${kind} ${name}`);
+  return { changes, steps, notes, refused: refusals.map(({ message }) => message).join('\n') };
+}
+
+describe('the plan', () => {
+  it('is empty if only defaults, the order of members and the status differ', () => {
+    const file = {
+      topics: { orders: { partitions: 4, schemas: { a: { schema: { x: 1, y: 2 } } } } },
+      subscriptions: { jobs },
+    };
+    const present = {
+      schemas: [{ topic: 'orders', type: 'a', compatibility: 'FULL', schema: { y: 2, x: 1 } }],
+      subscriptions: [subscription('jobs', { status: 'paused', health: { state: 'paused' } })],
+      rehearsals: { jobs: { result: subscription('jobs', { etag: undefined }) } },
+    };
+    expect(planned(file, present)).toEqual({ changes: [], steps: [], notes: [], refused: '' });
+  });
+
+  it('shows a field that returns to its default, and carries the ETag', () => {
+    const present = {
+      subscriptions: [subscription('jobs', { queue: { leaseSeconds: 9, delaySeconds: 0 } })],
+      rehearsals: { jobs: { result: subscription('jobs') } },
+    };
+    expect(planned({ subscriptions: { jobs } }, present).changes).toMatchObject([
+      { etag: '"jobs"', differences: [{ field: 'queue.leaseSeconds', from: 9, to: 30 }] },
+    ]);
+  });
+
+  it.each([
+    [{ webhook: { url: 'u', headers: { a: 'b' } } }],
+    [{ batch: { files: { s3: { secretAccessKey: 'b' } } } }],
+  ])('sends hidden values again: %j', (more) => {
+    const present = {
+      subscriptions: [subscription('s')],
+      rehearsals: { s: { result: subscription('s') } },
+    };
+    expect(planned({ subscriptions: { s: { ...jobs, ...more } } }, present).steps).toEqual([
+      'resend subscription s',
+    ]);
+  });
+
+  it('begins with what may fail, and ends with what loses data', () => {
+    const schemas = { a: { schema: true } };
+    const file = {
+      owns: { topics: ['*'], subscriptions: ['*'] },
+      topics: {
+        short: { retentionSeconds: 60 },
+        fresh: { schemas },
+        orders: { retentionSeconds: -1, schemas },
+      },
+      subscriptions: { jobs: { ...jobs, topic: 'fresh' } },
+    };
+    const present = {
+      topics: ['old', 'orders', 'short'].map((name) => topic(name)),
+      subscriptions: [subscription('gone', { topic: 'old' })],
+      rehearsals: { jobs: { code: 'CATALOG.TOPIC_NOT_FOUND' } },
+    };
+    expect(planned(file, present, { prune: true, withEvents: true })).toMatchObject({
+      refused: '',
+      steps: [
+        'create schema orders',
+        'create topic fresh',
+        'update topic orders',
+        'create schema fresh',
+        'create subscription jobs',
+        'delete subscription gone',
+        'update topic short',
+        'delete topic old',
+      ],
+    });
+  });
+
+  it.each([
+    [{ partitions: 2 }, {}, 'cannot remove'],
+    [{ partitions: 8 }, {}, '--allow-reorder'],
+    [{ replicationFactor: 3 }, {}, 'is fixed'],
+    [{ retentionSeconds: 1 }, { managed: false }, 'was adopted'],
+    [{}, { status: 'missing' }, 'was deleted in Kafka'],
+  ])('refuses %j for a topic with %j', (orders, more, reason) => {
+    expect(planned({ topics: { orders } }, { topics: [topic('orders', more)] }).refused).toContain(
+      reason,
+    );
+  });
+
+  it('adds partitions once that is allowed', () => {
+    expect(
+      planned({ topics: { orders: { partitions: 8 } } }, {}, { allowReorder: true }),
+    ).toMatchObject({
+      refused: '',
+      changes: [{ body: { partitions: 8, allowReorder: true } }],
+    });
+  });
+
+  it.each([
+    ['SUBSCRIPTIONS.FIELD_IMMUTABLE', -1, false],
+    ['CATALOG.TOPIC_NOT_FOUND', -1, false],
+    ['SUBSCRIPTIONS.QUEUE_DELAY_INVALID', 899, false],
+    ['SUBSCRIPTIONS.QUEUE_DELAY_INVALID', 900, true],
+  ])(
+    'after %s, with a new retention of %i, changes the subscription: %s',
+    (code, retentionSeconds, changes) => {
+      const file = {
+        topics: { orders: { retentionSeconds } },
+        subscriptions: { jobs: { ...jobs, queue: { delaySeconds: 900 } } },
+      };
+      const { steps, refused } = planned(file, {
+        subscriptions: [subscription('jobs')],
+        rehearsals: { jobs: { code } },
+      });
+      expect(steps).toEqual([
+        'update topic orders',
+        ...(changes ? ['update subscription jobs'] : []),
+      ]);
+      expect(refused.includes(code)).toBe(!changes);
+    },
+  );
+});
+
+describe('the plan of --prune', () => {
+  const prune = { prune: true, withEvents: true };
+  const file = {
+    owns: { topics: ['*'], subscriptions: ['shop-*', 'a'] },
+    topics: { orders: null },
+    subscriptions: {},
+  };
+  const present = {
+    topics: [
+      topic('orders'),
+      topic('millrace-notifications'),
+      topic('constructor', { managed: false }),
+    ],
+    subscriptions: [
+      ...['shop-mail', 'a', 'ab', 'my-shop-mail'].map((id) => subscription(id)),
+      subscription('shop-acme', { tenant: 'acme' }),
+    ],
+  };
+
+  it("spares other names, tenants' subscriptions and Millrace's topic", () => {
+    expect(planned(file, present, { prune: true })).toMatchObject({
+      refused: '',
+      steps: ['delete subscription shop-mail', 'delete subscription a', 'delete topic constructor'],
+      changes: [{ etag: '"shop-mail"' }, {}, { withEvents: false }],
+    });
+  });
+
+  it('is only a note without the option', () => {
+    const { steps, notes } = planned(file, present);
+    expect([steps, notes.length]).toEqual([[], 3]);
+  });
+
+  it.each([
+    [{ owns: undefined }, 'only what the file owns'],
+    [{ topics: {} }, 'defines nothing'],
+    [{ subscriptions: undefined }, 'no such section'],
+    [{ topics: { other: null } }, 'the subscription ab stays'],
+  ])('is refused for a file with %j', (more, reason) => {
+    expect(planned({ ...file, ...more }, present, prune).refused).toContain(reason);
+  });
+
+  it('needs a confirmation to delete events', () => {
+    const topics = [topic('orders'), topic('old')];
+    expect(planned(file, { topics }, { prune: true }).refused).toContain('--with-events');
+  });
+});

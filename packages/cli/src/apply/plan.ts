@@ -1,0 +1,322 @@
+/** Compares a file with the state of an installation. Pure. */
+import type { components } from '@millrace/client';
+import { isDeepStrictEqual } from 'node:util';
+
+import {
+  isMapping,
+  type Definitions,
+  type Fault,
+  type SchemaDefinition,
+  type SubscriptionDefinition,
+  type TopicDefinition,
+} from './definitions.js';
+
+type Views = components['schemas'];
+type Topic = Views['TopicView'];
+type Subscription = Views['SubscriptionView'];
+
+/** An entity as it was read. */
+export type Tagged<View> = View & { readonly etag: string };
+
+/** Millrace's answer to the dry run of a subscription. */
+export type Rehearsal =
+  { readonly result: Subscription } | { readonly code: string; readonly message: string };
+
+/** The part of an installation that a file names or owns. */
+export interface State {
+  readonly topics: ReadonlyMap<string, Tagged<Topic>>;
+  /** Those of the file's topics. */
+  readonly schemas: readonly Tagged<Views['SchemaView']>[];
+  readonly subscriptions: ReadonlyMap<string, Tagged<Subscription>>;
+  /** One for each subscription of the file. */
+  readonly rehearsals: ReadonlyMap<string, Rehearsal>;
+  /** The subscriptions of the owned topics that the file lacks. */
+  readonly subscribers: readonly Pick<Subscription, 'id' | 'topic'>[];
+}
+
+/** What the command line has allowed. */
+export interface Permissions {
+  readonly prune?: boolean;
+  readonly withEvents?: boolean;
+  readonly allowReorder?: boolean;
+}
+
+/** A field that changes. A side is undefined if it lacks the field. */
+export interface Difference {
+  readonly field: string;
+  readonly from: unknown;
+  readonly to: unknown;
+}
+
+/** One request. */
+export type Change = {
+  /** `resend`: only values that Millrace does not show can differ. */
+  readonly action: 'create' | 'update' | 'resend' | 'delete';
+  /** Of the topic or the subscription. */
+  readonly name: string;
+  /** The state that the change was planned on; undefined: there was none. */
+  readonly etag?: string;
+  readonly differences?: readonly Difference[];
+} & (
+  | { readonly kind: 'topic'; readonly body?: Views['TopicBody']; readonly withEvents?: boolean }
+  | { readonly kind: 'schema'; readonly type: string; readonly body: SchemaDefinition }
+  | {
+      readonly kind: 'subscription';
+      readonly body?: SubscriptionDefinition;
+      /** The code of an error that ends once an earlier change has reached all processes. */
+      readonly awaits?: string;
+    }
+);
+
+/** The changes in their order. With a refusal, none of them may be made. */
+export interface Plan {
+  readonly changes: readonly Change[];
+  readonly refusals: readonly Fault[];
+  /** Sentences about entities that stay although the file lacks them. */
+  readonly notes: readonly string[];
+}
+
+/** The share of one definition in a plan. */
+type Part = Partial<Plan>;
+
+const KAFKA_SETTINGS = ['partitions', 'replicationFactor', 'retentionSeconds', 'retentionBytes'];
+/** The fields of a subscription's view that no definition sets. */
+const OBSERVED = new Set('etag uid startOffsets status reason since createdAt health'.split(' '));
+/** The default topic of notifications is in the catalog, like those of users. */
+const OWN_TOPIC = /^millrace[.-]/;
+
+const matches = (pattern: string, name: string): boolean =>
+  pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+
+const isUnlisted = (file: Definitions, section: 'topics' | 'subscriptions', name: string) =>
+  !Object.hasOwn(file[section] ?? {}, name) &&
+  (file.owns?.[section] ?? []).some((pattern) => matches(pattern, name));
+
+/** Whether a file owns a topic, and no longer defines it. */
+export const isSurplusTopic = (file: Definitions, { name }: Pick<Topic, 'name'>): boolean =>
+  !OWN_TOPIC.test(name) && isUnlisted(file, 'topics', name);
+
+/** Whether a file owns a subscription, and no longer defines it. It never owns a tenant's. */
+export const isSurplusSubscription = (file: Definitions, { id, tenant }: Subscription): boolean =>
+  tenant === null && isUnlisted(file, 'subscriptions', id);
+
+function differencesOf(from: unknown, to: unknown, field = ''): Difference[] {
+  if (isDeepStrictEqual(from, to)) return [];
+  if (!isMapping(from) || !isMapping(to)) return [{ field, from, to }];
+  const [before, after] = [new Map(Object.entries(from)), new Map(Object.entries(to))];
+  return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
+    differencesOf(before.get(key), after.get(key), field === '' ? key : `${field}.${key}`),
+  );
+}
+
+/** Why the API would reject a change of a topic, which has no dry run. */
+function obstacleTo({ field, from, to }: Difference, topic: Topic, { allowReorder }: Permissions) {
+  if (!topic.managed && KAFKA_SETTINGS.includes(field))
+    return `was adopted, so Millrace does not change its ${field} in Kafka, which is ${from}.`;
+  if (field === 'replicationFactor') return `has the replication factor ${from}, which is fixed.`;
+  if (field !== 'partitions') return undefined;
+  if (Number(to) < Number(from)) return `has ${from} partitions. Kafka cannot remove any.`;
+  return allowReorder
+    ? undefined
+    : `has ${from} partitions. More break the order by key between older and newer events. Confirm with --allow-reorder.`;
+}
+
+function planTopic(name: string, wanted: TopicDefinition, state: State, may: Permissions): Part {
+  const { schemas: _, ...body } = wanted;
+  const present = state.topics.get(name);
+  if (present === undefined) return { changes: [{ kind: 'topic', action: 'create', name, body }] };
+  const refusal = (reason: string, ...field: string[]): Fault => ({
+    path: ['topics', name, ...field],
+    message: `The topic ${name} ${reason}`,
+  });
+  if (present.status === 'missing')
+    return { refusals: [refusal('was deleted in Kafka, with its events. Create it again first.')] };
+  const differences = differencesOf(present, { ...present, ...body });
+  if (differences.length === 0) return {};
+  const change = {
+    kind: 'topic',
+    action: 'update',
+    name,
+    etag: present.etag,
+    differences,
+  } as const;
+  return {
+    changes: [{ ...change, body: { ...body, allowReorder: may.allowReorder } }],
+    refusals: differences.flatMap((difference) => {
+      const obstacle = obstacleTo(difference, present, may);
+      return obstacle === undefined ? [] : [refusal(obstacle, difference.field)];
+    }),
+  };
+}
+
+function planSchemas(name: string, { schemas = {} }: TopicDefinition, state: State): Part {
+  const stored = state.schemas.filter(({ topic }) => topic === name);
+  const changes = Object.entries(schemas).flatMap(([type, body]): Change[] => {
+    const present = stored.find((each) => each.type === type);
+    const change = { kind: 'schema', name, type, body, etag: present?.etag } as const;
+    if (present === undefined) return [{ ...change, action: 'create' }];
+    const differences = differencesOf(present, { ...present, ...body });
+    return differences.length === 0 ? [] : [{ ...change, action: 'update', differences }];
+  });
+  const notes = stored
+    .filter(({ type }) => !Object.hasOwn(schemas, type))
+    .map(
+      ({ type }) => `The schema ${type} of ${name} is not in the file. It stays with its topic.`,
+    );
+  return { changes, notes };
+}
+
+const definedPartOf = (subscription: object) =>
+  Object.fromEntries(Object.entries(subscription).filter(([field]) => !OBSERVED.has(field)));
+
+const hasHiddenValues = ({ webhook, batch }: SubscriptionDefinition): boolean =>
+  Object.keys(webhook?.headers ?? {}).length > 0 || Boolean(batch?.files?.s3?.secretAccessKey);
+
+const retentionChangeOf = (change: Change): Difference | undefined =>
+  change.kind === 'topic'
+    ? change.differences?.find(({ field }) => field === 'retentionSeconds')
+    : undefined;
+
+/** Whether the planned change of its topic removes the reason why a subscription was rejected. */
+function isCured(
+  changes: readonly Change[],
+  { topic, queue }: SubscriptionDefinition,
+  code: string,
+) {
+  const change = changes.find(({ kind, name }) => kind === 'topic' && name === topic);
+  if (change === undefined) return false;
+  if (code === 'CATALOG.TOPIC_NOT_FOUND') return change.action === 'create';
+  const seconds = retentionChangeOf(change)?.to;
+  const longest = Math.max(queue?.delaySeconds ?? 0, ...(queue?.backoffSeconds ?? []));
+  return (
+    code === 'SUBSCRIPTIONS.QUEUE_DELAY_INVALID' && (seconds === -1 || Number(seconds) >= longest)
+  );
+}
+
+function planSubscription(
+  name: string,
+  body: SubscriptionDefinition,
+  state: State,
+  earlier: readonly Change[],
+): Part {
+  const present = state.subscriptions.get(name);
+  const rehearsal = state.rehearsals.get(name)!;
+  const refused = (reason: string): Part => ({
+    refusals: [{ path: ['subscriptions', name], message: `subscriptions.${name}: ${reason}` }],
+  });
+  if (present?.status === 'broken') return refused('Its topic was deleted. Delete it first.');
+  if ('code' in rehearsal && !isCured(earlier, body, rehearsal.code))
+    return refused(`${rehearsal.message} (${rehearsal.code})`);
+  const awaits = 'code' in rehearsal ? rehearsal.code : undefined;
+  const change = { kind: 'subscription', name, body, awaits, etag: present?.etag } as const;
+  if (present === undefined) return { changes: [{ ...change, action: 'create' }] };
+  // The dry run has filled in the defaults. Without one, the file's own values must do.
+  const wanted =
+    'result' in rehearsal
+      ? rehearsal.result
+      : { ...present, queue: { ...present.queue, ...body.queue } };
+  const differences = differencesOf(definedPartOf(present), definedPartOf(wanted));
+  if (differences.length > 0) return { changes: [{ ...change, action: 'update', differences }] };
+  return hasHiddenValues(body) ? { changes: [{ ...change, action: 'resend' }] } : {};
+}
+
+/** A file that was cut off, or rendered from nothing, must not delete everything that it owns. */
+function doubtAbout(file: Definitions): string | undefined {
+  const { owns, topics, subscriptions } = file;
+  if (owns === undefined)
+    return "--prune deletes only what the file owns. Name that, such as owns: { subscriptions: ['shop-*'] }.";
+  if (Object.keys({ ...topics, ...subscriptions }).length === 0)
+    return 'The file defines nothing, so --prune would delete all that it owns.';
+  const lacking = (['topics', 'subscriptions'] as const).find((name) => owns[name] && !file[name]);
+  return (
+    lacking &&
+    `The file owns ${lacking}, but has no such section. To delete them all, write ${lacking}: {}.`
+  );
+}
+
+function obstacleToDeleting(
+  { name, managed }: Topic,
+  staying: State['subscribers'],
+  may: Permissions,
+) {
+  const subscriber = staying.find(({ topic }) => topic === name);
+  if (subscriber !== undefined)
+    return `--prune cannot delete the topic ${name}, because the subscription ${subscriber.id} stays.`;
+  return managed && !may.withEvents
+    ? `--prune would delete the topic ${name} with all its events. Confirm with --with-events.`
+    : undefined;
+}
+
+function planDeletions(file: Definitions, state: State, may: Permissions): Part {
+  const subscriptions = [...state.subscriptions.values()].filter((each) =>
+    isSurplusSubscription(file, each),
+  );
+  const topics = [...state.topics.values()].filter((each) => isSurplusTopic(file, each));
+  const changes = [
+    ...subscriptions.map(({ id, etag }): Change => ({
+      kind: 'subscription',
+      action: 'delete',
+      name: id,
+      etag,
+    })),
+    ...topics.map(({ name, etag, managed }): Change => ({
+      kind: 'topic',
+      action: 'delete',
+      name,
+      etag,
+      withEvents: managed,
+    })),
+  ];
+  if (!may.prune)
+    return {
+      notes: changes.map(
+        ({ kind, name }) => `The ${kind} ${name} is not in the file. --prune deletes it.`,
+      ),
+    };
+  const staying = [
+    ...state.subscribers.filter(({ id }) => !subscriptions.some((each) => each.id === id)),
+    ...Object.entries(file.subscriptions ?? {}).map(([id, { topic }]) => ({ id, topic })),
+  ];
+  const reasons = [
+    doubtAbout(file),
+    ...topics.map((topic) => obstacleToDeleting(topic, staying, may)),
+  ];
+  return {
+    changes,
+    refusals: reasons.flatMap((message) => (message ? [{ path: ['owns'], message }] : [])),
+  };
+}
+
+/**
+ * New schemas of existing topics come first, because only the request shows whether they are
+ * compatible. A topic has its schemas before it enforces them. Whatever loses data comes last.
+ */
+function rankOf(change: Change, state: State): number {
+  const { kind, action, name } = change;
+  if (action === 'delete') return kind === 'subscription' ? 4 : 6;
+  if (kind === 'schema') return state.topics.has(name) ? 0 : 2;
+  if (kind === 'subscription') return 3;
+  const { from, to } = retentionChangeOf(change) ?? { from: -1, to: -1 };
+  const shortens = to !== -1 && (from === -1 || Number(to) < Number(from));
+  return shortens ? 5 : 1;
+}
+
+/** The changes that make an installation match a file. It never deletes an entity to replace it. */
+export function plan(file: Definitions, state: State, may: Permissions): Plan {
+  const ofTopics = Object.entries(file.topics ?? {}).flatMap(([name, topic]) => [
+    planTopic(name, topic ?? {}, state, may),
+    planSchemas(name, topic ?? {}, state),
+  ]);
+  const earlier = ofTopics.flatMap(({ changes = [] }) => changes);
+  const ofSubscriptions = Object.entries(file.subscriptions ?? {}).map(([id, body]) =>
+    planSubscription(id, body, state, earlier),
+  );
+  const parts = [...ofTopics, ...ofSubscriptions, planDeletions(file, state, may)];
+  return {
+    changes: parts
+      .flatMap(({ changes = [] }) => changes)
+      .sort((a, b) => rankOf(a, state) - rankOf(b, state)),
+    refusals: parts.flatMap(({ refusals = [] }) => refusals),
+    notes: parts.flatMap(({ notes = [] }) => notes),
+  };
+}

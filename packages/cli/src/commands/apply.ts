@@ -1,0 +1,125 @@
+import type { Command } from 'commander';
+import { readFile } from 'node:fs/promises';
+import { addAbortSignal } from 'node:stream';
+import { text as textOf } from 'node:stream/consumers';
+
+import { parseDefinitions, type DefinitionsFile } from '../apply/definitions-file.js';
+import { makeChange, readState } from '../apply/installation.js';
+import { plan, type Change, type Difference, type Permissions } from '../apply/plan.js';
+import { codeOf, Failure, failureOf } from '../failure.js';
+import type { Session } from '../session.js';
+import { examples, printable } from '../text.js';
+
+interface ApplyOptions extends Permissions {
+  readonly file: string;
+  readonly dryRun?: boolean;
+}
+
+const SIGNS = { create: '+', update: '~', resend: '~', delete: '-' };
+const HIDDEN = '[hidden]';
+const CONCURRENT_CHANGE = /PRECONDITION_FAILED|ID_TAKEN|SCHEMA_VERSION_CONFLICT/;
+
+/** Adds `millrace apply`. */
+export function addApply(program: Command, session: () => Session): void {
+  program
+    .command('apply')
+    .summary('make topics, schemas and subscriptions match a YAML file')
+    .description(
+      'Checks the whole file, and then creates and changes what differs. It deletes only with --prune, and only what the file `owns`. docs/definitions.md describes the file.',
+    )
+    .requiredOption('-f, --file <path>', 'the file; - for standard input')
+    .option('--dry-run', 'show the difference, and change nothing')
+    .option('--prune', 'delete what the file owns but does not define')
+    .option('--with-events', 'confirm that --prune deletes topics with their events')
+    .option('--allow-reorder', 'confirm that more partitions break the order by key')
+    .addHelpText(
+      'after',
+      examples('apply -f millrace.yaml --dry-run', 'apply -f millrace.yaml --prune'),
+    )
+    .action((options) => apply(session(), options));
+}
+
+async function apply(session: Session, options: ApplyOptions): Promise<void> {
+  const { stdin, env } = session.host;
+  const isPiped = options.file === '-';
+  const text = await (isPiped
+    ? textOf(addAbortSignal(session.signal, stdin))
+    : readFile(options.file, 'utf8'));
+  const file = await parseDefinitions(isPiped ? 'stdin' : options.file, text, env);
+  const state = await readState(session, file.definitions).catch((error: unknown) => {
+    throw stopped(session, file, error, 'Nothing was changed.');
+  });
+  const { changes, refusals, notes } = plan(file.definitions, state, options);
+  if (refusals.length > 0) throw new Failure('failed', file.explain(refusals));
+  for (const note of notes) session.note(printable(note));
+  const count = await (options.dryRun ? preview : perform)(session, file, changes);
+  const amount = count === 1 ? '1 change' : `${count} changes`;
+  if (count === 0) session.note('Nothing to change.');
+  else session.note(options.dryRun ? `Dry run: ${amount} to make.` : `Made ${amount}.`);
+}
+
+async function preview(session: Session, file: DefinitionsFile, changes: readonly Change[]) {
+  let count = 0;
+  for (const change of changes)
+    if (change.action === 'resend')
+      session.note(`A dry run cannot compare the headers or credentials of ${change.name}.`);
+    else {
+      await show(session, file, change);
+      count += 1;
+    }
+  return count;
+}
+
+async function perform(session: Session, file: DefinitionsFile, changes: readonly Change[]) {
+  let count = 0;
+  for (const change of changes) {
+    const hasChanged = await makeChange(session, change).catch((error: unknown) => {
+      const progress = `Stopped at the ${titleOf(change)}. Changes made before it: ${count}.`;
+      throw stopped(session, file, error, progress);
+    });
+    if (!hasChanged) continue;
+    await show(session, file, change);
+    count += 1;
+  }
+  return count;
+}
+
+function stopped(session: Session, file: DefinitionsFile, error: unknown, progress: string) {
+  const { kind, message } = failureOf(session.signal.reason ?? error);
+  const reason = CONCURRENT_CHANGE.test(codeOf(error) ?? '')
+    ? 'Another request has changed a definition since apply read it. Check with --dry-run, and apply again.'
+    : file.hide(message);
+  return new Failure(kind, `${reason}\n${progress}`);
+}
+
+const titleOf = (change: Change): string =>
+  change.kind === 'schema'
+    ? `schema ${change.type} of ${change.name}`
+    : `${change.kind} ${change.name}`;
+
+/** Where a variable gives the new value, the old one was probably a secret too. */
+function withoutSecrets(file: DefinitionsFile, { field, from, to }: Difference): Difference {
+  const isOpen = (value: unknown) => {
+    const text = JSON.stringify(value ?? null);
+    return file.hide(text) === text;
+  };
+  return isOpen(from) && isOpen(to) ? { field, from, to } : { field, from: HIDDEN, to: HIDDEN };
+}
+
+function show(session: Session, file: DefinitionsFile, change: Change): Promise<void> {
+  const { kind, name } = change;
+  const isResent = change.action === 'resend';
+  const differences = isResent
+    ? [{ field: 'headers or credentials', from: HIDDEN, to: HIDDEN }]
+    : (change.differences ?? []).map((each) => withoutSecrets(file, each));
+  const lines = [
+    `${SIGNS[change.action]} ${titleOf(change)}${'withEvents' in change && change.withEvents ? ', with its events' : ''}`,
+    ...differences.map(
+      ({ field, from, to }) =>
+        `    ${field}: ${JSON.stringify(from) ?? 'none'} → ${JSON.stringify(to) ?? 'none'}`,
+    ),
+  ];
+  const action = isResent ? 'update' : change.action;
+  const type = change.kind === 'schema' ? change.type : undefined;
+  return session.show({ action, kind, name, type, differences }, lines.map(printable).join('\n'));
+}

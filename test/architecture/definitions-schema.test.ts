@@ -1,0 +1,73 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+import { ENTITY_ID } from '#common/entities/ids.js';
+import * as s from '#common/json/schema.js';
+import {
+  compatibilityModes,
+  TOPIC_NAME,
+  topicInputSchema,
+} from '#kafka/contracts/catalog.contracts.js';
+import { definitionSchema } from '#kafka/contracts/subscription-shapes.js';
+
+const TARGET = resolve(
+  import.meta.dirname,
+  '../../packages/cli/src/apply/file-schema.generated.ts',
+);
+const NOTES = new Set(['description', 'example', 'default', 'writeOnly']);
+
+/** Leaves out the texts for people, so that better wording in the API changes nothing here. */
+const bare = <Of>(fields: Of): Of =>
+  JSON.parse(JSON.stringify(fields, (key, value) => (NOTES.has(key) ? undefined : value)));
+
+/** The descriptions below end the command line's sentences about wrong values. */
+const byName = (values: object, pattern: string, description: string) =>
+  s.optional(s.record(values, { propertyNames: { pattern, description } }));
+
+const topic = bare(topicInputSchema);
+const subscription = bare(definitionSchema);
+const { allowReorder: _, ...topicFields } = topic.properties;
+const { id: __, start, ...subscriptionFields } = subscription.properties;
+
+const schemas = byName(
+  s.closed({
+    schema: s.oneOf([s.anyObject(), s.boolean()], 'a JSON Schema: a mapping, true or false'),
+    compatibility: s.optional(s.choice(compatibilityModes)),
+  }),
+  '^\\P{Cc}{1,256}$',
+  'an event type of 1 to 256 characters, or *',
+);
+const patterns = s.optional(s.array(s.string({ pattern: '^[\\w.-]*\\*?$', minLength: 1 })));
+
+const fileSchema = s.closed({
+  owns: s.optional(s.closed({ topics: patterns, subscriptions: patterns })),
+  topics: byName(
+    s.nullable({ ...topic, properties: { ...topicFields, schemas } } as s.Schema),
+    `^(?!millrace\\.|__)${TOPIC_NAME.source.slice(1)}`,
+    'letters, digits, ".", "_" and "-", and do not begin with "millrace." or "__"',
+  ),
+  subscriptions: byName(
+    {
+      ...subscription,
+      properties: {
+        ...subscriptionFields,
+        start: s.annotated(start, 'earliest, latest, { time: RFC 3339 } or { offsets: { 0: 12 } }'),
+      },
+    },
+    ENTITY_ID.source,
+    '1 to 64 of a-z, 0-9, ".", "_" and "-", and begin with a letter or digit',
+  ),
+});
+
+const generated = `/**
+ * Long because \`npm run cli:schema\` generates it from the bodies of the API. Do not edit it.
+ */
+export const fileSchema: object = ${JSON.stringify(fileSchema, null, 2)};
+`;
+
+describe('the schema of the files of millrace apply', () => {
+  it('has the fields of the API; `npm run cli:schema` updates it', () => {
+    if (process.env['UPDATE_SNAPSHOT']) writeFileSync(TARGET, generated);
+    expect(readFileSync(TARGET, 'utf8')).toBe(generated);
+  });
+});
