@@ -1,7 +1,7 @@
 import { unique } from '../../packages/broker/test/conformance/support/names.js';
 import { eventually } from '../support/eventually.js';
 import type { JavaClient, JavaProducer } from './support/java-clients.js';
-import { newTopic, type ConfigEntry } from './support/java-topics.js';
+import { newTopic, untilListed, type ConfigEntry } from './support/java-topics.js';
 import { Java } from './support/java.js';
 
 let java: Java;
@@ -34,7 +34,7 @@ describe('Java Admin client: topics', () => {
       value: '1048588',
       source: 'DEFAULT_CONFIG',
     });
-    expect(await admin.call('listTopics')).toContain(topic);
+    await untilListed(admin, topic);
     const described = await admin.call<Record<string, unknown>>('describeTopics', {
       topics: [topic],
     });
@@ -76,6 +76,13 @@ describe('Java Admin client: topics', () => {
   it('adds partitions, but takes none away', async () => {
     const topic = await newTopic(admin, { partitions: 2 });
     await admin.call('createPartitions', { topic, partitions: 4 });
+    await eventually(
+      () =>
+        admin.call<Record<string, { partitions: unknown[] }>>('describeTopics', {
+          topics: [topic],
+        }),
+      (described) => described[topic]?.partitions.length === 4,
+    );
     expect(await producer.call('partitionsFor', { topic })).toBe(4);
     expect(await admin.refusal('createPartitions', { topic, partitions: 3 })).toBe(
       'InvalidPartitionsException',

@@ -7,17 +7,19 @@ export interface TopicOptions {
   readonly configs?: Readonly<Record<string, string>>;
 }
 
-/**
- * Creates a topic of the caller's own with the Admin client. The controller answers before the
- * broker knows the topic, so this also waits for the broker.
- */
-export async function newTopic(admin: JavaClient, options: TopicOptions = {}): Promise<string> {
-  const topic = unique('topic');
-  await admin.call('createTopics', { topic, partitions: 1, replicas: 1, ...options });
+/** Waits until the broker knows a new topic. The controller answers a creation before that. */
+export async function untilListed(admin: JavaClient, topic: string): Promise<void> {
   await eventually(
     () => admin.call<readonly string[]>('listTopics'),
     (topics) => topics.includes(topic),
   );
+}
+
+/** Creates a topic of the caller's own with the Admin client, and waits for the broker. */
+export async function newTopic(admin: JavaClient, options: TopicOptions = {}): Promise<string> {
+  const topic = unique('topic');
+  await admin.call('createTopics', { topic, partitions: 1, replicas: 1, ...options });
+  await untilListed(admin, topic);
   return topic;
 }
 
