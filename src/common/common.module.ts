@@ -8,6 +8,7 @@ import { validationPipe } from './http/validation-pipe.js';
 import { HttpMetrics } from './metrics/http-metrics.js';
 import { MetricsRegistry } from './metrics/metrics-registry.js';
 import { MetricsController } from './metrics/metrics.controller.js';
+import { ReadinessMetrics } from './metrics/readiness-metrics.js';
 import { OpenApiDocument } from './openapi/openapi-document.js';
 import { OpenApiRegistry } from './openapi/openapi-registry.js';
 import { Quotas } from './quota/quotas.js';
@@ -27,6 +28,7 @@ import { CLOCK, systemClock } from './time/clock.js';
     OpenApiRegistry,
     OpenApiDocument,
     Quotas,
+    ReadinessMetrics,
   ],
   exports: [
     CLOCK,

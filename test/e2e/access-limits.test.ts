@@ -103,10 +103,20 @@ describe('the access table', () => {
     expect(answers).toEqual({
       ...allSay(scoped, 'AUTH.SCOPE_MISSING'),
       ...Object.fromEntries(open.map(({ name }) => [name, undefined])),
+      'GET /metrics': 'AUTH.KEY_LIMITED',
     });
     const limited = open.filter(({ limit }) => limit === 'subscription');
     const foreign = await answersOf(limited, ({ ask }) => ask(key, targets.beside));
     expect(foreign).toEqual(allSay(limited, 'SUBSCRIPTIONS.NOT_FOUND'));
+  });
+
+  it('shows the metrics only to a key without limits', async () => {
+    const { ask } = entries.find(({ limit }) => limit === 'installation')!;
+    const codeFor = async (limits: object) =>
+      ask(await millrace().createKey({ scopes: ['read'], ...limits }), targets.own);
+    expect(await codeFor({})).toBeUndefined();
+    for (const limits of [{ topics: [] }, { subscriptions: [targets.own.queue] }])
+      expect(await codeFor(limits)).toBe('AUTH.KEY_LIMITED');
   });
 
   it.each(reaches)('restricts a key that is limited to $to', async ({ limits, opens }) => {

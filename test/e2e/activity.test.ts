@@ -11,6 +11,7 @@ import { eventually } from '../support/eventually.js';
 import { expire } from '../support/expire.js';
 import { fateOf, reachesFate } from '../support/fate.js';
 import { labels } from '../support/labelled-receiver.js';
+import { scrape } from '../support/metrics.js';
 import { notificationsAbout, notificationsTopicOf } from '../support/notifications.js';
 import { S3StandIn } from '../support/s3-stand-in.js';
 import { untilPasses } from '../support/until-passes.js';
@@ -242,7 +243,7 @@ describe('the overview of a tenant', () => {
           async () => consumer.step?.(),
           () => consumer.taken.length === 1,
         );
-        return { id: consumer.id, consumer };
+        return { id: consumer.id, kind, consumer };
       }),
     );
     await shows(client, ({ delivered }) => delivered >= 4);
@@ -270,6 +271,18 @@ describe('the overview of a tenant', () => {
     expect(
       warned.map(({ losesAt }) => Math.round((Date.parse(losesAt!) - Date.now()) / 3_600_000)),
     ).toEqual([24, 24, 24, 24]);
+    for (const { id: subscription, kind } of paused)
+      await untilPasses(async () => {
+        const value = await scrape(millrace().installation, kind);
+        const named = { subscription, topic };
+        expect(value('millrace_subscription_health', { ...named, health: 'paused' })).toBe(1);
+        expect(value('millrace_subscription_backlog_events', named)).toBe(2);
+        expect(value('millrace_subscription_oldest_age_seconds', named)).toBeGreaterThan(0);
+        expect(value('millrace_subscription_expires_in_seconds', named)).toBeGreaterThan(80_000);
+        expect(value('millrace_delivered_events_total', { topic })).toBeGreaterThan(0);
+        expect(value('millrace_delivered_bytes_total', { topic })).toBeGreaterThan(0);
+        expect(value('millrace_delivery_latency_seconds_count', { topic })).toBeGreaterThan(0);
+      });
     await expire(topic, 3);
     const { withGaps } = await shows(client, (overview) => overview.withGaps.total === 4);
     for (const { id, health } of withGaps.data) {
@@ -328,6 +341,16 @@ describe('the overview of a tenant', () => {
         deadLetters === 2 && deadLettered === 2 && health.disabled === 1,
     );
     expect(withDeadLetters.data.map(({ id }) => id).toSorted()).toEqual([queue, refusing.id]);
+    for (const [subscription, kind] of [
+      [refusing.id, 'webhook'],
+      [queue, 'queue'],
+    ] as const)
+      await untilPasses(async () => {
+        const value = await scrape(millrace().installation, kind);
+        expect(value('millrace_subscription_dead_letters', { subscription, tenant })).toBe(1);
+        expect(value('millrace_dead_letters_total', { topic })).toBe(1);
+        expect(value('millrace_attempts_total', { topic, outcome: 'failed' })).toBeGreaterThan(0);
+      });
     expect(await shows(stranger, () => true)).toMatchObject({
       published: 0,
       failed: 0,

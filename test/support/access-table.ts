@@ -22,10 +22,19 @@ export interface Target {
  * - `subscription`: its id, its topic and its tenant
  * - `job`: as `topic`, and its tenant
  * - `list`: what the key does not reach is left out
+ * - `installation`: a key with any limit is refused
  * - `none`: there is nothing to limit; `admin` has no limits
  */
 export type Limit =
-  'publish' | 'topic' | 'catalog' | 'create' | 'subscription' | 'job' | 'list' | 'none';
+  | 'publish'
+  | 'topic'
+  | 'catalog'
+  | 'create'
+  | 'subscription'
+  | 'job'
+  | 'list'
+  | 'installation'
+  | 'none';
 
 /** Who may use a route or a command. */
 export interface Access<Request> {
@@ -63,7 +72,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /': { scope: 'open', limit: 'none' },
   'GET /livez': { scope: 'open', limit: 'none' },
   'GET /readyz': { scope: 'open', limit: 'none' },
-  'GET /metrics': { scope: 'any', limit: 'none' },
+  'GET /metrics': { scope: manage, orRead: true, limit: 'installation' },
   'GET /openapi.json': { scope: 'open', limit: 'none' },
   'GET /asyncapi.json': { scope: 'open', limit: 'none' },
 

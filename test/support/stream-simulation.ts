@@ -17,6 +17,7 @@ import { startAtCursor, type StartingPoint } from '#modules/streams/reading/star
 import { defaultStreamLimits } from '#modules/streams/reading/stream-limits.js';
 import type { TopicWatch } from '#modules/streams/reading/topic-watch.js';
 import type { MatchedPosition } from '#shared/subscriptions/domain/subscription-matcher.js';
+import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import {
   FakePartition,
   SLICE_RECORDS,
@@ -72,6 +73,7 @@ export class StreamSimulation {
       leases: this.leases,
       topics: {} as TopicWatch,
       reporter: { countDelivered: () => undefined },
+      counts: new DeliveryCounts(),
       gaps: { record: (met: MetGap) => this.recordGap(met) } as unknown as GapStore,
       log: {
         read: (position: PartitionReadOptions) => this.read(position.partition, position.offset),

@@ -52,7 +52,7 @@ export interface paths {
         };
         /**
          * Read the metrics
-         * @description Returns the metrics of this process for Prometheus. Any valid key may read them.
+         * @description Returns the metrics of this process for Prometheus. The key needs the scope `read` or `manage`, and must have no limit and no tenant.
          */
         get: operations["MetricsController_read"];
         put?: never;
@@ -3025,7 +3025,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    /** @example millrace_ingest_events_total{outcome="stored"} 42 */
+                    /** @example millrace_ingest_events_total{topic="orders",outcome="stored"} 42 */
                     "text/plain": string;
                 };
             };

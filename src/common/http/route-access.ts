@@ -6,12 +6,22 @@ export const ROUTE_ACCESS = 'millrace:route-access';
 /** The allowed callers of a handler: everybody, or a key with `scope` (null: any valid key) or `orScope`. */
 export type RouteAccess =
   | { readonly open: true }
-  | { readonly open: false; readonly scope: string | null; readonly orScope?: string | undefined };
+  | {
+      readonly open: false;
+      readonly scope: string | null;
+      readonly orScope?: string | undefined;
+      /** The route shows the whole installation, so the key must have no limit and no tenant. */
+      readonly unlimited?: boolean;
+    };
 
 /** Allows everybody to call a route: for probes and the API documents. */
 export const PublicRoute = (): CustomDecorator =>
   SetMetadata(ROUTE_ACCESS, { open: true } satisfies RouteAccess);
 
 /** Allows keys with one of two scopes to call a handler; without a scope, any valid key. */
-export const DeclareScope = (scope: string | null = null, orScope?: string): CustomDecorator =>
-  SetMetadata(ROUTE_ACCESS, { open: false, scope, orScope } satisfies RouteAccess);
+export const DeclareScope = (
+  scope: string | null = null,
+  orScope?: string,
+  { unlimited = false } = {},
+): CustomDecorator =>
+  SetMetadata(ROUTE_ACCESS, { open: false, scope, orScope, unlimited } satisfies RouteAccess);

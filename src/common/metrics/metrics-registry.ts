@@ -1,15 +1,71 @@
 import { Injectable } from '@nestjs/common';
-import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
+import { collectDefaultMetrics, Gauge, Registry, type Metric } from 'prom-client';
+
+import { groupBy } from '#common/collections/group-by.js';
+
+/** A metric whose series come from collectors. Its name must start with `millrace_`. */
+export interface MetricDefinition {
+  readonly name: string;
+  readonly type: 'counter' | 'gauge' | 'histogram';
+  readonly help: string;
+}
+
+export type Labels = Readonly<Record<string, string>>;
+
+/** The present value of one series. */
+export interface Sample {
+  readonly metric: MetricDefinition;
+  /** Histograms only: the metric's name with a suffix, such as `_bucket`. */
+  readonly metricName?: string;
+  readonly labels: Labels;
+  readonly value: number;
+}
+
+/** Returns all of its series at each scrape. A series that it leaves out ends. */
+export type Collector = () => readonly Sample[] | Promise<readonly Sample[]>;
+
+/** Returns a function that defines a metric of one type. */
+const definer =
+  (type: MetricDefinition['type']) =>
+  (name: string, help: string): MetricDefinition => ({ name, type, help });
+
+export const defineCounter = definer('counter');
+export const defineGauge = definer('gauge');
+export const defineHistogram = definer('histogram');
 
 /**
  * The metrics of the process, including Node's. Create a metric with `registers: [registry]` and a
- * name that starts with `millrace_`.
+ * name that starts with `millrace_`. Add a collector instead if series come and go, or if they
+ * change with each event: prom-client hashes the labels at each change.
  */
 @Injectable()
 export class MetricsRegistry extends Registry {
+  private readonly collectors: Collector[] = [];
+
   constructor() {
     super();
     collectDefaultMetrics({ register: this });
+  }
+
+  /** Collectors may share a metric, but no series. */
+  addCollector(collector: Collector): void {
+    this.collectors.push(collector);
+  }
+
+  /** All metrics in Prometheus's text format. */
+  override async metrics(): Promise<string> {
+    return (await Promise.all([super.metrics(), this.collected()])).join('\n');
+  }
+
+  private async collected(): Promise<string> {
+    const samples = await Promise.all(this.collectors.map(async (collect) => collect()));
+    const snapshot = new Registry();
+    for (const [definition, values] of groupBy(samples.flat(), ({ metric }) => metric)) {
+      // A registry needs only a metric's name and `get`.
+      const metric = { name: definition.name, get: async () => ({ ...definition, values }) };
+      snapshot.registerMetric(metric as unknown as Metric);
+    }
+    return snapshot.metrics();
   }
 }
 

@@ -5,19 +5,20 @@ import { DeclareScope } from '#common/http/route-access.js';
 import { Explain } from '#common/openapi/explain.decorator.js';
 import { MetricsRegistry } from './metrics-registry.js';
 
-/** Metrics for Prometheus. Any valid key may read them. */
+/** Metrics for Prometheus. They name subscriptions and topics of all tenants. */
 @ApiTags('operations')
 @Controller()
 export class MetricsController {
   constructor(private readonly registry: MetricsRegistry) {}
 
   @Get('metrics')
-  @DeclareScope()
+  @DeclareScope('read', 'manage', { unlimited: true })
   @Header('content-type', 'text/plain; version=0.0.4; charset=utf-8')
   @Explain({
     summary: 'Read the metrics',
-    description: 'Returns the metrics of this process for Prometheus. Any valid key may read them.',
-    response: 'millrace_ingest_events_total{outcome="stored"} 42\n',
+    description:
+      'Returns the metrics of this process for Prometheus. The key needs the scope `read` or `manage`, and must have no limit and no tenant.',
+    response: 'millrace_ingest_events_total{topic="orders",outcome="stored"} 42\n',
   })
   @ApiProduces('text/plain')
   @ApiOkResponse({ schema: { type: 'string' } })

@@ -1,6 +1,6 @@
-import { Injectable, Logger } from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { Server } from 'node:http';
-import { Counter, Gauge } from 'prom-client';
+import { Counter, Gauge, type Registry } from 'prom-client';
 
 import { errorClass } from '#common/errors/millrace-error.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
@@ -27,7 +27,7 @@ export class Quotas {
   private readonly quotas = new Map<Resource, Quota>();
   private readonly refusals: Counter<'resource'>;
 
-  constructor(registry: MetricsRegistry) {
+  constructor(@Inject(MetricsRegistry) registry: Registry) {
     const common = { labelNames: ['resource'] as const, registers: [registry] };
     const show = (name: string, help: string, field: 'used' | 'capacity'): void => {
       const collect = (): void =>

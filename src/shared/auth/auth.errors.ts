@@ -54,6 +54,13 @@ export class ScopeMissing extends errorClass('AUTH.SCOPE_MISSING', 'forbidden') 
   }
 }
 
+/** The route shows the whole installation, and the key may see only a part of it. */
+export class KeyLimited extends errorClass('AUTH.KEY_LIMITED', 'forbidden') {
+  constructor() {
+    super('This request needs a key that is not limited to topics, subscriptions or a tenant.');
+  }
+}
+
 /** The key is limited to other topics. */
 export class TopicForbidden extends errorClass('AUTH.TOPIC_FORBIDDEN', 'forbidden') {
   constructor(topic: string) {

@@ -6,7 +6,7 @@ import { ROUTE_ACCESS, type RouteAccess } from '#common/http/route-access.js';
 import type { Scope } from '#kafka/contracts/access.contracts.js';
 import { principalOfCall, rememberPrincipal } from './current-principal.decorator.js';
 import { KeyVerifier } from './key-verifier.js';
-import { hasScope, requireScope } from './permissions.js';
+import { hasScope, requireScope, requireUnlimited } from './permissions.js';
 import type { Principal } from './principal.js';
 import { ReadTokens } from './read-tokens.js';
 import { RequestVerifier } from './request-verifier.js';
@@ -40,7 +40,7 @@ export class AuthGuard implements CanActivate {
     private readonly requests: RequestVerifier,
   ) {}
 
-  /** @throws TokenInvalid, ScopeMissing, and the errors of `RequestVerifier.verify` */
+  /** @throws TokenInvalid, ScopeMissing, KeyLimited, and the errors of `RequestVerifier.verify` */
   async canActivate(context: ExecutionContext): Promise<boolean> {
     const access = this.reflector.getAllAndOverride<RouteAccess | undefined>(ROUTE_ACCESS, [
       context.getHandler(),
@@ -78,8 +78,9 @@ export class AuthGuard implements CanActivate {
     if (access.open) return true;
     const principal = principalOfCall(call) ?? (await verify());
     rememberPrincipal(call, principal);
-    if (access.orScope !== undefined && hasScope(principal, access.orScope as Scope)) return true;
-    if (access.scope !== null) requireScope(principal, access.scope as Scope);
+    const hasOther = access.orScope !== undefined && hasScope(principal, access.orScope as Scope);
+    if (access.scope !== null && !hasOther) requireScope(principal, access.scope as Scope);
+    if (access.unlimited) requireUnlimited(principal);
     return true;
   }
 }

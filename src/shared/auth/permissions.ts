@@ -2,6 +2,7 @@ import type { Scope } from '#kafka/contracts/access.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import {
   IdForbidden,
+  KeyLimited,
   ScopeMissing,
   SubscriptionForbidden,
   TenantForbidden,
@@ -16,6 +17,14 @@ export const hasScope = ({ scopes }: Principal, scope: Scope): boolean =>
 /** @throws ScopeMissing */
 export function requireScope(principal: Principal, scope: Scope): void {
   if (!hasScope(principal, scope)) throw new ScopeMissing(scope);
+}
+
+/**
+ * Call this before showing figures of the whole installation.
+ * @throws KeyLimited
+ */
+export function requireUnlimited({ topics, subscriptions, tenant }: Principal): void {
+  if (topics !== null || subscriptions !== null || tenant !== null) throw new KeyLimited();
 }
 
 /** Whether a limit allows a name; null means no limit. */

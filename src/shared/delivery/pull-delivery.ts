@@ -1,8 +1,7 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { Counter } from 'prom-client';
 import { PeriodicTask } from '#common/async/periodic-task.js';
-import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { Reporter } from '#shared/attempt-log/reporter.js';
+import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { defaultLaneLimits } from './core/lane.js';
 import { DELIVERY_POLICIES, type DeliveryMode } from './delivery-module.options.js';
 import {
@@ -41,7 +40,6 @@ export const pullLimits: DeliveryLimits = {
 export class PullDelivery implements DeliveryMode {
   readonly wholeTopics = true;
   private engine: DeliveryEngine | undefined;
-  private readonly deadLetters: Counter;
   private readonly stalls = new StallReporter((stalls) => this.stallStore.put(stalls));
   private readonly reporting = new PeriodicTask({
     everyMs: REPORT_STALLS_EVERY_MS,
@@ -58,20 +56,14 @@ export class PullDelivery implements DeliveryMode {
     private readonly delayedRows: DelayedStore,
     private readonly stallStore: StallStore,
     private readonly reporter: Reporter,
-    registry: MetricsRegistry,
-  ) {
-    this.deadLetters = new Counter({
-      name: 'millrace_queue_dead_letters_total',
-      help: 'Messages that became dead letters.',
-      registers: [registry],
-    });
-  }
+    private readonly metrics: DeliveryMetrics,
+  ) {}
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
     const { policies, delayedRows, store: deadLetters } = this;
-    const deadLettered = (): void => this.deadLetters.inc();
+    const counts = this.metrics.of(state.topic);
     const { recorder } = this.reporter;
-    const own = { policies, delayedRows, deadLetters, deadLettered, recorder };
+    const own = { policies, delayedRows, deadLetters, counts, recorder };
     return new PullSubscriber(state, { ...services, ...own });
   };
 

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Quotas } from '#common/quota/quotas.js';
 import { Reporter } from '#shared/attempt-log/reporter.js';
+import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import {
   DELIVERY_POLICIES,
   DELIVERY_REPORTER,
@@ -21,6 +22,7 @@ export class PushDelivery implements DeliveryMode {
     @Inject(DELIVERY_POLICIES) private readonly targets: DeliveryTargets,
     @Inject(DELIVERY_REPORTER) private readonly listener: DeliveryReporter,
     private readonly reporter: Reporter,
+    private readonly metrics: DeliveryMetrics,
     private readonly quotas: Quotas,
   ) {}
 
@@ -31,6 +33,7 @@ export class PushDelivery implements DeliveryMode {
       recorder: this.reporter.recorder,
       targets,
       listener,
+      counts: this.metrics.of(state.topic),
       attempts: quotas.of('webhook_requests'),
       extraAttempts: quotas.of('webhook_growth'),
       shareQueues,

@@ -22,6 +22,8 @@ import { EventSampler } from './health/event-sampler.js';
 import { HealthSignals } from './health/health-signals.js';
 import { subscriptionHandlers } from './kafka/subscription.handlers.js';
 import { KIND_ADAPTER, type KindAdapter, type KindTables } from './kind-adapter.js';
+import { DeliveryMetrics } from './metrics/delivery-metrics.js';
+import { SubscriptionGauges } from './metrics/subscription-gauges.js';
 import { GapList } from './persistence/gaps.js';
 import { HealthStore } from './persistence/health.store.js';
 import { KindStore, storeOf } from './persistence/kind.store.js';
@@ -60,8 +62,8 @@ export interface KindOptions {
 
 /**
  * A domain module that delivers one kind of subscription. The kit brings what all kinds share: schema
- * and transport, the directory, health, and the requests about stats, backlogs, gaps, seeks, operations and
- * delivery statuses.
+ * and transport, the directory, health, metrics, and the requests about stats, backlogs, gaps, seeks,
+ * operations and delivery statuses.
  */
 @Module({})
 export class SubscriptionKitModule {
@@ -99,6 +101,7 @@ export class SubscriptionKitModule {
         storeOf(KindStore, module, tables),
         storeOf(OperationStore, module),
         CheckHealth,
+        DeliveryMetrics,
         EventSampler,
         FindOperation,
         GetDeliveryStatuses,
@@ -108,6 +111,7 @@ export class SubscriptionKitModule {
         ReadBacklogs,
         SeekSubscription,
         SubscriptionDirectory,
+        SubscriptionGauges,
         ...options.providers,
       ],
     };

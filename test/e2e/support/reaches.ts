@@ -10,7 +10,9 @@ export type Targets = Readonly<Record<Place | 'nowhere', Target>>;
 interface Reach {
   readonly to: string;
   readonly limits: (targets: Targets) => Readonly<Record<string, unknown>>;
-  readonly opens: Readonly<Record<Exclude<Limit, 'none' | 'list'>, readonly Place[]>>;
+  readonly opens: Readonly<
+    Record<Exclude<Limit, 'none' | 'list' | 'installation'>, readonly Place[]>
+  >;
 }
 
 /** All except `beside`. */

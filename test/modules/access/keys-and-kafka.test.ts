@@ -49,7 +49,7 @@ describe('API keys in Kafka', () => {
     });
     await producer.disconnect();
     const { key: honest } = await access.must<{ key: string }>('POST', '/v1/keys', {
-      json: { scopes: ['publish'] },
+      json: { scopes: ['read'] },
     });
     await eventually(
       () => statusOf(access, honest),
@@ -63,7 +63,7 @@ describe('API keys in Kafka', () => {
 
   it('are revoked at the next start of the access module if their row is missing', async () => {
     const { id, key } = await access.must<{ id: string; key: string }>('POST', '/v1/keys', {
-      json: { scopes: ['publish'] },
+      json: { scopes: ['read'] },
     });
     expect(await statusOf(access, key)).toBe(200);
     const client = new Client({ connectionString: bed.database.url });

@@ -32,7 +32,7 @@ describe('API keys', () => {
   afterAll(() => bed.stop());
 
   const create = (rights: Record<string, unknown> = {}) =>
-    access.must<Key>('POST', '/v1/keys', { json: { scopes: ['publish'], ...rights } });
+    access.must<Key>('POST', '/v1/keys', { json: { scopes: ['read'], ...rights } });
 
   /** The other process's response status for a key: 200 if it is valid. */
   const statusElsewhere = async (key: string) =>

@@ -150,7 +150,9 @@ describe('notifications', () => {
         .filter((text) => text.includes(`${unread.id} (topic ${topic.name}) has lost`)),
     ).toHaveLength(2);
     const metrics = await app.app.get(MetricsRegistry).metrics();
-    expect(metrics).toContain('millrace_gap_events_total{kind="stream",reason="expired"} 3');
+    expect(metrics).toContain(
+      `gap_events_total{kind="stream",topic="${topic.name}",reason="expired"} 3`,
+    );
     expect(metrics).toContain('millrace_subscriptions{kind="stream",health="paused"} 0');
   });
 

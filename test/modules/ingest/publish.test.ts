@@ -59,7 +59,8 @@ describe('publishing over REST', () => {
   it('counts stored events', async () => {
     const stored = async () => {
       const text = await app.metrics();
-      return Number(/millrace_ingest_events_total\{outcome="stored"\} (\d+)/.exec(text)?.[1] ?? 0);
+      const series = text.matchAll(/^millrace_ingest_events_total\{.*"stored"\} (\d+)/gm);
+      return [...series].reduce((sum, [, count]) => sum + Number(count), 0);
     };
     const before = await stored();
     await app.publish(topic.name, JSON.stringify([eventOf('1'), eventOf('2')]), { type: batch });

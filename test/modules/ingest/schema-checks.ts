@@ -88,7 +88,9 @@ export function schemaChecks(started: () => IngestApp): void {
     ]);
     expect(await faults(app.createKey({ tenant: 'acme' }).key)).toMatchObject([own]);
     expect(await app.stored(topic.name)).toHaveLength(5);
-    expect(await app.metrics()).toContain('millrace_ingest_schema_faults_total{reason="missing"}');
+    expect(await app.metrics()).toMatch(
+      /^millrace_ingest_schema_faults_total\{reason="missing"\} [1-9]/m,
+    );
   });
 
   it('does not count an event that Kafka did not acknowledge', async () => {

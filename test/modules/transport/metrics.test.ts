@@ -35,6 +35,9 @@ describe("the transport's metrics", () => {
     expect(text).toContain(
       line('millrace_module_events_total', { ...labels, outcome: 'failed' }, '1'),
     );
+    expect(text).toContain(
+      line('millrace_module_events_total', { ...labels, outcome: 'dead-lettered' }, '0'),
+    );
   });
 
   it('measure the duration of requests by their result', async () => {
@@ -51,7 +54,11 @@ describe("the transport's metrics", () => {
   });
 
   it('report the number and age of the messages in each outbox', async () => {
-    expect(await read()).toContain(line('millrace_outbox_rows', { module: alpha }, '0'));
+    const withRows = (rows: string) =>
+      eventually(read, (text) =>
+        text.includes(line('millrace_outbox_rows', { module: alpha }, rows)),
+      );
+    await withRows('0');
     const runner = toy.dataSource(alpha).createQueryRunner();
     await runner.startTransaction();
     await runner.query(
@@ -60,8 +67,7 @@ describe("the transport's metrics", () => {
     );
     await runner.commitTransaction();
     await runner.release();
-    const text = await read();
-    expect(text).toContain(line('millrace_outbox_rows', { module: alpha }, '3'));
+    const text = await withRows('3');
     const age = /millrace_outbox_oldest_age_seconds\{module="alpha"\} ([\d.]+)/.exec(text)?.[1];
     expect(Number(age)).toBeGreaterThanOrEqual(3_600);
     await toy.dataSource(alpha).query(`DELETE FROM outbox`);

@@ -4,13 +4,15 @@ import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { OutboxGauges } from './outbox-gauges.js';
 
 /** The result of one attempt to handle an event. */
-export type EventOutcome = 'handled' | 'failed' | 'dead-lettered';
+export type EventOutcome = (typeof eventOutcomes)[number];
+const eventOutcomes = ['handled', 'failed', 'dead-lettered'] as const;
 
 /** The result of a request for its sender. */
 export type RequestOutcome = 'answered' | 'refused' | 'overloaded' | 'timed-out' | 'not-sent';
 
 /** Why the sender of a request does not learn what became of it. */
-export type UnansweredReason = 'address-invalid' | 'failed' | 'not-sent';
+export type UnansweredReason = (typeof unansweredReasons)[number];
+const unansweredReasons = ['address-invalid', 'failed', 'not-sent'] as const;
 
 /** The transport's metrics. Labels are modules and contracts, whose number the code fixes. */
 @Injectable()
@@ -41,6 +43,13 @@ export class TransportMetrics {
       labelNames: ['contract', 'reason'],
       registers: [registry],
     });
+  }
+
+  /** Begins the counters of a handler at 0. Prometheus sees no increase in a series that begins with it. */
+  addHandler(module: string, contract: string, kind: 'event' | 'request'): void {
+    if (kind === 'event')
+      for (const outcome of eventOutcomes) this.events.inc({ module, contract, outcome }, 0);
+    else for (const reason of unansweredReasons) this.unanswered.inc({ contract, reason }, 0);
   }
 
   countUnanswered(contract: string, reason: UnansweredReason): void {

@@ -73,6 +73,7 @@ export class ModuleServer extends Server<never, never> {
       throw new Error(`${module} has two handlers of ${contract.name}. Remove one.`);
     }
     super.addHandler(pattern, handler, isEventHandler, extras);
+    core.metrics.addHandler(module, contract.name, contract.kind);
     if (contract.kind === 'request' && contract.broadcast) {
       const listener = new TopicListener(core, topic, 'broadcasts', (record) => {
         void this.parts.requests.process({ contract, handler }, toConsumedRecord(record));

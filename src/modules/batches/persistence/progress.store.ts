@@ -8,6 +8,7 @@ import { fileWritten, type WrittenFile } from '#kafka/contracts/batches.contract
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
 import { floorOf, type Progress } from '../domain/progress.js';
@@ -141,27 +142,18 @@ async function setFailing(
 @Injectable()
 export class FileMetrics {
   private readonly files: Counter;
-  private readonly events: Counter;
   private readonly bytes: Counter;
-  private readonly failures: Counter;
 
   constructor(registry: MetricsRegistry) {
     const counter = (name: string, help: string): Counter =>
       new Counter({ name, help, registers: [registry] });
     this.files = counter('millrace_batch_files_total', 'Files that subscriptions have written.');
-    this.events = counter('millrace_batch_events_total', 'Events in written files.');
     this.bytes = counter('millrace_batch_bytes_total', 'Size of written files.');
-    this.failures = counter('millrace_batch_failures_total', 'Failed attempts to write files.');
   }
 
-  written({ events, sizeBytes }: Pick<WrittenFile, 'events' | 'sizeBytes'>): void {
+  written({ sizeBytes }: Pick<WrittenFile, 'sizeBytes'>): void {
     this.files.inc();
-    this.events.inc(events);
     this.bytes.inc(sizeBytes);
-  }
-
-  failed(): void {
-    this.failures.inc();
   }
 }
 
@@ -177,6 +169,7 @@ export class PostgresProgressStore implements ProgressStore {
     @InjectUnitOfWork('batches') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly metrics: FileMetrics,
+    private readonly deliveries: DeliveryMetrics,
   ) {}
 
   async claim(subscription: BatchSubscription, partition: number): Promise<Claim | undefined> {
@@ -226,7 +219,7 @@ export class PostgresProgressStore implements ProgressStore {
       return true;
     });
     if (saved && file !== undefined) this.metrics.written(file);
-    if (health !== undefined && 'error' in health) this.metrics.failed();
+    if (health !== undefined && 'error' in health) this.deliveries.of(topic).failedAttempts += 1;
     return saved;
   }
 

@@ -1,10 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { Gauge } from 'prom-client';
 
-import { groupBy } from '#common/collections/group-by.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { brokerStates, type Disk } from '#kafka/client/inspect/cluster-info.js';
-import type { GroupSummary } from '../domain/groups.js';
 import { quorumOf } from '../domain/nodes.js';
 import { sumOfKnown } from '../domain/numbers.js';
 import { countIn, partitionStates } from '../domain/topics.js';
@@ -16,21 +14,13 @@ type Series = readonly [label: string | number, value: number | null];
 
 const MAX_AGE_MS = 10_000;
 const WAIT_MS = 500;
-const MAX_NAMED_GROUPS = 50;
 
 function leastFreeBytes(disks: readonly Disk[]): number | null {
   const known = disks.flatMap(({ freeBytes }) => freeBytes ?? []);
   return known.length === 0 ? null : Math.min(...known);
 }
 
-function lagByName(groups: readonly GroupSummary[]): Series[] {
-  const own = groups.filter(({ owner }) => owner === 'millrace').map(({ id }) => id);
-  const named = new Set(own.sort().slice(0, MAX_NAMED_GROUPS));
-  const byName = groupBy(groups, ({ id }) => (named.has(id) ? id : 'other'));
-  return Array.from(byName, ([name, some]) => [name, sumOfKnown(some.map(({ lag }) => lag))]);
-}
-
-/** The cluster's metrics. Every key may read them, so they name no topic and no foreign group. */
+/** The cluster's metrics. */
 @Injectable()
 export class ClusterMetrics {
   constructor(
@@ -40,10 +30,6 @@ export class ClusterMetrics {
     this.showLayout();
     this.showQuorum();
     this.showDisks();
-    const show = this.gaugesOf(readings.groups, 'group');
-    show('millrace_cluster_group_lag', 'Offsets from commits to the ends.', ({ groups }) =>
-      lagByName(groups.map(({ summary }) => summary)),
-    );
   }
 
   private showLayout(): void {

@@ -93,7 +93,9 @@ export class PublishEvents {
       ? this.log.publisher.publish(name, records)
       : this.publishInShare(principal, name, records, bytesOf(accepted)));
     const failures = failuresIn(outcomes);
-    this.metrics.count(outcomes.length, failures);
+    const stored =
+      failures === 0 ? accepted : accepted.filter((_, at) => !(outcomes[at] instanceof Error));
+    this.metrics.count(name, stored.length, failures, bytesOf(stored));
     this.faults.execute(topic, accepted, outcomes);
     this.tenants.execute(topic.uid, accepted, outcomes);
     const lacksKeys =

@@ -16,6 +16,7 @@ import { LocalOwner } from './local-owner.js';
 import type { QueueOwner } from './queue-owner.js';
 import { RemoteOwner } from './remote-owner.js';
 
+const VERBS = ['receive', 'ack', 'nack', 'release', 'extend', 'reject'];
 /** A planned hand-over takes up to two heartbeats of the group. */
 const WAIT_FOR_OWNER_MS = 8_000;
 const SEARCH_AGAIN_MS = 250;
@@ -46,6 +47,7 @@ export class QueueOwners implements OnModuleDestroy {
       labelNames: ['verb'],
       registers: [registry],
     });
+    for (const verb of VERBS) this.counter.inc({ verb }, 0);
   }
 
   /** Whether this process is shutting down. */

@@ -8,6 +8,7 @@ import { LogTopicGone } from '#kafka/client/log.errors.js';
 import { reconcile, type Gap, type LogState, type Reconciled } from '#kafka/client/position.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Reporter } from '#shared/attempt-log/reporter.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import {
   newestRevision,
   SubscriptionMatcher,
@@ -85,6 +86,7 @@ export interface ReaderServices extends RecoveryServices {
   readonly limits: StreamLimits;
   readonly leases: Pick<LeaseProof, 'stale'>;
   readonly reporter: Pick<Reporter, 'countDelivered'>;
+  readonly counts: DeliveryCounts;
 }
 
 /** The reader's id, key and start. */
@@ -268,6 +270,8 @@ export class Reader implements SourceOwner {
     const withheld = this.paused || this.endReason !== undefined || this.services.leases.stale;
     if (withheld) return { count: notices.length, left: budget, more: 'none' };
     const cursor = new MovingCursor(this, cursorLayout);
+    const { counts } = this.services;
+    const now = Date.now();
     const { left, more } = this.sources.take(budget, (record, source) => {
       const event = fromRecord(record);
       const { partition, offset, leaderEpoch } = record;
@@ -277,6 +281,7 @@ export class Reader implements SourceOwner {
       source.skippedFrom = offset + 1;
       const after = cursor.at(partition, source.position.offset, source.position.leaderEpoch);
       sink.event(event, positionOf(record, this.state), after);
+      counts.delivered(1, record.bytes, record.timestamp, now);
       return true;
     });
     const events = budget.maxEvents - left.maxEvents;

@@ -11,6 +11,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { Reporter } from '#shared/attempt-log/reporter.js';
+import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { TooManyReaders } from '../domain/streams.errors.js';
@@ -73,6 +74,7 @@ export class Readers implements OnModuleDestroy {
     private readonly gaps: GapStore,
     private readonly leases: LeaseProof,
     private readonly reporter: Reporter,
+    private readonly metrics: DeliveryMetrics,
     private readonly skips: SkipCommitter,
     quotas: Quotas,
   ) {
@@ -167,7 +169,8 @@ export class Readers implements OnModuleDestroy {
     own: Partial<ReaderServices> = {},
   ): Reader {
     const { log, limits, topics, gaps, leases, reporter } = this;
-    const services = { log, limits, topics, gaps, leases, reporter, ...own };
+    const counts = this.metrics.of(subscription.topic);
+    const services = { log, limits, topics, gaps, leases, reporter, counts, ...own };
     const reader = this.admit(holder, () => new Reader(services, subscription, identity, topic.id));
     this.open.add(reader);
     return reader;

@@ -1,5 +1,4 @@
 import { Injectable } from '@nestjs/common';
-import { Counter } from 'prom-client';
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { DeliveryReporter } from '#shared/delivery/delivery-module.options.js';
@@ -8,34 +7,13 @@ import type { AttemptOutcome } from '#shared/delivery/engine/ports.js';
 
 import { EndpointMonitor } from './endpoint-monitor.js';
 
-/** Counts deliveries for operators, and reports endpoints that are gone. */
+/** Shows the engine's state to operators, and reports endpoints that fail or are gone. */
 @Injectable()
 export class WebhookReporter implements DeliveryReporter {
-  private readonly deadLetters: Counter;
-  /** Attempts since the last scrape, by outcome. A counter hashes its labels at each call. */
-  private readonly uncounted = new Map<string, number>();
-
   constructor(
     private readonly registry: MetricsRegistry,
-
     private readonly endpoints: EndpointMonitor,
-  ) {
-    const attempts: Counter<'outcome'> = new Counter({
-      name: 'millrace_webhook_attempts_total',
-      help: 'Attempts to deliver an event to a webhook, by result.',
-      labelNames: ['outcome'],
-      registers: [registry],
-      collect: () => {
-        for (const [outcome, count] of this.uncounted) attempts.inc({ outcome }, count);
-        this.uncounted.clear();
-      },
-    });
-    this.deadLetters = new Counter({
-      name: 'millrace_webhook_dead_letters_total',
-      help: 'Events that became dead letters of a webhook.',
-      registers: [registry],
-    });
-  }
+  ) {}
 
   /** Exports the engine's state as metrics. */
   watch(engine: DeliveryEngine): void {
@@ -60,17 +38,9 @@ export class WebhookReporter implements DeliveryReporter {
   }
 
   attempted({ uid }: SubscriptionState, result: AttemptOutcome): void {
-    let { outcome } = result;
     if (result.outcome !== 'delivered') this.endpoints.failed(uid, result.error);
-    else if (result.rejected?.all) {
-      outcome = 'failed';
-      this.endpoints.failed(uid, result.rejected.error);
-    } else this.endpoints.succeeded(uid);
-    this.uncounted.set(outcome, (this.uncounted.get(outcome) ?? 0) + 1);
-  }
-
-  deadLettered(): void {
-    this.deadLetters.inc();
+    else if (result.rejected?.all) this.endpoints.failed(uid, result.rejected.error);
+    else this.endpoints.succeeded(uid);
   }
 
   gone({ uid }: SubscriptionState): Promise<void> {

@@ -91,6 +91,8 @@ export class Delivery implements Keyed {
   record: KeptRecord | undefined;
   /** Size of the record, if the lane has read it and kept only its offset; otherwise 0. */
   unloadedBytes = 0;
+  /** For metrics, if its record has left memory during a lease or a wait. */
+  formerRecord: { readonly bytes: number; readonly timestamp: number } | undefined;
   /** When its record was read, or its last load began, in monotonic milliseconds. */
   loadedAt: number;
 

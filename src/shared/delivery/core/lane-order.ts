@@ -95,7 +95,9 @@ export class LaneOrder {
 
   /** Removes the delivery's record from memory. */
   unload(delivery: Delivery): void {
-    if (delivery.state === 'blocked') this.blockedBytes -= delivery.bytes;
+    const { record, bytes } = delivery;
+    if (delivery.state === 'blocked') this.blockedBytes -= bytes;
+    if (record !== undefined) delivery.formerRecord = { bytes, timestamp: record.timestamp };
     delivery.record = undefined;
   }
 

@@ -8,11 +8,13 @@ import type {
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { ReportedSubscription } from '#shared/attempt-log/ports.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { LeaseId } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import { backoffAfter, comesAlone } from '../core/redelivery.js';
 import { AttemptEntry } from './attempt-entry.js';
+import { countDelivered } from './count-delivered.js';
 import type { DeliverableEvent, LoggedEvent, PullPolicy } from './ports.js';
 import { RecordMissing } from './record-loader.js';
 import type { SubscriberLane, SubscriberServices } from './subscriber.js';
@@ -103,7 +105,7 @@ export class LaneLeases {
 
   constructor(
     readonly owned: SubscriberLane,
-    private readonly services: SubscriberServices & { readonly deadLettered: () => void },
+    private readonly services: SubscriberServices & { readonly counts: DeliveryCounts },
     private readonly policy: () => PullPolicy,
     private readonly subscription: ReportedSubscription,
   ) {
@@ -236,7 +238,7 @@ export class LaneLeases {
         this.release(delivery, moment);
         return 'done';
       case 'ack':
-        this.entryOf(delivery, moment)?.record();
+        this.recordAck(delivery, moment);
         this.lane.delivered(delivery);
         return 'done';
     }
@@ -262,16 +264,23 @@ export class LaneLeases {
     if (delivery === undefined) {
       if (lease.topicId !== topicId || this.lane.isSettled(offset, liveOffset)) return 'settled';
       this.lane.settleUnread(offset);
-      this.entryOf(this.lane.find(position)!, this.moment)?.record();
+      this.recordAck(this.lane.find(position)!, this.moment);
       return 'done';
     }
     if (delivery.state === 'acknowledged') return 'done';
     if (delivery.state === 'dead-lettering' || this.deadLettering.has(delivery)) return 'dead';
     if (delivery.lastLease && compare(delivery.lastLease, lease) > 0) return 'leased-again';
-    this.entryOf(delivery, this.moment)?.record();
+    this.recordAck(delivery, this.moment);
     this.lane.withdraw(delivery);
     this.lane.delivered(delivery);
     return 'done';
+  }
+
+  private recordAck(delivery: Delivery, moment: Moment): void {
+    const { counts } = this.services;
+    counts.succeededAttempts += 1;
+    countDelivered(counts, delivery, moment.now);
+    this.entryOf(delivery, moment)?.record();
   }
 
   /** Counts a delivery. The event waits, or becomes a dead letter. */
@@ -283,6 +292,7 @@ export class LaneLeases {
   ): Verdict | Promise<Verdict> {
     const pauseMs = backoffAfter(this.policy(), delivery.attempts + 1, Math.random());
     if (pauseMs === undefined) return this.deadLetter(delivery, error);
+    this.services.counts.failedAttempts += 1;
     this.entryOf(delivery, moment, error)?.record();
     this.lane.retryAfter(delivery, delayMs ?? pauseMs, moment.now, error);
     return 'done';
@@ -298,7 +308,8 @@ export class LaneLeases {
     if (isLoaded) this.lane.deadLetter(delivery, error);
     else this.lane.putBack(delivery, moment.now);
     entry?.record();
-    if (delivery.state === 'dead-lettering') this.services.deadLettered();
+    this.services.counts.failedAttempts += 1;
+    if (delivery.state === 'dead-lettering') this.services.counts.deadLetters += 1;
     this.owned.deliveryEnded();
     return isLoaded ? 'done' : 'not-saved';
   }

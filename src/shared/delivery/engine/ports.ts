@@ -114,7 +114,6 @@ export interface SubscriptionSource {
 export interface DeliveryListener {
   /** An attempt ended. */
   attempted(subscription: SubscriptionState, outcome: AttemptOutcome): void;
-  deadLettered(subscription: SubscriptionState): void;
   /** The receiver is gone. Disables the subscription, and rejects to be called again. */
   gone(subscription: SubscriptionState): Promise<void>;
 }

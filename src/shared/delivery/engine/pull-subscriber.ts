@@ -11,6 +11,7 @@ import type {
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { Delivery } from '../core/delivery.js';
 import type { LaneOptions } from '../core/lane.js';
 import { LeasingLane } from '../core/leasing-lane.js';
@@ -46,7 +47,7 @@ export interface PullServices extends SubscriberServices {
     ): Promise<ReadonlySet<EventPosition>>;
   };
   readonly delayedRows: DelayedRows;
-  readonly deadLettered: () => void;
+  readonly counts: DeliveryCounts;
 }
 
 /** Deliveries that were taken out of one lane for a worker. */
@@ -142,7 +143,8 @@ export class PullSubscriber extends Subscriber {
   override createLane(options: LaneOptions): LeasingLane {
     // One response, and the next one while the lane reads again.
     const wantedReady = (): number => (this.readingAhead > 0 ? Infinity : 2 * this.largestDemand);
-    return new LeasingLane(options, this.delayed, this.services.deadLettered, wantedReady);
+    const onFault = (): void => void (this.services.counts.deadLetters += 1);
+    return new LeasingLane(options, this.delayed, onFault, wantedReady);
   }
 
   override attach(owned: SubscriberLane): void {

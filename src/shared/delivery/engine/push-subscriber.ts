@@ -1,10 +1,12 @@
 import { ownedBy, type Holder, type Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import { Breaker, ProbeSearch } from '../core/breaker.js';
 import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.js';
 import type { Delivery } from '../core/delivery.js';
 import { notBeforeOf, pauseAfter } from '../core/retry-schedule.js';
 import { entriesOfRequest } from './attempt-entry.js';
+import { countDelivered } from './count-delivered.js';
 import type {
   AttemptOutcome,
   DeliveryListener,
@@ -26,6 +28,7 @@ import {
 export interface PushServices extends SubscriberServices {
   readonly targets: DeliveryTargets;
   readonly listener: DeliveryListener;
+  readonly counts: DeliveryCounts;
   /** Running attempts of all subscribers. */
   readonly attempts: Quota;
   /** Those beyond where their limits begin. */
@@ -298,13 +301,26 @@ export class PushSubscriber extends Subscriber {
     tookMs: number,
   ): void {
     const { recorder, clock } = this.services;
-    if (recorder === undefined) return this.applyOutcome(owned, delivery, outcome);
     const at = clock.now().getTime();
+    const members = this.membersOf(delivery);
+    this.countAttempt(members, outcome, at);
+    if (recorder === undefined) return this.applyOutcome(owned, delivery, outcome);
     const isProbe = delivery === this.probe;
     const end = { recorder, subscription: this.state, owned, at, tookMs, isProbe };
-    const entries = entriesOfRequest(end, this.membersOf(delivery), outcome);
+    const entries = entriesOfRequest(end, members, outcome);
     this.applyOutcome(owned, delivery, outcome);
     for (const entry of entries) entry.record();
+  }
+
+  private countAttempt(members: readonly Delivery[], outcome: AttemptOutcome, at: number): void {
+    const { counts } = this.services;
+    if (outcome.outcome !== 'delivered' || outcome.rejected?.all) {
+      counts.failedAttempts += 1;
+      return;
+    }
+    counts.succeededAttempts += 1;
+    for (let index = 0; index < members.length; index += 1)
+      if (!outcome.rejected?.indexes.has(index)) countDelivered(counts, members[index]!, at);
   }
 
   /** The deliveries that the request of a taken delivery contains. */
@@ -328,7 +344,7 @@ export class PushSubscriber extends Subscriber {
       case 'refused':
         this.abandon(delivery);
         owned.lane.deadLetter(delivery, outcome.error);
-        this.services.listener.deadLettered(this.state);
+        this.services.counts.deadLetters += 1;
     }
   }
 
@@ -386,7 +402,7 @@ export class PushSubscriber extends Subscriber {
     const pause = pauseAfter(this.schedule, delivery.attempts + 1, now, extra);
     if (pause !== undefined) return owned.lane.retry(delivery, pause, error);
     owned.lane.deadLetter(delivery, error);
-    this.services.listener.deadLettered(this.state);
+    this.services.counts.deadLetters += 1;
   }
 
   protected requestedRetryFailed(

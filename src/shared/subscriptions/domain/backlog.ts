@@ -53,7 +53,7 @@ export function positionOf(
 }
 
 /** Events that retention has removed do not count. A recreated topic is read from its start. */
-function lagOf(
+export function lagOf(
   state: SubscriptionState,
   facts: BacklogFacts,
   { starts, ends }: TopicBounds,

@@ -1,4 +1,3 @@
-import type { HealthState } from '#kafka/contracts/health.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { healthLimits } from '../domain/judge-health.js';
 import { CheckHealth } from './check-health.js';
@@ -22,7 +21,7 @@ const subscription = (uid: string, more: object = {}) =>
 /** Checks of subscriptions to one partition with ten events. */
 function checksOf(all: readonly SubscriptionState[]) {
   let now = 0;
-  const seen = { read: [] as string[], healths: [] as readonly HealthState[] };
+  const seen = { read: [] as string[], completed: 0 };
   const readingOf = (state: SubscriptionState): BacklogReading => {
     if (state.uid === 'unreadable') {
       now += 4_000;
@@ -43,7 +42,8 @@ function checksOf(all: readonly SubscriptionState[]) {
     { execute: async (page: SubscriptionState[]) => page.map(readingOf) } as never,
     { sample: async () => undefined, retentionOf: () => undefined } as never,
     { recordUnread: async () => undefined, newGaps: async () => [] } as never,
-    { count: (healths: HealthState[]) => (seen.healths = healths) } as never,
+    {} as never,
+    { set: () => undefined, checkCompleted: () => (seen.completed += 1) } as never,
   );
   const at = async (second: number) => {
     [now, seen.read] = [second * 1_000, []];
@@ -54,10 +54,10 @@ function checksOf(all: readonly SubscriptionState[]) {
 }
 
 describe('the check of health', () => {
-  it('reads a subscription at rest only every ten seconds, and still counts it', async () => {
+  it('reads a subscription at rest only every ten seconds', async () => {
     const at = checksOf([subscription('resting')]);
     expect((await at(0)).read).toEqual(['resting']);
-    expect(await at(8)).toEqual({ read: [], healths: ['healthy'] });
+    expect(await at(8)).toEqual({ read: [], completed: 2 });
     expect((await at(10)).read).toEqual(['resting']);
   });
 
@@ -65,7 +65,7 @@ describe('the check of health', () => {
     const page = Array.from({ length: PAGE_SIZE }, () => subscription('unreadable'));
     const at = checksOf([...page, subscription('later')]);
     await expect(at(0)).rejects.toThrow('No answer in time.');
-    expect([at.seen, at.pauseMs()]).toEqual([{ read: ['later'], healths: [] }, 20_000]);
+    expect([at.seen, at.pauseMs()]).toEqual([{ read: ['later'], completed: 0 }, 20_000]);
   });
 
   it('always reads those that lag, may have no reader, or have changed', async () => {

@@ -11,15 +11,17 @@ import { messageOf } from '#common/errors/message-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
-import type { HealthReport, HealthState } from '#kafka/contracts/health.contracts.js';
+import type { HealthReport } from '#kafka/contracts/health.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { figuresOf, type Figures } from '../domain/figures.js';
 import { healthOf } from '../domain/health.js';
 import { judgeHealth, standstills, type HealthLimits } from '../domain/judge-health.js';
 import { gapAt, WaitWatch } from '../domain/wait-watch.js';
 import { EventSampler } from '../health/event-sampler.js';
 import { HealthSignals } from '../health/health-signals.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
+import { SubscriptionGauges } from '../metrics/subscription-gauges.js';
 import { HealthStore, type NewGap, type StoredHealth } from '../persistence/health.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { PAGE_SIZE, ReadBacklogs, type BacklogReading } from './read-backlogs.js';
@@ -43,9 +45,16 @@ interface Change extends StoredHealth {
   readonly gaps: readonly NewGap[];
 }
 
+interface Judged {
+  readonly reading: BacklogReading;
+  readonly change: Change | undefined;
+  readonly figures: Figures;
+}
+
 /**
  * Regularly judges the health of a kind's subscriptions, records the gaps that no reader finds, and
  * announces changes and new gaps. Every process of the kind does so, and the first one reports.
+ * Each shows the figures in its metrics.
  */
 @Injectable()
 export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
@@ -77,6 +86,7 @@ export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
     private readonly sampler: EventSampler,
     private readonly store: HealthStore,
     private readonly signals: HealthSignals,
+    private readonly gauges: SubscriptionGauges,
   ) {}
 
   onApplicationBootstrap(): void {
@@ -97,11 +107,10 @@ export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
       this.restEndsAt = begun + PAUSES_AT_REST * this.limits.checkEveryMs;
     }
     const due = all.filter((state) => !this.resting.has(state));
-    const healths = Array.from({ length: all.length - due.length }, (): HealthState => 'healthy');
     const failures: unknown[] = [];
     for (let from = 0; from < due.length; from += PAGE_SIZE) {
       try {
-        healths.push(...(await this.checkPage(due.slice(from, from + PAGE_SIZE), stopped)));
+        await this.checkPage(due.slice(from, from + PAGE_SIZE), stopped);
       } catch (error) {
         failures.push(error);
       }
@@ -109,26 +118,26 @@ export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
     }
     const workMs = this.clock.monotonicMs() - begun;
     this.pauseMs = Math.max(all.length * PAUSE_PER_SUBSCRIPTION_MS, workMs * PAUSE_PER_WORK);
-    // A count that lacks a page would end alerts.
     if (failures.length > 0) throw failures[0];
-    this.signals.count(healths);
+    this.gauges.checkCompleted();
   }
 
   private async checkPage(
     page: readonly SubscriptionState[],
     stopped: AbortSignal | undefined,
-  ): Promise<readonly HealthState[]> {
+  ): Promise<void> {
     const readings = await this.read.execute(page);
-    if (stopped?.aborted) return [];
+    if (stopped?.aborted) return;
     await this.observe(readings);
-    const changes = await this.judge(readings);
-    await this.report([...changes.values()]);
-    return readings.map(({ state, facts, stored }) => {
-      const health = healthOf(state, (changes.get(state.uid) ?? stored)?.judgement.health);
-      if (health.state === 'healthy' && this.watches.get(state.uid)?.isCaughtUp(state, facts))
+    const judged = await this.judge(readings);
+    await this.report(judged.flatMap(({ change }) => change ?? []));
+    for (const { reading, figures } of judged) {
+      const { state, facts } = reading;
+      this.gauges.set(state.uid, figures);
+      const isHealthy = healthOf(state, figures.health).state === 'healthy';
+      if (isHealthy && this.watches.get(state.uid)?.isCaughtUp(state, facts))
         this.resting.add(state);
-      return health.state;
-    });
+    }
   }
 
   private watchOf({ state, stored }: BacklogReading): WaitWatch {
@@ -169,14 +178,13 @@ export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
     );
   }
 
-  private async judge(readings: readonly BacklogReading[]): Promise<ReadonlyMap<string, Change>> {
+  private async judge(readings: readonly BacklogReading[]): Promise<readonly Judged[]> {
     const newGaps = new Map<string, NewGap[]>(readings.map(({ state }) => [state.uid, []]));
     for (const gap of await this.store.newGaps([...newGaps.keys()]))
       newGaps.get(gap.uid)!.push(gap);
     const now = this.clock.now().getTime();
     const { maxPending } = this.adapter;
-    const changes = new Map<string, Change>();
-    for (const reading of readings) {
+    return readings.map((reading) => {
       const { uid, topic } = reading.state;
       const wait = this.watchOf(reading).wait(this.sampler.retentionOf(topic), now);
       const found = newGaps.get(uid)!;
@@ -189,9 +197,10 @@ export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
         now,
       };
       const judged = judgeHealth(seen, reading.stored?.judgement, this.limits);
-      if (judged !== undefined) changes.set(uid, changeOf(reading, judged, found, now));
-    }
-    return changes;
+      const change = judged && changeOf(reading, judged, found, now);
+      const figures = figuresOf(seen, (change ?? reading.stored)?.judgement.health);
+      return { reading, change, figures };
+    });
   }
 
   private async report(changes: readonly Change[]): Promise<void> {

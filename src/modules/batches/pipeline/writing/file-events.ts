@@ -2,23 +2,47 @@ import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { OffsetRange } from '#shared/attempt-log/attempt-ranges.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { FileEvent } from '../../domain/ports.js';
 import type { OwnedPartition } from './owned-partition.js';
 
-/** The offsets of the events in a file. Its range also has events that do not match. */
+/** For the latency, events of so short a time count as published together. This bounds memory. */
+const SAME_TIME_MS = 100;
+
+/** Neighbours in a file that were published at about one time, in Unix milliseconds. */
+interface Run {
+  readonly timestamp: number;
+  events: number;
+  bytes: number;
+}
+
+/** The offsets and times of the events in a file. Its range also has events that do not match. */
 export class FileOffsets {
   count = 0;
   /** The start and the end of each range of consecutive offsets. */
   private readonly bounds: number[] = [];
+  private readonly runs: Run[] = [];
 
   add(events: readonly FileEvent[]): void {
     const { bounds } = this;
+    let run = this.runs.at(-1);
     this.count += events.length;
     for (const { record } of events) {
       if (bounds.at(-1) === record.offset) bounds[bounds.length - 1] = record.offset + 1;
       else bounds.push(record.offset, record.offset + 1);
+      if (run === undefined || Math.abs(record.timestamp - run.timestamp) > SAME_TIME_MS)
+        this.runs.push((run = { timestamp: record.timestamp, events: 0, bytes: 0 }));
+      run.events += 1;
+      run.bytes += record.bytes;
     }
+  }
+
+  /** Counts the file as written. @param now Unix milliseconds */
+  countIn(counts: DeliveryCounts, now: number): void {
+    counts.succeededAttempts += 1;
+    for (const { events, bytes, timestamp } of this.runs)
+      counts.delivered(events, bytes, timestamp, now);
   }
 
   *ranges(): Iterable<OffsetRange> {

@@ -113,6 +113,7 @@ describe('a partition writer', () => {
       { status: 'failed', file, error: { code: 'BATCHES.FILES_NOT_WRITTEN' } },
       { status: 'delivered', file },
     ]);
+    await until(() => simulation.counts.events === 2);
   });
 
   it('does not let restarts delay a batch, or cut it short', async () => {

@@ -117,7 +117,7 @@ async function writeAndCommit(
   local: LocalFile,
   offsets: FileOffsets,
 ): Promise<void> {
-  const { destination } = owned.services;
+  const { destination, subscription, clock } = owned.services;
   const { folder, from: fromOffset, end } = seal;
   const name = folder.path + seal.name;
   const url = destination.urlOf(name);
@@ -132,4 +132,5 @@ async function writeAndCommit(
   const range = { partition: owned.partition, fromOffset, toOffset: end.offset };
   const file = { url, ...range, events, sizeBytes: size ?? bytes, folder };
   await owned.save({ seal: null }, { file, gaps });
+  offsets.countIn(owned.services.countsOf(subscription.topic), clock.now().getTime());
 }

@@ -6,6 +6,7 @@ import type { WrittenFile } from '#kafka/contracts/batches.contracts.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
 import type { AttemptRecorder } from '#shared/attempt-log/ports.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { Folder } from '../../domain/layout.js';
 import type { Destination, Spool } from '../../domain/ports.js';
 import type { Progress } from '../../domain/progress.js';
@@ -69,6 +70,8 @@ export interface WriterServices {
   /** Undefined: the attempt log is switched off. */
   readonly recorder?: AttemptRecorder | undefined;
   readonly times: WriterTimes;
+  /** For metrics. */
+  countsOf(topic: string): DeliveryCounts;
   /** The topic's present retention; undefined: unknown. */
   retentionOf(topicUid: string): Retention | undefined;
   /** Whether the group still counts this process as a member. */

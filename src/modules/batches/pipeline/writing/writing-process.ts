@@ -18,6 +18,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { Reporter } from '#shared/attempt-log/reporter.js';
+import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { DESTINATIONS, SPOOL, type Destinations, type Spool } from '../../domain/ports.js';
 import { FileStore } from '../../persistence/file.store.js';
@@ -59,6 +60,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
     store: PostgresProgressStore,
     { recorder }: Reporter,
+    metrics: DeliveryMetrics,
     private readonly directory: SubscriptionDirectory<'batch'>,
     private readonly requests: RequestStore,
     private readonly files: FileStore,
@@ -75,6 +77,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
       store,
       recorder,
       times,
+      countsOf: (topic) => metrics.of(topic),
       retentionOf: (topicUid) => topics.get(topicUid),
       awaitChanges: () => directory.caughtUp(),
       warn: (message) => this.logger.warn(message),

@@ -2,6 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 
 import { Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { BatchLimits } from '../../core/batch.js';
 import type { LaneLimits } from '../../core/lane.js';
 import { BatchingSubscriber } from '../batching-subscriber.js';
@@ -105,7 +106,8 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
         policyOf: () => this.policy,
         close: async () => undefined,
       },
-      listener: { attempted: ignore, deadLettered: ignore, gone: async () => undefined },
+      listener: { attempted: ignore, gone: async () => undefined },
+      counts: new DeliveryCounts(),
       attempts: new Quota(Infinity),
       shareQueues: new ShareQueues(),
       extraAttempts: new Quota(0),

@@ -1,4 +1,5 @@
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import { pullLimits } from '../../pull-delivery.js';
 import type { PullPolicy } from '../ports.js';
 import { PullSubscriber } from '../pull-subscriber.js';
@@ -30,7 +31,7 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
       policies: { policyOf: () => policy },
       delayedRows: this.store,
       deadLetters: this.store,
-      deadLettered: () => undefined,
+      counts: new DeliveryCounts(),
     });
   }
 }

@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { LimitRange } from '../../core/concurrency-limit.js';
 import type { Delivery } from '../../core/delivery.js';
 import { defaultLaneLimits, Lane } from '../../core/lane.js';
@@ -71,7 +72,8 @@ export class SubscriberSimulation {
         policyOf: () => this.policy,
         close: () => Promise.resolve(),
       },
-      listener: { attempted: ignore, deadLettered: ignore, gone: () => Promise.resolve() },
+      listener: { attempted: ignore, gone: () => Promise.resolve() },
+      counts: new DeliveryCounts(),
       records: { load: (_, delivery) => this.load(delivery) } as RecordLoader,
       log: { log: ignore, warn: ignore },
       partitionCount: () => this.partitions,

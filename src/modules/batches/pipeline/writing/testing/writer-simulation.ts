@@ -4,6 +4,7 @@ import { Semaphore } from '#common/async/semaphore.js';
 import type { Gap } from '#kafka/client/position.js';
 import type { BatchSettings } from '#kafka/contracts/batch-settings.js';
 import { AttemptTally } from '#shared/attempt-log/attempt-tally.js';
+import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { Destination, Draft, DraftOptions } from '../../../domain/ports.js';
 import { movedTo, type Progress } from '../../../domain/progress.js';
 import { PartitionWriter } from '../partition-writer.js';
@@ -62,6 +63,7 @@ const subscriptionWith = (
  */
 export class WriterSimulation {
   readonly attempts = new AttemptTally(false);
+  readonly counts = new DeliveryCounts();
   readonly log = new MemoryLog();
   /** The labels in each object of the destination, by name. */
   readonly objects = new Map<string, readonly string[]>();
@@ -102,6 +104,7 @@ export class WriterSimulation {
       recorder: this.attempts,
       clock: { now: () => new Date(this.now), monotonicMs: () => performance.now() },
       times: { lingerMs: 0, saveMs: 2, backOffMs: 0, handOverMs: 0 },
+      countsOf: () => this.counts,
       retentionOf: () => this,
       isMember: (): boolean => this.writers.at(-1) === writer,
       awaitChanges: async () => undefined,

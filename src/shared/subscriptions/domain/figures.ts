@@ -1,0 +1,32 @@
+import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
+import { lagOf, type TopicBounds } from './backlog.js';
+import type { Observation } from './judge-health.js';
+
+/** What the last check of health has measured of a subscription. Undefined: it is unknown. */
+export interface Figures {
+  /** Its lag, and the events that wait for a retry or behind their key. */
+  readonly backlog: number | undefined;
+  /** How long its oldest due event had waited; 0: none waited. */
+  readonly oldestAgeSeconds: number | undefined;
+  /** Undefined: its kind has none. */
+  readonly deadLetters: number | undefined;
+  /** Undefined: there was never anything to report. */
+  readonly health: DeliveryHealth | undefined;
+}
+
+/** The figures of one check. A 0 would end an alert, so it never stands for an unknown value. Pure. */
+export function figuresOf(
+  { subscription, facts, wait, now, bounds }: Observation & { readonly bounds: TopicBounds },
+  health: DeliveryHealth | undefined,
+): Figures {
+  const { kind, status } = subscription;
+  const lag = facts.isOnlyWatched ? 0 : lagOf(subscription, facts, bounds);
+  const isLagKnown = bounds.ends !== undefined || status === 'broken';
+  const oldestAt = wait.oldestAt ?? (wait.isComplete ? now : undefined);
+  return {
+    backlog: isLagKnown ? lag + (facts.waiting ?? 0) : undefined,
+    oldestAgeSeconds: oldestAt === undefined ? undefined : (now - oldestAt) / 1_000,
+    deadLetters: kind === 'queue' || kind === 'webhook' ? (facts.deadLetters ?? 0) : undefined,
+    health,
+  };
+}

@@ -1,0 +1,28 @@
+import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
+import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Installation, StartedInstallation } from './installation.js';
+
+/** The value of the first series with this name and at least these labels; undefined: none has them. */
+export type Scrape = (
+  name: string,
+  labels?: Readonly<Record<string, string>>,
+) => number | undefined;
+
+/** Reads the metrics of the process that delivers a kind. */
+export async function scrape(installation: Installation, kind: SubscriptionKind): Promise<Scrape> {
+  const { upstreams } = installation as StartedInstallation;
+  const { owner } = requestsByKind[kind].backlogs;
+  const { url } = upstreams.find(({ module }) => module === owner) ?? upstreams[0]!;
+  const headers = { authorization: `Bearer ${installation.adminKey}` };
+  const response = await fetch(`${url}/metrics`, { headers });
+  const lines = (await response.text()).split('\n');
+  return (name, labels = {}) => {
+    const pairs = Object.entries({ kind, ...labels }).map(
+      ([label, value]) => `${label}="${value}"`,
+    );
+    const line = lines.find(
+      (each) => each.startsWith(`${name}{`) && pairs.every((pair) => each.includes(pair)),
+    );
+    return line === undefined ? undefined : Number(line.split(' ').at(-1));
+  };
+}
