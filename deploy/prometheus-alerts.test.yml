@@ -1,0 +1,211 @@
+# `promtool test rules` runs this file: see test/architecture/alerts.test.ts.
+rule_files: [prometheus-alerts.yml]
+evaluation_interval: 1m
+
+tests:
+  - name: a healthy installation, a pause and short trouble raise nothing
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x90'
+      - series: 'up{job="millrace"}'
+        values: '1 0 1x88'
+      - series: 'up{job="another"}'
+        values: '0x90'
+      - series: 'millrace_subscription_health{subscription="paused",health="paused"}'
+        values: '1x90'
+      - series: 'millrace_subscription_health{subscription="retries",health="behind",reason="retrying"}'
+        values: '1x90'
+      - series: 'millrace_subscription_health{subscription="blip",health="failing"}'
+        values: '1 1 1 stale'
+      - series: 'millrace_subscription_dead_letters{subscription="paused"}'
+        values: '0x90'
+      - series: 'millrace_subscription_expires_in_seconds{subscription="paused"}'
+        values: '80000x90'
+      - series: 'millrace_subscription_oldest_age_seconds{subscription="paused"}'
+        values: '6400x90'
+      - series: 'millrace_health_check_age_seconds'
+        values: '30x90'
+      - series: 'millrace_disk_free_bytes'
+        values: '9000x90'
+      - series: 'millrace_disk_reserve_bytes'
+        values: '500x90'
+      - series: 'millrace_cluster_disk_free_bytes'
+        values: '200x90'
+      - series: 'millrace_cluster_disk_used_bytes'
+        values: '900x90'
+      - series: 'millrace_cluster_partitions{state="healthy"}'
+        values: '9x90'
+      - series: 'millrace_cluster_partitions{state="offline"}'
+        values: '0x90'
+      - series: 'millrace_module_events_total{outcome="dead-lettered"}'
+        values: '3x90'
+    promql_expr_test:
+      - eval_time: 30m
+        expr: max_over_time(ALERTS{alertstate="firing"}[30m])
+        exp_samples: []
+
+  - name: trouble raises one alert, also with two instances and a restart
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x90'
+      - series: 'millrace_subscription_health{instance="a",subscription="mail",health="failing"}'
+        values: '1x16 stale'
+      - series: 'millrace_subscription_health{instance="b",subscription="mail",health="failing"}'
+        values: '_x15 1x30'
+      - series: 'millrace_subscription_health{instance="a",subscription="jobs",health="stalled"}'
+        values: '1x30'
+      - series: 'millrace_subscription_health{instance="b",subscription="jobs",health="stalled"}'
+        values: '1x30'
+      - series: 'millrace_subscription_health{subscription="slow",health="behind",reason="slow"}'
+        values: '1x30'
+      - series: 'millrace_subscription_health{subscription="gone",health="disabled"}'
+        values: '1x30'
+    promql_expr_test:
+      - eval_time: 18m
+        expr: count by (alertname, subscription) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceSubscriptionFailing",subscription="mail"}' }
+          - { value: 1, labels: '{alertname="MillraceSubscriptionStalled",subscription="jobs"}' }
+          - { value: 1, labels: '{alertname="MillraceSubscriptionBehind",subscription="slow"}' }
+          - { value: 1, labels: '{alertname="MillraceSubscriptionDisabled",subscription="gone"}' }
+
+  - name: the first dead letter, coming losses and a loss of unknown size
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x90'
+      - series: 'millrace_subscription_dead_letters{subscription="first"}'
+        values: '_x5 1'
+      - series: 'millrace_subscription_lost_events{subscription="cut"}'
+        values: '_x5 0'
+      - series: 'millrace_subscription_expires_in_seconds{subscription="half"}'
+        values: '40000x9'
+      - series: 'millrace_subscription_oldest_age_seconds{subscription="half"}'
+        values: '46400x9'
+      - series: 'millrace_subscription_expires_in_seconds{subscription="delayed"}'
+        values: '500x9'
+    promql_expr_test:
+      - eval_time: 5m
+        expr: count by (alertname, subscription) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceDeadLetters",subscription="first"}' }
+          - { value: 1, labels: '{alertname="MillraceEventsLost",subscription="cut"}' }
+          - { value: 1, labels: '{alertname="MillraceEventsExpireSoon",subscription="half"}' }
+          - { value: 1, labels: '{alertname="MillraceEventsExpireSoon",subscription="delayed"}' }
+
+  - name: subscriptions that the metrics do not name
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x90'
+      - series: 'millrace_subscriptions{kind="webhook",health="failing"}'
+        values: '2x9'
+      - series: 'millrace_subscription_health{kind="webhook",subscription="a",health="failing"}'
+        values: '1x9'
+      - series: 'millrace_subscriptions{kind="batch",health="failing"}'
+        values: '1x9'
+      - series: 'millrace_subscription_health{kind="batch",subscription="b",topic="t",tenant="x",health="failing",reason="destination"}'
+        values: '1x9'
+    promql_expr_test:
+      - eval_time: 6m
+        expr: count by (alertname, kind) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceMoreSubscriptionsInTrouble",kind="webhook"}' }
+          - { value: 1, labels: '{alertname="MillraceSubscriptionFailing",kind="webhook"}' }
+          - { value: 1, labels: '{alertname="MillraceSubscriptionFailing",kind="batch"}' }
+
+  - name: a server that is away is named once
+    interval: 1m
+    input_series:
+      - series: 'up{job="millrace-queues",instance="a"}'
+        values: '0x9'
+      - series: 'millrace_ready{instance="b",check="kafka"}'
+        values: '0x9'
+      - series: 'millrace_ready{instance="b",check="transport.access"}'
+        values: '0x9'
+      - series: 'millrace_ready{instance="c",check="database.access"}'
+        values: '0x9'
+      - series: 'millrace_ready{instance="c",check="database.queues"}'
+        values: '0x9'
+      - series: 'millrace_health_check_age_seconds{instance="c"}'
+        values: '0+60x9'
+      - series: 'millrace_ready{instance="d",check="kafka"}'
+        values: '1x9'
+      - series: 'millrace_ready{instance="d",check="transport.access"}'
+        values: '0x9'
+    promql_expr_test:
+      - eval_time: 6m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceDown",instance="a"}' }
+          - { value: 1, labels: '{alertname="MillraceKafkaUnreachable",instance="b"}' }
+          - { value: 1, labels: '{alertname="MillracePostgresUnreachable",instance="c"}' }
+          - { value: 1, labels: '{alertname="MillraceHealthOutdated",instance="c"}' }
+          - { value: 1, labels: '{alertname="MillraceNotReady",instance="d"}' }
+
+  - name: no target at all
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready'
+        values: '1 stale'
+    promql_expr_test:
+      - eval_time: 7m
+        expr: count by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceMetricsMissing"}' }
+
+  - name: disks that fill up
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x90'
+      - series: 'millrace_disk_free_bytes{instance="a"}'
+        values: '9000-50x30'
+      - series: 'millrace_disk_reserve_bytes{instance="a"}'
+        values: '500x30'
+      - series: 'millrace_disk_free_bytes{instance="b"}'
+        values: '500x30'
+      - series: 'millrace_disk_reserve_bytes{instance="b"}'
+        values: '500x30'
+      - series: 'millrace_cluster_disk_free_bytes'
+        values: '50x30'
+      - series: 'millrace_cluster_disk_used_bytes'
+        values: '900x30'
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceDiskLow",instance="a"}' }
+          - { value: 1, labels: '{alertname="MillraceDiskLow",instance="b"}' }
+          - { value: 1, labels: '{alertname="MillraceDiskFull",instance="b"}' }
+          - { value: 1, labels: '{alertname="MillraceKafkaDiskLow"}' }
+
+  - name: trouble in Kafka and between modules
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x90'
+      - series: 'millrace_cluster_partitions{state="offline"}'
+        values: '1x20'
+      - series: 'millrace_ingest_events_total{outcome="failed"}'
+        values: '0+5x20'
+      - series: 'millrace_log_unreadable_ranges'
+        values: '1x20'
+      - series: 'millrace_outbox_oldest_age_seconds'
+        values: '0+60x20'
+      - series: 'millrace_module_events_total{outcome="dead-lettered"}'
+        values: '0x9 1x9'
+      - series: 'millrace_commands_unanswered_total'
+        values: '0x9 1x9'
+    promql_expr_test:
+      - eval_time: 12m
+        expr: count by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceKafkaDegraded"}' }
+          - { value: 1, labels: '{alertname="MillracePublishingFails"}' }
+          - { value: 1, labels: '{alertname="MillraceEventsUnreadable"}' }
+          - { value: 1, labels: '{alertname="MillraceOutboxStuck"}' }
+          - { value: 1, labels: '{alertname="MillraceModuleDeadLetters"}' }
+          - { value: 1, labels: '{alertname="MillraceCommandsUnanswered"}' }

@@ -1,0 +1,287 @@
+# Alert rules for Prometheus. docs/alerts.md says how to load them.
+#
+# Every process of a kind shows all its subscriptions, so these rules take the maximum over
+# instances. `namespace` and `job` keep installations apart. A subscription of a tenant has the
+# label `tenant`: use it to route alerts about your customers' endpoints elsewhere.
+groups:
+  - name: millrace-subscriptions
+    rules:
+      - alert: MillraceSubscriptionFailing
+        expr: |
+          max by (namespace, job, subscription, kind, topic, tenant)
+            (millrace_subscription_health{health="failing"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} fails.'
+          description: >-
+            Its endpoint or destination accepts nothing. The error is in `health.message` of
+            GET /v1/subscriptions/{{ $labels.subscription }}. Repair the receiver, or correct the
+            address or the credentials. Millrace keeps trying, and then continues by itself.
+
+      - alert: MillraceSubscriptionStalled
+        expr: |
+          max by (namespace, job, subscription, kind, topic, tenant, reason)
+            (millrace_subscription_health{health="stalled"})
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} has stalled: {{ $labels.reason }}.'
+          description: >-
+            Events wait, and nothing moves. For `no-reader`, start the stream's readers. For
+            `no-progress`, check that workers run and acknowledge, or that readers commit. For other
+            reasons, `health.message` of GET /v1/subscriptions/{{ $labels.subscription }} says what
+            to do. Delete a subscription that nobody needs.
+
+      - alert: MillraceSubscriptionBehind
+        expr: |
+          max by (namespace, job, subscription, kind, topic, tenant)
+            (millrace_subscription_health{health="behind", reason="slow"})
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} is behind.'
+          description: >-
+            Its events wait for more than a minute. If its backlog falls, it is catching up, for
+            example after a replay. Otherwise add workers or readers, or raise a webhook's
+            `maxInFlight` and `maxPerSecond`.
+
+      - alert: MillraceSubscriptionDisabled
+        expr: |
+          max by (namespace, job, subscription, kind, topic, tenant, reason)
+            (millrace_subscription_health{health="disabled"})
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} is disabled: {{ $labels.reason }}.'
+          description: >-
+            It delivers nothing until somebody acts. For `gone`, its endpoint answered 410: correct
+            the address and resume it, or delete it. For `topic-deleted`, delete it.
+
+      # The oldest event has used up half of its retention, or has ten minutes left.
+      - alert: MillraceEventsExpireSoon
+        expr: |
+          min by (namespace, job, subscription, kind, topic, tenant) (
+            millrace_subscription_expires_in_seconds <= millrace_subscription_oldest_age_seconds
+            or millrace_subscription_expires_in_seconds < 600
+          )
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.subscription }} may begin to lose events in {{ $value | humanizeDuration }}.'
+          description: >-
+            The retention of the topic {{ $labels.topic }} will delete events that still wait. Raise
+            the topic's `retentionSeconds` or `retentionBytes` now, to gain time. Then resume or
+            repair the subscription.
+
+      # The series exists for an hour after a loss. It is 0 if the size of the loss is unknown.
+      - alert: MillraceEventsLost
+        expr: |
+          max by (namespace, job, subscription, kind, topic, tenant)
+            (millrace_subscription_lost_events)
+        labels: { severity: critical }
+        annotations:
+          summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} has lost events.'
+          description: >-
+            They left the topic before it read them.
+            GET /v1/subscriptions/{{ $labels.subscription }}/gaps lists the offsets and the reason.
+            Publish the events again from their source. For `expired`, raise the retention, and find
+            out why the subscription was behind.
+
+      - alert: MillraceDeadLetters
+        expr: |
+          max by (namespace, job, subscription, kind, topic, tenant)
+            (millrace_subscription_dead_letters) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Dead letters of {{ $labels.subscription }}: {{ $value }}.'
+          description: >-
+            These events get no further attempt.
+            GET /v1/subscriptions/{{ $labels.subscription }}/dead-letters lists them with their last
+            error. Remove the cause, and redrive them. The alert ends when none is left.
+
+      - alert: MillraceMoreSubscriptionsInTrouble
+        expr: |
+          max by (namespace, job, kind) (
+            sum without (health) (millrace_subscriptions{health=~"failing|stalled|disabled"})
+            - sum without (subscription, topic, tenant, health, reason)
+              (millrace_subscription_health{health=~"failing|stalled|disabled"})
+          ) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} more {{ $labels.kind }} subscriptions are in trouble.'
+          description: >-
+            The metrics name only the worst subscriptions, so these have no alert of their own. List
+            them with GET /v1/subscriptions?health=failing, `stalled` and `disabled`. Look for a
+            common cause, such as DNS or a firewall.
+
+      - alert: MillraceHealthOutdated
+        expr: millrace_health_check_age_seconds > 120
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot check its {{ $labels.kind }} subscriptions.'
+          description: >-
+            Its metrics show old figures, so new trouble raises no alert. Usually Kafka or Postgres
+            is away or overloaded. Search the log for "is not current": it names the cause.
+
+  - name: millrace-servers
+    rules:
+      - alert: MillraceDown
+        expr: up{job=~".*millrace.*"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Prometheus cannot scrape {{ $labels.instance }}.'
+          description: >-
+            Prometheus's page of targets shows the error. After 401 or 403, give it a key with the
+            scope `read` and no limits. Otherwise read the log of the process, and start it again.
+
+      - alert: MillraceMetricsMissing
+        expr: absent(millrace_ready)
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Prometheus has no metrics of Millrace.'
+          description: >-
+            No other alert about Millrace can fire. Check that Millrace runs, and that the scrape
+            configuration or the service discovery finds it.
+
+      - alert: MillraceKafkaUnreachable
+        expr: millrace_ready{check="kafka"} == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} cannot reach Kafka.'
+          description: >-
+            Publishing returns 503, and delivery stands still. /readyz shows the error. Check the
+            brokers, the network and the credentials. Millrace continues without a restart.
+
+      - alert: MillracePostgresUnreachable
+        expr: min without (check) (millrace_ready{check=~"database\\..*"}) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} cannot reach Postgres.'
+          description: >-
+            Publishing continues, but acknowledgements and changes return 503, and delivery stops
+            soon. /readyz shows the error. Check the server, its disk, the network and the
+            credentials. Millrace continues without a restart.
+
+      # The two alerts above explain the other failed checks.
+      - alert: MillraceNotReady
+        expr: |
+          min without (check) (millrace_ready) == 0
+          unless min without (check) (millrace_ready{check=~"kafka|database\\..*"}) == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} is not ready.'
+          description: >-
+            It reaches Kafka and Postgres, but a part of it does not work. /readyz names the check
+            and the reason, for example a missing permission in Kafka.
+
+      - alert: MillraceDiskLow
+        expr: |
+          millrace_disk_free_bytes < 2 * millrace_disk_reserve_bytes
+          or predict_linear(millrace_disk_free_bytes[1h], 4 * 3600) < millrace_disk_reserve_bytes
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The disk of {{ $labels.instance }} is filling up.'
+          description: >-
+            It is nearly full, or will be within four hours at the present rate. The embedded broker
+            then refuses events. Enlarge the disk, shorten a topic's retention, or delete a topic.
+
+      - alert: MillraceDiskFull
+        expr: millrace_disk_free_bytes <= millrace_disk_reserve_bytes
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The disk of {{ $labels.instance }} is full.'
+          description: >-
+            Publishing returns 503, while delivery continues. Enlarge the disk, shorten a topic's
+            retention, or delete a topic. Publishing then resumes by itself.
+
+      - alert: MillraceKafkaDiskLow
+        expr: |
+          min by (namespace, job, broker) (
+            millrace_cluster_disk_free_bytes < millrace_cluster_disk_used_bytes / 9 < 20e9
+          )
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Broker {{ $labels.broker }} has {{ $value | humanize }}B of free disk space.'
+          description: >-
+            A broker of Apache Kafka stops when its disk is full. Enlarge the disk, shorten the
+            retention of large topics, or move partitions. `millrace cluster topics` shows the sizes.
+
+      - alert: MillraceKafkaDegraded
+        expr: |
+          max by (namespace, job) (
+            millrace_cluster_partitions{state!="healthy"} or millrace_cluster_brokers{state!="up"}
+          ) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Kafka lacks a broker or replicas.'
+          description: >-
+            One more failure can stop publishing or lose events. `millrace cluster` names the brokers
+            that are away. Start them again, and restart no others until all replicas are in sync.
+
+      - alert: MillracePublishingFails
+        expr: |
+          sum by (namespace, job, topic)
+            (rate(millrace_ingest_events_total{outcome="failed"}[2m])) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Kafka does not store events of {{ $labels.topic }}.'
+          description: >-
+            Publishers get errors, whose code names the cause. Check that the topic's partitions have
+            leaders and enough replicas in sync, and that the disks have room.
+
+      - alert: MillraceEventsUnreadable
+        expr: millrace_log_unreadable_ranges > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has skipped events that it cannot read.'
+          description: >-
+            A disk has damaged them, or a program wrote them in an unknown format. The log names the
+            topic, the offsets and the cause. Check the broker's disk, and publish the events again.
+
+  - name: millrace-modules
+    rules:
+      - alert: MillraceOutboxStuck
+        expr: max by (namespace, job, module) (millrace_outbox_oldest_age_seconds) > 60
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Changes of the module {{ $labels.module }} do not reach Kafka.'
+          description: >-
+            They are safe in Postgres, but other modules do not know them. If Kafka is available, the
+            log and /readyz name the cause, for example a missing permission for an internal topic.
+
+      - alert: MillraceModuleDeadLetters
+        expr: |
+          sum by (namespace, job, module, contract)
+            (increase(millrace_module_events_total{outcome="dead-lettered"}[1h])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'The module {{ $labels.module }} has given up on {{ $labels.contract }}.'
+          description: >-
+            It could not handle a message of another module.
+            GET /v1/transport/{{ $labels.module }}/dead-letters lists the messages with their errors.
+            Remove the cause, and redrive them.
+
+      - alert: MillraceCommandsUnanswered
+        expr: |
+          sum by (namespace, job, contract, reason)
+            (increase(millrace_commands_unanswered_total[15m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'A sender of {{ $labels.contract }} got no reply: {{ $labels.reason }}.'
+          description: >-
+            A program sent a command through Kafka, and does not know its result. The log has a
+            warning with the reason. For `address-invalid`, correct the sender's reply topic.
