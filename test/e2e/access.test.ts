@@ -1,5 +1,8 @@
+import { Client } from 'pg';
+
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
+import { notificationsAbout, notificationsTopicOf } from '../support/notifications.js';
 import { SseConnection } from '../support/sse.js';
 import { useMillrace } from '../support/use-millrace.js';
 import { describeSessions } from './support/sessions.js';
@@ -71,6 +74,42 @@ describe('keys', () => {
     let last = await reader.next();
     while (last !== undefined) last = await reader.next();
     expect(last).toBeUndefined();
+  });
+
+  it('show their last use, and raise a notification if they are used and expire soon', async () => {
+    const { installation } = millrace();
+    const notifications = notificationsTopicOf(installation.kafka.prefix);
+    await millrace().must('PUT', `/v1/topics/${notifications}`, { json: { partitions: 1 } });
+    const topic = await millrace().createTopic();
+    const [used, unused] = [uniqueName('key'), uniqueName('key')];
+    const expiresAt = new Date(Date.now() + 86_400_000).toISOString();
+    const key = await millrace().createKey({ id: used, scopes: ['publish'], expiresAt });
+    await millrace().createKey({ id: unused, scopes: ['publish'], expiresAt });
+    const database = new Client({ connectionString: installation.databaseUrlOf('access') });
+    await database.connect();
+    await database.query(
+      `UPDATE access.keys SET created_at = created_at - interval '30 days' WHERE id = ANY ($1)`,
+      [[used, unused]],
+    );
+    await database.end();
+
+    await millrace().as(key).publish(topic, { n: 1 });
+    const [told] = await eventually(
+      () => notificationsAbout(millrace(), notifications, used),
+      ({ length }) => length > 0,
+    );
+    const { lastUsedAt } = await millrace().must<{ lastUsedAt: string }>('GET', `/v1/keys/${used}`);
+    expect(told!.event).toMatchObject({
+      type: 'millrace.key.expiring',
+      data: {
+        text: `The API key ${used} expires at ${expiresAt}. It was last used at ${lastUsedAt}.`,
+      },
+    });
+    expect(await millrace().must('GET', `/v1/keys/${unused}`)).toMatchObject({
+      status: 'expiring',
+      lastUsedAt: null,
+    });
+    expect(await notificationsAbout(millrace(), notifications, unused)).toEqual([]);
   });
 });
 

@@ -287,6 +287,21 @@ ${hook}
     expect(await hook.takes(1)).toEqual(['a1']);
   });
 
+  it('creates, shows, lists and revokes a key', async () => {
+    const id = uniqueName('key');
+    const key = await must(`keys create ${id} --scopes publish,consume --topics a,b --expires 2d`);
+    expect(key).toMatch(/^mr_\S+\n$/);
+    const [shown] = (await json(`keys show ${id}`)) as [{ expiresAt: string }];
+    expect(shown).toMatchObject({ scopes: ['publish', 'consume'], topics: ['a', 'b'] });
+    expect(Math.round((Date.parse(shown.expiresAt) - Date.now()) / 86_400_000)).toBe(2);
+    expect(await must('keys')).toMatch(new RegExp(`${id} +publish,consume +- +active`));
+    expect((await start('keys', { env: { MILLRACE_API_KEY: key.trim() } }).ended).code).toBe(4);
+    await must(`keys revoke ${id}`);
+    expect((await start(`keys show ${id}`).ended).code).toBe(1);
+    for (const wrong of ['--scopes root', '--scopes read --expires soon'])
+      expect((await start(`keys create ${wrong}`).ended).code).toBe(2);
+  });
+
   it('checks the key', async () => {
     expect((await start('doctor').ended).stdout).toMatch(/ok +key/);
     const wrong = await start('doctor', { env: { MILLRACE_API_KEY: 'mr_wrong' } }).ended;

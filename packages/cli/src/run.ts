@@ -6,6 +6,7 @@ import { addCluster } from './commands/cluster.js';
 import { addDeadLetters } from './commands/dead-letters.js';
 import { addDoctor } from './commands/doctor.js';
 import { addExport } from './commands/export.js';
+import { addKeys } from './commands/keys.js';
 import { addListen } from './commands/listen.js';
 import { addPublish } from './commands/publish.js';
 import { addSeek } from './commands/seek.js';
@@ -29,6 +30,7 @@ const commands = [
   addApply,
   addDeadLetters,
   addSeek,
+  addKeys,
   addCluster,
   addDoctor,
 ];

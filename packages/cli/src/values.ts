@@ -25,6 +25,14 @@ export function duration(text: string): number {
   return Number.parseInt(text, 10) * SECONDS[text.at(-1) as keyof typeof SECONDS];
 }
 
+/** A time in RFC 3339, from such a time, a day (its start in UTC) or a duration from now. */
+export function futureTime(text: string): string {
+  if (/^\d{4}-\d\d-\d\dT/.test(text)) return text;
+  if (/^\d{4}-\d\d-\d\d$/.test(text)) return `${text}T00:00:00Z`;
+  if (DURATION.test(text)) return new Date(Date.now() + duration(text) * 1000).toISOString();
+  throw new InvalidArgumentError('Use 90d, 12h, 2031-03-01 (UTC) or 2031-03-01T12:00:00Z.');
+}
+
 /** A position in a topic, in the form of a query. */
 export function queryPosition(text: string): string {
   if (POSITION.test(text)) return text;

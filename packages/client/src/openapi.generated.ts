@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 38b220cb6e6a22acbfdf4ca62927675cc7251f09920dd092c8125dd1b0a416a2
+ * Source: 91b1ca27d9022bc0bb42a217d64c1cb8934cdc7b28c234d08e405c67a661a0e2
  */
 export interface paths {
     "/livez": {
@@ -166,7 +166,7 @@ export interface paths {
         put?: never;
         /**
          * Create a key
-         * @description Only this response contains the key. Scopes select its actions; `topics`, `subscriptions` and `tenant` limit its reach.
+         * @description Only this response contains the key. Scopes select its actions; `topics`, `subscriptions` and `tenant` limit its reach. A key that expires can only create keys that expire no later.
          */
         post: operations["KeysController_create"];
         delete?: never;
@@ -184,7 +184,7 @@ export interface paths {
         };
         /**
          * Read a key's rights
-         * @description Returns scopes and limits. To change them, create another key.
+         * @description Returns scopes, limits, expiry and last use. To change a key, create another key.
          */
         get: operations["KeysController_read"];
         put?: never;
@@ -1569,6 +1569,11 @@ export interface components {
             subscriptions?: string[] | null;
             /** @description Limits the key to this tenant's events and subscriptions. */
             tenant?: string | null;
+            /**
+             * Format: date-time
+             * @description When the key stops working. Default: never.
+             */
+            expiresAt?: string | null;
         };
         TopicBody: {
             /**
@@ -2214,8 +2219,23 @@ export interface components {
             /** @description null: all. */
             subscriptions: string[] | null;
             tenant: string | null;
+            /**
+             * @description `expiring`: in its last seven days, or the last quarter of a life under four weeks.
+             * @enum {string}
+             */
+            status: "active" | "expiring" | "expired";
             /** Format: date-time */
             createdAt: string;
+            /**
+             * Format: date-time
+             * @description null: never.
+             */
+            expiresAt: string | null;
+            /**
+             * Format: date-time
+             * @description Up to a minute before the true time. null: no use is known.
+             */
+            lastUsedAt: string | null;
             /**
              * @description Store it: it is not shown again.
              * @example mr_…
@@ -2233,8 +2253,23 @@ export interface components {
             /** @description null: all. */
             subscriptions: string[] | null;
             tenant: string | null;
+            /**
+             * @description `expiring`: in its last seven days, or the last quarter of a life under four weeks.
+             * @enum {string}
+             */
+            status: "active" | "expiring" | "expired";
             /** Format: date-time */
             createdAt: string;
+            /**
+             * Format: date-time
+             * @description null: never.
+             */
+            expiresAt: string | null;
+            /**
+             * Format: date-time
+             * @description Up to a minute before the true time. null: no use is known.
+             */
+            lastUsedAt: string | null;
         };
         KeyPageView: {
             data: components["schemas"]["KeyView"][];
@@ -3321,7 +3356,10 @@ export interface operations {
                      *           ],
                      *           "subscriptions": null,
                      *           "tenant": null,
-                     *           "createdAt": "2026-03-02T09:30:00.000Z"
+                     *           "status": "active",
+                     *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "expiresAt": null,
+                     *           "lastUsedAt": "2026-03-02T09:30:30.000Z"
                      *         }
                      *       ],
                      *       "nextCursor": null
@@ -3382,7 +3420,10 @@ export interface operations {
                      *       ],
                      *       "subscriptions": null,
                      *       "tenant": null,
+                     *       "status": "active",
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "expiresAt": null,
+                     *       "lastUsedAt": null,
                      *       "key": "mr_…"
                      *     }
                      */
@@ -3429,7 +3470,10 @@ export interface operations {
                      *       ],
                      *       "subscriptions": null,
                      *       "tenant": null,
-                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *       "status": "active",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "expiresAt": null,
+                     *       "lastUsedAt": "2026-03-02T09:30:30.000Z"
                      *     }
                      */
                     "application/json": components["schemas"]["KeyView"];

@@ -1,6 +1,7 @@
 import * as s from '#common/json/schema.js';
-import { defineChange, defineState } from './contract.js';
+import { defineChange, defineEvent, defineRequest, defineState } from './contract.js';
 import { urlText } from './request-schemas.js';
+import * as sample from './samples.js';
 
 /** The scopes of an API key. `admin` includes all others, `manage` includes reading definitions. */
 export const scopes = ['publish', 'read', 'consume', 'manage', 'admin'] as const;
@@ -18,10 +19,11 @@ export const keyStateSchema = s.object({
   subscriptions: s.nullable(s.array(s.string()), 'Like `topics`.'),
   tenant: s.nullable(s.string("If set, the key sees and creates only this tenant's data.")),
   createdAt: s.time(),
+  expiresAt: s.optional(s.time('From this time, every process rejects the key.')),
 });
 export type KeyState = s.Infer<typeof keyStateSchema>;
 
-/** Valid keys. The record of a revoked key is a tombstone. */
+/** The keys that are not revoked. The record of a revoked key is a tombstone. */
 export const keysState = defineState({
   name: 'access.keys.v1',
   owner: 'access',
@@ -41,4 +43,44 @@ export const revokeKey = defineChange({
   scopes: ['admin'],
   errors: ['ACCESS.KEY_NOT_FOUND'],
   example: { request: { id: 'checkout' }, reply: { revoked: true } },
+});
+
+const keyUse = s.object({ uid: s.string(), at: s.time() });
+export type KeyUse = s.Infer<typeof keyUse>;
+
+/** Every process sends this without waiting for a reply. It may wait while `access` is down. */
+export const noteKeyUses = defineRequest({
+  name: 'access.uses.note.v1',
+  owner: 'access',
+  access: 'internal',
+  description: 'Notes when a process has seen keys in use.',
+  schema: s.closed({ uses: s.array(keyUse) }),
+  replySchema: s.object({}),
+  timeoutMs: 3_600_000,
+});
+
+const expiringKey = s.object({
+  uid: s.string(),
+  id: s.string(),
+  tenant: s.nullable(s.string()),
+  expiresAt: s.time(),
+  lastUsedAt: s.time(),
+  at: s.time(),
+});
+export type ExpiringKey = s.Infer<typeof expiringKey>;
+
+/** Announced once for each key. */
+export const keyExpiring = defineEvent({
+  name: 'access.key.expiring.v1',
+  owner: 'access',
+  description: 'An API key that has been used will expire soon.',
+  schema: expiringKey,
+  example: {
+    uid: sample.uid,
+    id: 'checkout',
+    tenant: null,
+    expiresAt: sample.nextWeek,
+    lastUsedAt: sample.at,
+    at: sample.later,
+  },
 });

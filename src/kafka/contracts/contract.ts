@@ -99,6 +99,7 @@ export interface CommandContract<Request, Reply> extends RequestContract<Request
 export const commandErrors: readonly string[] = [
   'AUTH.KEY_MISSING',
   'AUTH.KEY_INVALID',
+  'AUTH.KEY_EXPIRED',
   'AUTH.SCOPE_MISSING',
   'AUTH.TOO_MANY_UNKNOWN_KEYS',
   'REQUEST.MALFORMED_JSON',

@@ -1,6 +1,7 @@
 /** Values that the examples of routes, commands and domain events share. Import them as `* as sample`. */
 export const at = '2026-03-02T09:30:00.000Z';
 export const later = '2026-03-02T09:30:30.000Z';
+export const nextWeek = '2026-03-09T09:30:00.000Z';
 export const uid = '019cade1-6a40-7c3e-9d52-6f1b0a8e4c77';
 export const messageId = 'msg_4kq5vx2mt7bn6cr3slw3zpa2de';
 export const order = { orderId: '1042', total: 59.9 };

@@ -11,9 +11,12 @@ import { KeysHandlers } from './kafka/keys.handlers.js';
 import { KeyEntity } from './persistence/key.entity.js';
 import { KeyStore } from './persistence/key.store.js';
 import { CreateAccess1798228800010 } from './persistence/migrations/1798228800010-create-access.js';
+import { AddKeyExpiry1798243320000 } from './persistence/migrations/1798243320000-add-key-expiry.js';
+import { AnnounceExpiries } from './use-cases/announce-expiries.js';
 import { CreateKey } from './use-cases/create-key.js';
 import { GetKey } from './use-cases/get-key.js';
 import { ListKeys } from './use-cases/list-keys.js';
+import { SaveKeyUses } from './use-cases/save-key-uses.js';
 
 /** Creates and revokes API keys, and publishes them to every process. */
 @Module({
@@ -21,11 +24,23 @@ import { ListKeys } from './use-cases/list-keys.js';
     DatabaseModule.forModule({
       module: 'access',
       entities: [KeyEntity],
-      migrations: [CreateTransport1798228800001, CreateAccess1798228800010],
+      migrations: [
+        CreateTransport1798228800001,
+        CreateAccess1798228800010,
+        AddKeyExpiry1798243320000,
+      ],
     }),
     TransportModule.forModule({ module: 'access' }),
   ],
   controllers: [KeysController, KeysHandlers],
-  providers: [CreateKey, ListKeys, GetKey, KeyStore, tableSource(keysState, KeyEntity, keyStateOf)],
+  providers: [
+    AnnounceExpiries,
+    CreateKey,
+    ListKeys,
+    GetKey,
+    SaveKeyUses,
+    KeyStore,
+    tableSource(keysState, KeyEntity, keyStateOf),
+  ],
 })
 export class AccessModule {}

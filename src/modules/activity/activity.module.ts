@@ -14,6 +14,7 @@ import { AttemptStore } from './persistence/attempt.store.js';
 import { CounterStore } from './persistence/counter.store.js';
 import { IncidentStore } from './persistence/incident.store.js';
 import { CreateActivity1798228800016 } from './persistence/migrations/1798228800016-create-activity.js';
+import { NameIncidentSubjects1798243320001 } from './persistence/migrations/1798243320001-name-incident-subjects.js';
 import { PeriodStore } from './persistence/period.store.js';
 import { ReportListeners } from './persistence/report-listeners.js';
 import { ReportStore } from './persistence/report.store.js';
@@ -41,7 +42,11 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     DatabaseModule.forModule({
       module: 'activity',
       entities: [],
-      migrations: [CreateTransport1798228800001, CreateActivity1798228800016],
+      migrations: [
+        CreateTransport1798228800001,
+        CreateActivity1798228800016,
+        NameIncidentSubjects1798243320001,
+      ],
     }),
     TransportModule.forModule({ module: 'activity', sendsRequests: true }),
   ],

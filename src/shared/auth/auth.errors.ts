@@ -14,6 +14,15 @@ export class KeyInvalid extends errorClass('AUTH.KEY_INVALID', 'unauthenticated'
   }
 }
 
+/** The key has reached its `expiresAt`. Only a caller who has the key learns this. */
+export class KeyExpired extends errorClass('AUTH.KEY_EXPIRED', 'unauthenticated') {
+  constructor(expiresAt: Date) {
+    super(`The API key expired at ${expiresAt.toISOString()}. Use a new one.`, {
+      expiresAt: expiresAt.toISOString(),
+    });
+  }
+}
+
 /** A read token is malformed, expired or revoked; the response does not reveal which. */
 export class TokenInvalid extends errorClass('AUTH.TOKEN_INVALID', 'unauthenticated') {
   constructor() {

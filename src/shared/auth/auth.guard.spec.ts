@@ -5,6 +5,7 @@ import { DeclareScope as RequireAnyKey } from '#common/http/route-access.js';
 import { KeyMissing, ScopeMissing } from './auth.errors.js';
 import { AuthGuard } from './auth.guard.js';
 import { principalOfCall } from './current-principal.decorator.js';
+import type { KeyUses } from './key-uses.js';
 import type { KeyVerifier } from './key-verifier.js';
 import { ADMIN, type Principal } from './principal.js';
 import type { ReadTokens } from './read-tokens.js';
@@ -35,7 +36,8 @@ const tokens = { verify: async () => reader } as unknown as ReadTokens;
 const requests = new RequestVerifier(verifier, { hasCookie: () => false } as unknown as Sessions);
 
 describe('the guard', () => {
-  const guard = new AuthGuard(new Reflector(), verifier, tokens, requests);
+  const uses = { note: () => undefined } as unknown as KeyUses;
+  const guard = new AuthGuard(new Reflector(), verifier, tokens, requests, uses);
 
   const ask = (type: 'http' | 'rpc', name: keyof Handlers, authorization?: string, query = {}) => {
     const call = type === 'http' ? { headers: { authorization }, query } : { authorization };

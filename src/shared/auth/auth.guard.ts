@@ -5,6 +5,7 @@ import type { FastifyReply } from 'fastify';
 import { ROUTE_ACCESS, type RouteAccess } from '#common/http/route-access.js';
 import type { Scope } from '#kafka/contracts/access.contracts.js';
 import { principalOfCall, rememberPrincipal } from './current-principal.decorator.js';
+import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';
 import { hasScope, requireScope, requireUnlimited } from './permissions.js';
 import type { Principal } from './principal.js';
@@ -38,6 +39,7 @@ export class AuthGuard implements CanActivate {
     private readonly verifier: KeyVerifier,
     private readonly tokens: ReadTokens,
     private readonly requests: RequestVerifier,
+    private readonly uses: KeyUses,
   ) {}
 
   /** @throws TokenInvalid, ScopeMissing, KeyLimited, and the errors of `RequestVerifier.verify` */
@@ -78,6 +80,7 @@ export class AuthGuard implements CanActivate {
     if (access.open) return true;
     const principal = principalOfCall(call) ?? (await verify());
     rememberPrincipal(call, principal);
+    this.uses.note(principal.keyUid);
     const hasOther = access.orScope !== undefined && hasScope(principal, access.orScope as Scope);
     if (access.scope !== null && !hasOther) requireScope(principal, access.scope as Scope);
     if (access.unlimited) requireUnlimited(principal);

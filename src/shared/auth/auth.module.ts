@@ -2,6 +2,7 @@ import { Global, Module } from '@nestjs/common';
 import { APP_GUARD } from '@nestjs/core';
 
 import { AuthGuard } from './auth.guard.js';
+import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';
 import { LargeBodyGate } from './large-body.gate.js';
 import { ReadTokens } from './read-tokens.js';
@@ -16,6 +17,7 @@ import { SlowClients } from './slow-clients.js';
   controllers: [SessionController],
   providers: [
     KeyVerifier,
+    KeyUses,
     AuthGuard,
     ReadTokens,
     Sessions,
@@ -24,6 +26,6 @@ import { SlowClients } from './slow-clients.js';
     SlowClients,
     { provide: APP_GUARD, useExisting: AuthGuard },
   ],
-  exports: [KeyVerifier, AuthGuard, ReadTokens, RequestVerifier],
+  exports: [KeyVerifier, KeyUses, AuthGuard, ReadTokens, RequestVerifier],
 })
 export class AuthModule {}

@@ -1,8 +1,9 @@
 import type { KeySettings } from '#common/config/keys.config.js';
+import type { Clock } from '#common/time/clock.js';
 import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { hashOf, newApiKey } from './api-key.js';
-import { KeyInvalid, KeyMissing, TooManyUnknownKeys } from './auth.errors.js';
+import { KeyExpired, KeyInvalid, KeyMissing, TooManyUnknownKeys } from './auth.errors.js';
 import { KeyVerifier, PendingLookups } from './key-verifier.js';
 import { ADMIN } from './principal.js';
 
@@ -13,6 +14,7 @@ class Keys {
   readonly known = new Map<string, KeyState>();
   readonly arriving = new Map<string, KeyState>();
   lookups = 0;
+  nowMs = 0;
 
   readonly verifier = new KeyVerifier(
     { adminKey } as KeySettings,
@@ -21,13 +23,14 @@ class Keys {
         get: (hash: string) => this.known.get(hash),
         lookup: async (hash: string) => {
           this.lookups += 1;
-          return this.arriving.get(hash);
+          return this.known.get(hash) ?? this.arriving.get(hash);
         },
       }),
     } as unknown as StateTable<KeyState>,
+    { now: () => new Date(this.nowMs) } as Clock,
   );
 
-  add(to: Map<string, KeyState> = this.known): string {
+  add(to: Map<string, KeyState> = this.known, expiresAt?: string): string {
     const key = newApiKey();
     const state: KeyState = {
       uid: 'u',
@@ -38,6 +41,7 @@ class Keys {
       subscriptions: null,
       tenant: null,
       createdAt: '',
+      expiresAt,
     };
     to.set(state.hash, state);
     return key;
@@ -67,6 +71,16 @@ describe('checking keys', () => {
     keys.known.clear();
     expect(keys.verifier.verifyNow(header)).toBeUndefined();
     await expect(keys.verifier.verify(header)).rejects.toThrow(KeyInvalid);
+  });
+
+  it('rejects a key from the moment of its expiry, although its hash is cached', async () => {
+    const keys = new Keys();
+    const header = `Bearer ${keys.add(keys.known, new Date(1_000).toISOString())}`;
+    keys.nowMs = 999;
+    expect(keys.verifier.verifyNow(header)).toBeDefined();
+    keys.nowMs = 1_000;
+    expect(keys.verifier.verifyNow(header)).toBeUndefined();
+    await expect(keys.verifier.verify(header)).rejects.toThrow(KeyExpired);
   });
 
   it('waits for a new key that this process does not have yet', async () => {

@@ -4,12 +4,14 @@ import { timingSafeEqual } from 'node:crypto';
 
 import { apiKeyPattern } from '#common/config/key-format.js';
 import { keysConfig } from '#common/config/keys.config.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { bearerToken, hashOf } from './api-key.js';
 import { KeyInvalid, KeyMissing, TooManyUnknownKeys } from './auth.errors.js';
+import { hasExpired, requireUnexpired } from './expiry.js';
 import { ADMIN, principalOf, type Principal } from './principal.js';
 
 /** Maximum number of different unknown keys that are looked up at the same time. */
@@ -56,6 +58,7 @@ export class KeyVerifier {
   constructor(
     @Inject(keysConfig.KEY) { adminKey }: ConfigType<typeof keysConfig>,
     @InjectStateTable(keysState) keys: StateTable<KeyState>,
+    @Inject(CLOCK) private readonly clock: Clock,
   ) {
     this.index = keys.indexBy(({ hash }) => hash);
     this.adminHash = Buffer.from(hashOf(adminKey), 'hex');
@@ -64,7 +67,7 @@ export class KeyVerifier {
 
   /**
    * For hot paths: the principal of an Authorization header, if this process already has its key.
-   * If undefined, call `verify`, because the key may be new.
+   * If undefined, call `verify`, because the key may be new, or have expired.
    */
   verifyNow(header: string | undefined): Principal | undefined {
     if (header === undefined) return undefined;
@@ -72,14 +75,15 @@ export class KeyVerifier {
     const hash = cached ?? hashIn(header);
     if (hash === undefined) return undefined;
     const principal = this.holderOf(hash);
-    if (principal && cached === undefined) this.cache(header, hash);
+    if (principal === undefined || hasExpired(principal, this.clock)) return undefined;
+    if (cached === undefined) this.cache(header, hash);
     return principal;
   }
 
   /**
    * The principal of an Authorization header. For an unknown key, waits up to 1 s until this
    * process has all keys that exist at the time of the call.
-   * @throws KeyMissing, KeyInvalid, TooManyUnknownKeys
+   * @throws KeyMissing, KeyInvalid, KeyExpired, TooManyUnknownKeys
    */
   async verify(header: string | undefined): Promise<Principal> {
     const known = this.verifyNow(header);
@@ -88,7 +92,9 @@ export class KeyVerifier {
     const hash = hashIn(header);
     const key = hash === undefined ? undefined : await this.pending.lookup(hash);
     if (!key) throw new KeyInvalid();
-    return this.principal(key);
+    const principal = this.principal(key);
+    requireUnexpired(principal, this.clock);
+    return principal;
   }
 
   private holderOf(hash: string): Principal | undefined {

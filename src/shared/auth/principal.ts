@@ -25,6 +25,8 @@ export interface Principal {
   readonly subscriptions: readonly string[] | null;
   /** If set, the key can access and create only this tenant's events and subscriptions. */
   readonly tenant: string | null;
+  /** Set if the key expires. */
+  readonly keyExpiresAt?: Date;
   /** Set if the request has a read token instead of a key. */
   readonly grant?: ReadGrant;
   /** Set if the request has a session instead of a key. */
@@ -60,5 +62,6 @@ export function principalOf(key: KeyState): Principal {
     subscriptionTopics: subscriptionsAlone ? null : topics,
     subscriptions,
     tenant: key.tenant,
+    keyExpiresAt: key.expiresAt === undefined ? undefined : new Date(key.expiresAt),
   };
 }

@@ -16,7 +16,8 @@ export class RequestVerifier {
   ) {}
 
   /**
-   * @throws KeyMissing, KeyInvalid, TooManyUnknownKeys, SessionInvalid, SessionOriginForbidden
+   * @throws KeyMissing, KeyInvalid, KeyExpired, TooManyUnknownKeys, SessionInvalid,
+   *   SessionOriginForbidden
    */
   async verify(request: BrowserRequest): Promise<Principal> {
     const { authorization } = request.headers;

@@ -1,5 +1,7 @@
+import { jest } from '@jest/globals';
 import { Client } from 'pg';
 
+import { systemClock } from '#common/time/clock.js';
 import { revokeKey } from '#kafka/contracts/access.contracts.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
@@ -18,6 +20,9 @@ interface KeyPage {
   readonly nextCursor: string | null;
 }
 
+const inMinutes = (minutes: number): string =>
+  new Date(Date.now() + minutes * 60_000).toISOString();
+
 describe('API keys', () => {
   let bed: AccessBed;
   let access: MillraceClient;
@@ -30,6 +35,7 @@ describe('API keys', () => {
     other = await bed.start();
   });
   afterAll(() => bed.stop());
+  afterEach(() => void jest.restoreAllMocks());
 
   const create = (rights: Record<string, unknown> = {}) =>
     access.must<Key>('POST', '/v1/keys', { json: { scopes: ['read'], ...rights } });
@@ -53,7 +59,10 @@ describe('API keys', () => {
       topics: ['orders'],
       subscriptions: null,
       tenant: 'acme',
+      status: 'active',
       createdAt: expect.stringMatching(/^\d{4}-.*Z$/) as string,
+      expiresAt: null,
+      lastUsedAt: null,
     };
     expect(await access.must('GET', `/v1/keys/${id}`)).toEqual(shown);
     const client = new Client({ connectionString: bed.database.url });
@@ -80,6 +89,32 @@ describe('API keys', () => {
       (status) => status === 401,
       10,
     );
+  });
+
+  it('expire in every process, with their sessions, and over Kafka', async () => {
+    const program = await ForeignProgram.start(access.installation);
+    const expiresAt = inMinutes(60);
+    const { id, key } = await create({ scopes: ['admin'], expiresAt });
+    const signIn = () => other.call('POST', '/v1/session', { key });
+    expect(await signIn()).toMatchObject({ status: 201, body: { expiresAt } });
+    jest.spyOn(systemClock, 'now').mockReturnValue(new Date(expiresAt));
+    const code = 'AUTH.KEY_EXPIRED';
+    expect(await signIn()).toMatchObject({ status: 401, body: { code, expiresAt } });
+    expect((await program.command(revokeKey, { id }, key)).error?.code).toBe(code);
+    expect(await access.must('GET', `/v1/keys/${id}`)).toMatchObject({ status: 'expired' });
+    await program.stop();
+  });
+
+  it('cannot create a key that outlives them', async () => {
+    const expiresAt = inMinutes(60);
+    const { key } = await create({ scopes: ['admin'], expiresAt });
+    const mint = (more: object) =>
+      access.call('POST', '/v1/keys', { key, json: { scopes: ['publish'], ...more } });
+    expect(await mint({})).toMatchObject({
+      status: 403,
+      body: { code: 'ACCESS.KEY_OUTLIVES_CREATOR', latestExpiresAt: expiresAt },
+    });
+    expect((await mint({ expiresAt })).status).toBe(201);
   });
 
   it('need a unique id, which can be reused after a revocation', async () => {
@@ -130,6 +165,8 @@ describe('API keys', () => {
     ['a misspelt field', { scopes: ['publish'], topic: ['a'] }, 'REQUEST.UNKNOWN_FIELD'],
     ['a tenant with admin', { scopes: ['admin'], tenant: 'acme' }, 'ACCESS.KEY_RIGHTS_INVALID'],
     ['an invalid topic', { scopes: ['publish'], topics: ['a b'] }, 'ACCESS.KEY_RIGHTS_INVALID'],
+    ['a past expiry', { scopes: ['read'], expiresAt: inMinutes(-1) }, 'ACCESS.KEY_EXPIRY_INVALID'],
+    ['a number as expiry', { scopes: ['read'], expiresAt: 4e9 }, 'REQUEST.INVALID'],
     ['a NUL in the tenant', { scopes: ['publish'], tenant: 'a\0' }, 'ACCESS.KEY_RIGHTS_INVALID'],
   ])('are rejected with %s', async (_, json, code) => {
     expect(await access.call('POST', '/v1/keys', { json })).toMatchObject({

@@ -384,7 +384,7 @@ describe('a queue', () => {
     expect([refused.status, served.status]).toEqual([429, 200]);
   });
 
-  it('ends a waiting poll when its key is revoked, or the queue is deleted', async () => {
+  it('ends a waiting poll when its key is revoked or expires, or the queue is deleted', async () => {
     const queue = await create();
     const { key, revoke } = owner.createKey({});
     const [revoked, deleted] = [key, undefined].map((each) =>
@@ -393,6 +393,8 @@ describe('a queue', () => {
     await owner.counts(queue, {});
     revoke();
     expect((await revoked)?.status).toBe(401);
+    const brief = owner.createKey({ expiresAt: new Date(Date.now() + 500).toISOString() });
+    expect((await owner.ask(queue, 'receive', { waitSeconds: 20 }, brief.key)).status).toBe(401);
     owner.apply(subscriptionsState, queue.uid, null);
     expect((await deleted)?.status).toBe(404);
   });

@@ -1,3 +1,5 @@
+import { keysState } from '#kafka/contracts/access.contracts.js';
+import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { expire } from '../../support/expire.js';
 import { openTransaction } from '../../support/open-transaction.js';
@@ -74,6 +76,31 @@ describe('a stream', () => {
     await app.publishNumbers(topic.name, 1, 1);
     expect(await next.events(1)).toHaveLength(1);
     next.close();
+  });
+
+  it('ends when the key of its reader expires', async () => {
+    const { stream } = await streamOf();
+    const id = uniqueName('key');
+    const reader = await SseConnection.open(app.client, stream, app.createKey({ id }));
+    const key = [...app.tableOf(keysState).values()].find((each) => each.id === id)!;
+    app.apply(keysState, key.uid, { ...key, expiresAt: new Date().toISOString() });
+    expect(await told(reader, 'end')).toMatchObject({ data: '{"reason":"expired"}' });
+  });
+
+  it('ends a long poll with its key, not with the key of the poll before', async () => {
+    const { stream } = await streamOf();
+    const poll = ({ key }: { key: string }, query: string) =>
+      app.client.call('GET', `/v1/streams/${stream}/events?${query}`, {
+        key,
+        headers: { accept: 'application/json' },
+      });
+    const { body } = await poll(app.createKey({}), 'waitSeconds=0');
+    // The poll gets the same answer if the key has expired before it begins.
+    const brief = app.createKey({ expiresAt: new Date(Date.now() + 500).toISOString() });
+    expect(await poll(brief, `waitSeconds=20&cursor=${String(body['cursor'])}`)).toMatchObject({
+      status: 401,
+      body: { code: 'AUTH.KEY_EXPIRED' },
+    });
   });
 
   it('of a tenant delivers only its events, and only to its keys', async () => {

@@ -23,6 +23,7 @@ export const commandNames = [
     "subscriptions.subscription.update.v1",
 ] as const;
 export const domainEventNames = [
+    "access.key.expiring.v1",
     "batches.file.written.v1",
     "batches.health.reported.v1",
     "catalog.topic.deleted.v1",
@@ -1224,6 +1225,18 @@ export interface components {
             };
         };
         readonly DomainEvents: {
+            /** @description An API key that has been used will expire soon. */
+            readonly "access.key.expiring.v1": {
+                readonly uid: string;
+                readonly id: string;
+                readonly tenant: string | null;
+                /** Format: date-time */
+                readonly expiresAt: string;
+                /** Format: date-time */
+                readonly lastUsedAt: string;
+                /** Format: date-time */
+                readonly at: string;
+            };
             /** @description A batch subscription has written a file. */
             readonly "batches.file.written.v1": {
                 readonly subscriptionUid: string;

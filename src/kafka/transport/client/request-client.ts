@@ -148,33 +148,57 @@ export class RequestClient {
     deadline: number,
     authorization: string | undefined,
   ): Promise<void> {
-    const { names, signer, topics, sender } = this.core;
-    const value = JSON.stringify(payload);
     const headers: Record<string, string> = {
       [headerNames.correlationId]: correlationId,
       [headerNames.replyTopic]: this.replyTopic,
       [headerNames.deadline]: String(deadline),
     };
     if (authorization !== undefined) headers[headerNames.authorization] = authorization;
-    const parts = signedRequestParts(contract.name, headers, value);
-    headers[headerNames.contract] = contract.name;
-    headers[headerNames.signature] = signer.sign(parts);
-    const topic = names.of(contract);
-    const purposes = new Map([[topic, purposeOf(contract)]]);
-    try {
-      await this.replies.listener.listening();
-      await topics.ensure(purposes);
-      const record = {
-        key: null,
-        value: Buffer.from(value),
-        headers: recordHeaders(headers),
-        partitionBy: Buffer.from(correlationId),
-      };
-      await sender.send([{ topic, records: [record] }]);
-    } catch (cause) {
-      topics.forget([topic]);
-      throw new TransportUnavailable(`Kafka did not accept ${contract.name}.`, {}, { cause });
-    }
+    await this.replies.listener.listening();
+    await writeRequest(this.core, contract, payload, headers);
+  }
+}
+
+/**
+ * Sends a request without a reply address, so any process can send it. Resolves when Kafka has it.
+ * @throws TransportUnavailable, ContractViolated
+ */
+export async function sendWithoutReply<Request>(
+  core: TransportCore,
+  contract: RequestContract<Request, unknown>,
+  payload: Request,
+): Promise<void> {
+  assertFits(contract.name, contract.schema, payload);
+  const deadline = Date.now() + (contract.timeoutMs ?? DEFAULT_TIMEOUT_MS);
+  await writeRequest(core, contract, payload, { [headerNames.deadline]: String(deadline) });
+}
+
+/** Signs a request and writes it to its topic. @throws TransportUnavailable */
+async function writeRequest(
+  { names, signer, topics, sender }: TransportCore,
+  contract: RequestContract<unknown, unknown>,
+  payload: unknown,
+  headers: Readonly<Record<string, string>>,
+): Promise<void> {
+  const value = JSON.stringify(payload);
+  const signature = signer.sign(signedRequestParts(contract.name, headers, value));
+  const topic = names.of(contract);
+  try {
+    await topics.ensure(new Map([[topic, purposeOf(contract)]]));
+    const record = {
+      key: null,
+      value: Buffer.from(value),
+      headers: recordHeaders({
+        ...headers,
+        [headerNames.contract]: contract.name,
+        [headerNames.signature]: signature,
+      }),
+      partitionBy: Buffer.from(signature),
+    };
+    await sender.send([{ topic, records: [record] }]);
+  } catch (cause) {
+    topics.forget([topic]);
+    throw new TransportUnavailable(`Kafka did not accept ${contract.name}.`, {}, { cause });
   }
 }
 

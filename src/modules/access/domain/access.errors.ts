@@ -16,3 +16,16 @@ export class KeyNotFound extends errorClass('ACCESS.KEY_NOT_FOUND', 'not-found')
 
 /** The scopes and limits contradict each other, or a limit contains an invalid name. */
 export class KeyRightsInvalid extends errorClass('ACCESS.KEY_RIGHTS_INVALID', 'invalid') {}
+
+/** `expiresAt` is no time, or not in the future. */
+export class KeyExpiryInvalid extends errorClass('ACCESS.KEY_EXPIRY_INVALID', 'invalid') {}
+
+/** A key that expires tries to create one that expires later, or never. */
+export class KeyOutlivesCreator extends errorClass('ACCESS.KEY_OUTLIVES_CREATOR', 'forbidden') {
+  constructor(latest: Date) {
+    super(
+      `Your key expires at ${latest.toISOString()}, so the new key needs an expiry that is not later.`,
+      { latestExpiresAt: latest.toISOString() },
+    );
+  }
+}

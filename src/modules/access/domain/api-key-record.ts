@@ -1,11 +1,17 @@
 import * as s from '#common/json/schema.js';
 import { keyStateSchema, type KeyState } from '#kafka/contracts/access.contracts.js';
 
-/** A stored key, without the key itself. Keys never change; they can only be revoked. */
-export interface ApiKeyRecord extends Omit<KeyState, 'createdAt'> {
+/** A stored key, without the key itself. Its rights and its expiry never change. */
+export interface ApiKeyRecord extends Omit<KeyState, 'createdAt' | 'expiresAt'> {
   readonly createdAt: Date;
+  readonly expiresAt: Date | null;
+  readonly lastUsedAt: Date | null;
 }
 
 /** The published state of a key. */
 export const keyStateOf = (key: ApiKeyRecord): KeyState =>
-  s.pick(keyStateSchema, { ...key, createdAt: key.createdAt.toISOString() });
+  s.pick(keyStateSchema, {
+    ...key,
+    createdAt: key.createdAt.toISOString(),
+    expiresAt: key.expiresAt?.toISOString(),
+  });

@@ -3,6 +3,7 @@ import { Field, OptionalField, OptionalText } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import { scopes, type Scope } from '#kafka/contracts/access.contracts.js';
 import type { ApiKeyRecord } from '../domain/api-key-record.js';
+import { keyStatuses, statusOf } from '../domain/key-expiry.js';
 
 const names = (description: string) =>
   s.nullable(s.array(s.string(), { maxItems: 1_000, description }));
@@ -33,6 +34,12 @@ export class CreateKeyBody {
     description: "Limits the key to this tenant's events and subscriptions.",
   })
   readonly tenant?: string | null;
+
+  @OptionalField(
+    s.nullable(s.time('When the key stops working. Default: never.')),
+    s.string({ maxLength: 64 }),
+  )
+  readonly expiresAt?: string | null;
 }
 
 /** A key in REST responses, without its hash. */
@@ -43,7 +50,13 @@ export const keySchema = s.named('KeyView', {
   topics: names('null: all. With `subscriptions`, null allows only publishing.'),
   subscriptions: names('null: all.'),
   tenant: s.nullable(s.string()),
+  status: s.choice(
+    keyStatuses,
+    '`expiring`: in its last seven days, or the last quarter of a life under four weeks.',
+  ),
   createdAt: s.time(),
+  expiresAt: s.nullable(s.time('null: never.')),
+  lastUsedAt: s.nullable(s.time('Up to a minute before the true time. null: no use is known.')),
 });
 export type KeyView = s.Infer<typeof keySchema>;
 
@@ -54,6 +67,12 @@ export const createdKeySchema = s.named('CreatedKeyView', {
 });
 export type CreatedKeyView = s.Infer<typeof createdKeySchema>;
 
-/** Shows a key. */
-export const keyView = (key: ApiKeyRecord): KeyView =>
-  s.pick(keySchema, { ...key, createdAt: key.createdAt.toISOString() });
+/** Shows a key, with its status at a time. */
+export const keyView = (key: ApiKeyRecord, now: Date): KeyView =>
+  s.pick(keySchema, {
+    ...key,
+    status: statusOf(key, now),
+    createdAt: key.createdAt.toISOString(),
+    expiresAt: key.expiresAt?.toISOString() ?? null,
+    lastUsedAt: key.lastUsedAt?.toISOString() ?? null,
+  });

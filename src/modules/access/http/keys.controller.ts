@@ -5,6 +5,7 @@ import {
   Get,
   Header,
   HttpCode,
+  Inject,
   Param,
   Post,
   Query,
@@ -15,7 +16,10 @@ import { mapPage, type Page } from '#common/collections/paging.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import * as sample from '#kafka/contracts/samples.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { KeyStore } from '../persistence/key.store.js';
 import { CreateKey } from '../use-cases/create-key.js';
@@ -36,7 +40,10 @@ const keyExample = {
   ...rights,
   subscriptions: null,
   tenant: null,
+  status: 'active',
   createdAt: sample.at,
+  expiresAt: null,
+  lastUsedAt: sample.later,
 };
 
 /** API keys. Requires `admin`, because a key that creates keys could give itself any right. */
@@ -49,6 +56,7 @@ export class KeysController {
     private readonly listKeys: ListKeys,
     private readonly getKey: GetKey,
     private readonly keys: KeyStore,
+    @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
   @Post()
@@ -57,19 +65,24 @@ export class KeysController {
   @Explain({
     summary: 'Create a key',
     description:
-      'Only this response contains the key. Scopes select its actions; `topics`, `subscriptions` and `tenant` limit its reach.',
+      'Only this response contains the key. Scopes select its actions; `topics`, `subscriptions` and `tenant` limit its reach. A key that expires can only create keys that expire no later.',
     request: rights,
-    response: { ...keyExample, key: 'mr_…' },
+    response: { ...keyExample, lastUsedAt: null, key: 'mr_…' },
   })
   @ApiCreatedResponse({ schema: createdKeySchema })
-  async create(@Body() body: CreateKeyBody): Promise<CreatedKeyView> {
-    const { record, key } = await this.createKey.execute(body.id, {
+  async create(
+    @CurrentPrincipal() principal: Principal,
+    @Body() body: CreateKeyBody,
+  ): Promise<CreatedKeyView> {
+    const { record, key } = await this.createKey.execute(principal, {
+      id: body.id,
+      expiresAt: body.expiresAt ?? null,
       scopes: body.scopes,
       topics: body.topics ?? null,
       subscriptions: body.subscriptions ?? null,
       tenant: body.tenant ?? null,
     });
-    return { ...keyView(record), key };
+    return { ...keyView(record, this.clock.now()), key };
   }
 
   @Get()
@@ -81,19 +94,22 @@ export class KeysController {
   })
   @ApiOkResponse({ schema: s.page(keySchema) })
   async list(@Query() { limit, cursor }: PageQuery): Promise<Page<KeyView>> {
-    return mapPage(await this.listKeys.execute(limit, cursor), keyView);
+    return mapPage(await this.listKeys.execute(limit, cursor), (key) =>
+      keyView(key, this.clock.now()),
+    );
   }
 
   @Get(':id')
   @RequireScope('admin')
   @Explain({
     summary: "Read a key's rights",
-    description: 'Returns scopes and limits. To change them, create another key.',
+    description:
+      'Returns scopes, limits, expiry and last use. To change a key, create another key.',
     response: keyExample,
   })
   @ApiOkResponse({ schema: keySchema })
   async read(@Param('id') id: string): Promise<KeyView> {
-    return keyView(await this.getKey.execute(id));
+    return keyView(await this.getKey.execute(id), this.clock.now());
   }
 
   @Delete(':id')

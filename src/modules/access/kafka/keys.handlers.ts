@@ -1,15 +1,25 @@
 import { Controller } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 
-import { revokeKey } from '#kafka/contracts/access.contracts.js';
+import { noteKeyUses, revokeKey, type KeyUse } from '#kafka/contracts/access.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { KeyStore } from '../persistence/key.store.js';
+import { SaveKeyUses } from '../use-cases/save-key-uses.js';
 
-/** Commands about keys over Kafka. */
+/** Requests about keys over Kafka. */
 @Controller()
 export class KeysHandlers {
-  constructor(private readonly keys: KeyStore) {}
+  constructor(
+    private readonly keys: KeyStore,
+    private readonly saveUses: SaveKeyUses,
+  ) {}
+
+  @HandlesRequest(noteKeyUses)
+  async noteUses(@Payload() { uses }: { readonly uses: readonly KeyUse[] }): Promise<object> {
+    await this.saveUses.execute(uses);
+    return {};
+  }
 
   @HandlesRequest(revokeKey)
   @RequireScope('admin')

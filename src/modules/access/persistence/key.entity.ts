@@ -31,4 +31,13 @@ export class KeyEntity {
 
   @Column('timestamptz', { name: 'created_at' })
   createdAt!: Date;
+
+  @Column('timestamptz', { name: 'expires_at', nullable: true })
+  expiresAt!: Date | null;
+
+  @Column('timestamptz', { name: 'last_used_at', nullable: true })
+  lastUsedAt!: Date | null;
+
+  @Column('boolean', { name: 'expiry_announced', default: false })
+  expiryAnnounced!: boolean;
 }

@@ -1,8 +1,14 @@
 import { Injectable } from '@nestjs/common';
 import { InjectRepository } from '@nestjs/typeorm';
-import { MoreThan, QueryFailedError, Repository } from 'typeorm';
+import { Between, IsNull, MoreThan, Not, QueryFailedError, Repository } from 'typeorm';
 
-import { keysState } from '#kafka/contracts/access.contracts.js';
+import { columnsOf } from '#common/database/columns-of.js';
+import {
+  keyExpiring,
+  keysState,
+  type ExpiringKey,
+  type KeyUse,
+} from '#kafka/contracts/access.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { KeyExists, KeyNotFound } from '../domain/access.errors.js';
@@ -55,6 +61,30 @@ export class KeyStore {
   async list(limit: number, afterId: string | null): Promise<readonly ApiKeyRecord[]> {
     const where = afterId === null ? {} : { id: MoreThan(afterId) };
     return this.keys.find({ where, order: { id: 'ASC' }, take: limit });
+  }
+
+  /** Stores uses in any order: the latest one wins. It ignores those of revoked keys. */
+  async saveUses(uses: readonly KeyUse[]): Promise<void> {
+    await this.keys.query(
+      `UPDATE keys SET last_used_at = greatest(last_used_at, used.at)
+       FROM unnest($1::uuid[], $2::timestamptz[]) AS used (uid, at) WHERE keys.uid = used.uid`,
+      columnsOf(uses, 'uid', 'at'),
+    );
+  }
+
+  /** The keys that have been used, and expire in a period. */
+  usedAndExpiring(from: Date, to: Date): Promise<readonly KeyEntity[]> {
+    return this.keys.findBy({ expiresAt: Between(from, to), lastUsedAt: Not(IsNull()) });
+  }
+
+  /** Publishes the event once for each key. @returns false if another process was first */
+  announceExpiry(key: ExpiringKey): Promise<boolean> {
+    return this.unitOfWork.runWithoutWaiting(async ({ manager, publishEvent }) => {
+      const unannounced = { uid: key.uid, expiryAnnounced: false };
+      const { affected } = await manager.update(KeyEntity, unannounced, { expiryAnnounced: true });
+      if (affected === 1) publishEvent(keyExpiring, key.uid, key);
+      return affected === 1;
+    });
   }
 }
 

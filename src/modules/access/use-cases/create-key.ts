@@ -3,9 +3,19 @@ import { Inject, Injectable } from '@nestjs/common';
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { hashOf, newApiKey } from '#shared/auth/api-key.js';
+import type { Principal } from '#shared/auth/principal.js';
 import type { ApiKeyRecord } from '../domain/api-key-record.js';
+import { checkedExpiry } from '../domain/key-expiry.js';
 import { checkedRights, type KeyRights } from '../domain/key-rights.js';
 import { KeyStore } from '../persistence/key.store.js';
+
+/** A request for a key. */
+export interface KeyInput extends KeyRights {
+  /** Default: generated. */
+  readonly id: string | undefined;
+  /** An unchecked RFC 3339 time; null: never. */
+  readonly expiresAt: string | null;
+}
 
 /** A new key, with the only copy of the key itself. */
 export interface CreatedKey {
@@ -21,11 +31,9 @@ export class CreateKey {
     @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
-  /**
-   * @param id default: generated
-   * @throws KeyRightsInvalid, KeyExists
-   */
-  async execute(id: string | undefined, rights: KeyRights): Promise<CreatedKey> {
+  /** @throws KeyRightsInvalid, KeyExpiryInvalid, KeyOutlivesCreator, KeyExists */
+  async execute(creator: Principal, { id, expiresAt, ...rights }: KeyInput): Promise<CreatedKey> {
+    const now = this.clock.now();
     const key = newApiKey();
     const uid = newUid();
     const record: ApiKeyRecord = {
@@ -33,7 +41,9 @@ export class CreateKey {
       uid,
       id: id ?? `key-${uid}`,
       hash: hashOf(key),
-      createdAt: this.clock.now(),
+      createdAt: now,
+      expiresAt: checkedExpiry(expiresAt, creator.keyExpiresAt, now),
+      lastUsedAt: null,
     };
     await this.store.add(record);
     return { record, key };

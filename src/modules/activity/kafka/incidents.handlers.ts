@@ -1,6 +1,7 @@
 import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
+import { keyExpiring, type ExpiringKey } from '#kafka/contracts/access.contracts.js';
 import {
   queueDeadLettersAdded,
   webhookDeadLettersAdded,
@@ -88,6 +89,11 @@ export class IncidentsHandlers {
     @Ctx() context: MessageContext,
   ): Promise<void> {
     return this.raise(context, disabledIncident(change));
+  }
+
+  @HandlesEvent(keyExpiring, 'activity')
+  onKeyExpiring(@Payload() key: ExpiringKey, @Ctx() context: MessageContext): Promise<void> {
+    return this.raise(context, { ...key, type: 'key-expiring' });
   }
 
   private async raise({ manager }: MessageContext, ...incidents: Incident[]): Promise<void> {

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import type { Incident } from '../domain/notifications/notification.js';
+import { subjectUidOf, type Incident } from '../domain/notifications/notification.js';
 
 const STATES = `('failing', 'stalled', 'recovered')`;
 
@@ -12,13 +12,13 @@ const STATES = `('failing', 'stalled', 'recovered')`;
  */
 const TAKE = `
   WITH taken AS (
-    UPDATE incidents SET done = true WHERE (subscription_uid, at, type) IN (
-      SELECT subscription_uid, at, type FROM incidents WHERE NOT done ORDER BY at, type LIMIT 500)
+    UPDATE incidents SET done = true WHERE (subject_uid, at, type) IN (
+      SELECT subject_uid, at, type FROM incidents WHERE NOT done ORDER BY at, type LIMIT 500)
     RETURNING *)
   SELECT incident FROM taken t
   WHERE type NOT IN ${STATES} OR NOT EXISTS (
     SELECT FROM incidents later
-    WHERE later.subscription_uid = t.subscription_uid AND later.done
+    WHERE later.subject_uid = t.subject_uid AND later.done
       AND later.type IN ${STATES} AND (later.at, later.type) > (t.at, t.type))
   ORDER BY at, type`;
 
@@ -30,9 +30,9 @@ export class IncidentStore {
   /** Stores an incident, unless it is known. */
   async add(manager: EntityManager, incident: Incident): Promise<void> {
     await manager.query(
-      `INSERT INTO incidents (subscription_uid, at, type, incident) VALUES ($1, $2, $3, $4)
+      `INSERT INTO incidents (subject_uid, at, type, incident) VALUES ($1, $2, $3, $4)
        ON CONFLICT DO NOTHING`,
-      [incident.subscriptionUid, incident.at, incident.type, JSON.stringify(incident)],
+      [subjectUidOf(incident), incident.at, incident.type, JSON.stringify(incident)],
     );
   }
 

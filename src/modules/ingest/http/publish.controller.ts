@@ -8,6 +8,7 @@ import { useRawBodies } from '#common/http/body-parsers.js';
 import { sendProblem } from '#common/http/problem.js';
 import { OpenApiRegistry } from '#common/openapi/openapi-registry.js';
 import { principalOfCall, rememberPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { KeyUses } from '#shared/auth/key-uses.js';
 import { KeyVerifier } from '#shared/auth/key-verifier.js';
 import { requirePublishing, requireScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -29,18 +30,6 @@ interface PublishRoute {
 
 type PublishRequest = FastifyRequest<PublishRoute>;
 
-/** Stores the principal of a request, or returns the reason why it may not publish to the topic. */
-const authorise = (request: PublishRequest, principal: Principal): Error | undefined => {
-  try {
-    requireScope(principal, 'publish');
-    requirePublishing(principal, request.params.topic);
-    rememberPrincipal(request, principal);
-    return undefined;
-  } catch (error) {
-    return error as Error;
-  }
-};
-
 /**
  * `POST /v1/topics/{topic}/events`. Registered directly on Fastify, because Nest's guards, pipes
  * and interceptors would take longer than the publishing itself.
@@ -51,6 +40,7 @@ export class PublishHttpRoute implements OnModuleInit {
     private readonly host: HttpAdapterHost,
     private readonly keys: KeyVerifier,
     private readonly requests: RequestVerifier,
+    private readonly uses: KeyUses,
     private readonly publishEvents: PublishEvents,
     private readonly openApi: OpenApiRegistry,
   ) {}
@@ -77,15 +67,28 @@ export class PublishHttpRoute implements OnModuleInit {
     const { authorization } = request.headers;
     const principal = this.keys.verifyNow(authorization);
     if (principal === undefined) void this.admitLater(request, done);
-    else done(authorise(request, principal));
+    else done(this.authorise(request, principal));
   }
 
   private async admitLater(request: PublishRequest, done: (error?: Error) => void): Promise<void> {
     const error = await this.requests.verify(request).then(
-      (principal) => authorise(request, principal),
+      (principal) => this.authorise(request, principal),
       (failure: Error) => failure,
     );
     done(error);
+  }
+
+  /** Stores the principal of a request, or returns the reason why it may not publish to the topic. */
+  private authorise(request: PublishRequest, principal: Principal): Error | undefined {
+    this.uses.note(principal.keyUid);
+    try {
+      requireScope(principal, 'publish');
+      requirePublishing(principal, request.params.topic);
+      rememberPrincipal(request, principal);
+      return undefined;
+    } catch (error) {
+      return error as Error;
+    }
   }
 
   private async publish(request: PublishRequest, reply: FastifyReply): Promise<FastifyReply> {

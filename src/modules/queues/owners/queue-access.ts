@@ -1,11 +1,13 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
 import { type SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { KeyInvalid } from '#shared/auth/auth.errors.js';
+import { requireUnexpired } from '#shared/auth/expiry.js';
 import { ADMIN, type Principal } from '#shared/auth/principal.js';
 import {
   SubscriptionBroken,
@@ -18,6 +20,7 @@ export class QueueAccess {
   constructor(
     private readonly directory: SubscriptionDirectory,
     @InjectStateTable(keysState) private readonly keys: StateTable<KeyState>,
+    @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
   /**
@@ -28,9 +31,14 @@ export class QueueAccess {
     return this.requireStill(principal, await this.directory.requireVisible(principal, id));
   }
 
-  /** The present state of a queue, for a caller that waits. @throws KeyInvalid, SubscriptionNotFound, SubscriptionBroken */
-  requireStill({ keyUid }: Principal, { uid, id }: SubscriptionState): SubscriptionState {
+  /**
+   * The present state of a queue, for a caller that waits.
+   * @throws KeyInvalid, KeyExpired, SubscriptionNotFound, SubscriptionBroken
+   */
+  requireStill(principal: Principal, { uid, id }: SubscriptionState): SubscriptionState {
+    const { keyUid } = principal;
     if (keyUid !== ADMIN.keyUid && this.keys.get(keyUid) === undefined) throw new KeyInvalid();
+    requireUnexpired(principal, this.clock);
     const state = this.directory.find(uid);
     if (state === undefined) throw new SubscriptionNotFound(id, 'queue');
     if (state.status === 'broken') throw new SubscriptionBroken(id, state.reason);

@@ -5,6 +5,7 @@ import { newUid } from '#common/entities/ids.js';
 import { ShuttingDown } from '#common/http/request-errors.js';
 import type { Holder, Quota } from '#common/quota/quota.js';
 import { Quotas } from '#common/quota/quotas.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog, type TopicDescription } from '#kafka/client/event-log.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
@@ -12,6 +13,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { Reporter } from '#shared/attempt-log/reporter.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
+import { KeyUses } from '#shared/auth/key-uses.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { TooManyReaders } from '../domain/streams.errors.js';
@@ -25,6 +27,9 @@ import { STREAM_LIMITS, type StreamLimits } from './stream-limits.js';
 import { TopicReader, type TopicReading } from './topic-reader.js';
 import { TopicWatch } from './topic-watch.js';
 import { Watchers, watcherServices, type Watch } from './watchers.js';
+
+/** A timer for each expiry would miss a step of the clock, and Node's timers end at 24 days. */
+const CHECK_KEYS_EVERY_MS = 1_000;
 
 /** Options of a new reader. */
 interface ReaderOptions {
@@ -61,6 +66,11 @@ export class Readers implements OnModuleDestroy {
       ),
     isNeeded: () => this.open.size > 0,
   });
+  private readonly checkingKeys = new PeriodicTask({
+    everyMs: CHECK_KEYS_EVERY_MS,
+    run: () => this.checkKeys(),
+    isNeeded: () => this.holders.size > 0,
+  });
   private draining = false;
 
   constructor(
@@ -76,6 +86,8 @@ export class Readers implements OnModuleDestroy {
     private readonly reporter: Reporter,
     private readonly metrics: DeliveryMetrics,
     private readonly skips: SkipCommitter,
+    private readonly uses: KeyUses,
+    @Inject(CLOCK) private readonly clock: Clock,
     quotas: Quotas,
   ) {
     this.quota = quotas.of('readers');
@@ -150,7 +162,7 @@ export class Readers implements OnModuleDestroy {
     this.draining = true;
     for (const forget of this.forgetChanges) forget();
     for (const reader of [...this.open, ...this.ofTopics]) reader.end('shutdown');
-    await Promise.all([this.keeper.stop(), this.skipping.abandon()]);
+    await Promise.all([this.keeper.stop(), this.skipping.abandon(), this.checkingKeys.stop()]);
   }
 
   /** Creates a reader within its holder's share. */
@@ -160,6 +172,7 @@ export class Readers implements OnModuleDestroy {
     const reader = create();
     this.quota.add(holder, 1);
     this.holders.set(reader, holder);
+    this.checkingKeys.start();
     return reader;
   }
 
@@ -202,6 +215,17 @@ export class Readers implements OnModuleDestroy {
     if (now === undefined) reader.end('deleted');
     else if (now !== reader.subscription) reader.update(now);
     if (this.draining) reader.end('shutdown');
+  }
+
+  /** Ends the readers of expired keys. The other keys are in use, even without a new request. */
+  private checkKeys(): void {
+    const now = this.clock.now().getTime();
+    for (const reader of this.holders.keys()) {
+      const key = this.keys.get(reader.keyUid);
+      if (key === undefined) continue;
+      if (key.expiresAt !== undefined && Date.parse(key.expiresAt) <= now) reader.end('expired');
+      else this.uses.note(key.uid);
+    }
   }
 
   private isRevoked(keyUid: string): boolean {

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
+import { expiryOfToken } from '#shared/auth/expiry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { ReadTokens } from '#shared/auth/read-tokens.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
@@ -26,9 +27,8 @@ export class IssueReadToken {
   async execute(principal: Principal, id: string, lifetimeSeconds: number): Promise<IssuedToken> {
     const { uid: subscriptionUid } = await this.directory.requireVisible(principal, id);
     this.watched.note(subscriptionUid);
-    const { keyUid, sessionExpiresAt } = principal;
-    const wanted = this.clock.now().getTime() + lifetimeSeconds * 1_000;
-    const expiresAt = new Date(Math.min(wanted, sessionExpiresAt?.getTime() ?? wanted));
+    const { keyUid } = principal;
+    const expiresAt = expiryOfToken(principal, this.clock.now(), lifetimeSeconds);
     return { token: this.tokens.issue({ keyUid, subscriptionUid, expiresAt }), expiresAt };
   }
 }

@@ -1,6 +1,6 @@
 import { Inject, Injectable, Logger, type OnModuleDestroy } from '@nestjs/common';
 
-import { KeyInvalid, TokenInvalid } from '#shared/auth/auth.errors.js';
+import { KeyExpired, KeyInvalid, TokenInvalid } from '#shared/auth/auth.errors.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import {
@@ -30,8 +30,8 @@ export class PollEvents implements OnModuleDestroy {
   ) {}
 
   /**
-   * @throws the errors of OpenReader; KeyInvalid or TokenInvalid if the key is revoked or the token
-   * expires during the poll
+   * @throws the errors of OpenReader; KeyInvalid, KeyExpired or TokenInvalid if the key or the
+   * token ends during the poll
    */
   async execute(
     principal: Principal,
@@ -43,12 +43,12 @@ export class PollEvents implements OnModuleDestroy {
     const subscription = await this.directory.requireVisible(principal, id);
     const cursor =
       where.cursor === undefined ? undefined : cursorOf(subscription.uid, where.cursor);
-    const known = this.sessionOf(cursor);
+    const known = this.sessionOf(principal, cursor);
     const session =
       known ?? (await this.open(principal, id, { resume: where.cursor, from: where.from }));
     if (known === undefined) this.sessions.set(session.reader.id, session);
     const polled = await session.poll(known && cursor, options);
-    this.requireAlive(id, session, polled);
+    this.requireAlive(principal, id, session, polled);
     return polled;
   }
 
@@ -67,16 +67,18 @@ export class PollEvents implements OnModuleDestroy {
     const session = await this.open(principal, id, where);
     try {
       const polled = await session.poll(undefined, options);
-      this.requireAlive(id, session, polled);
+      this.requireAlive(principal, id, session, polled);
       return polled;
     } finally {
       this.close(session);
     }
   }
 
-  private sessionOf(cursor: Cursor | undefined): PollSession | undefined {
+  /** A reader ends with the key that opened it. So a client with a new key gets a new reader. */
+  private sessionOf({ keyUid }: Principal, cursor: Cursor | undefined): PollSession | undefined {
     const session = cursor && this.sessions.get(cursor.readerId);
-    return session?.reader.ended === undefined ? session : undefined;
+    if (session === undefined || session.reader.keyUid !== keyUid) return undefined;
+    return session.reader.ended === undefined ? session : undefined;
   }
 
   private async open(principal: Principal, id: string, where: ReadFrom): Promise<PollSession> {
@@ -93,7 +95,12 @@ export class PollEvents implements OnModuleDestroy {
     });
   }
 
-  private requireAlive(id: string, session: PollSession, polled: PolledItems): void {
+  private requireAlive(
+    { grant, keyExpiresAt }: Principal,
+    id: string,
+    session: PollSession,
+    polled: PolledItems,
+  ): void {
     if (polled.ended === undefined) return;
     this.close(session);
     if (polled.events.length > 0) return;
@@ -101,6 +108,7 @@ export class PollEvents implements OnModuleDestroy {
     if (polled.ended === 'broken')
       throw new SubscriptionBroken(id, session.reader.subscription.reason);
     if (polled.ended === 'revoked') throw new KeyInvalid();
-    if (polled.ended === 'expired') throw new TokenInvalid();
+    if (polled.ended === 'expired')
+      throw grant === undefined && keyExpiresAt ? new KeyExpired(keyExpiresAt) : new TokenInvalid();
   }
 }

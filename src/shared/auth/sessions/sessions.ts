@@ -8,6 +8,7 @@ import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { KeyMissing, SessionOriginForbidden } from '../auth.errors.js';
+import { expiryOfToken } from '../expiry.js';
 import type { Principal } from '../principal.js';
 import { SignedTokens } from '../signed-tokens.js';
 import { cookieOf, isFromOwnPage, isOverTls, type BrowserRequest } from './browser-request.js';
@@ -43,7 +44,7 @@ export class Sessions {
     seconds: number,
   ): { readonly session: Session; readonly cookie: string } {
     if (caller.sessionExpiresAt !== undefined) throw new KeyMissing();
-    const sessionExpiresAt = new Date(this.clock.now().getTime() + seconds * 1_000);
+    const sessionExpiresAt = expiryOfToken(caller, this.clock.now(), seconds);
     const token = this.tokens.issue(caller.keyUid, newUid(), sessionExpiresAt);
     return {
       session: { ...caller, sessionExpiresAt },

@@ -1,4 +1,5 @@
 import type { Schemas } from '../../api/client';
+import { fromLocalInput } from '../../lib/format';
 import type { Scope } from '../session/session';
 
 /** The form of a new key, as typed. */
@@ -8,6 +9,8 @@ export interface KeyDraft {
   tenant: string;
   topics: string;
   subscriptions: string;
+  /** In the browser's time zone; empty: never. */
+  expires: string;
 }
 
 /** The form at its start. */
@@ -17,6 +20,7 @@ export const EMPTY_DRAFT: KeyDraft = {
   tenant: '',
   topics: '',
   subscriptions: '',
+  expires: '',
 };
 
 /** The fault of the id, if it has one. */
@@ -34,11 +38,17 @@ export function bodyOf({
   tenant,
   topics,
   subscriptions,
+  expires,
 }: KeyDraft): Schemas['CreateKeyBody'] {
   const limits = {
     tenant: tenant.trim() || null,
     topics: namesIn(topics),
     subscriptions: namesIn(subscriptions),
   };
-  return { id: id || undefined, scopes, ...(scopes.includes('admin') ? {} : limits) };
+  return {
+    id: id || undefined,
+    scopes,
+    expiresAt: fromLocalInput(expires),
+    ...(scopes.includes('admin') ? {} : limits),
+  };
 }

@@ -74,6 +74,12 @@ export function KeyFields({
           />
         </>
       )}
+      <TextField
+        label="Expires"
+        type="datetime-local"
+        hint="In your time zone. Without a time, the key works until you revoke it."
+        {...text('expires')}
+      />
     </>
   );
 }

@@ -1,7 +1,17 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { Schemas } from '../../api/client';
-import { Button, Empty, Loaded, Pager, Panel, Table, Time, type Column } from '../../components';
+import {
+  Badge,
+  Button,
+  Empty,
+  Loaded,
+  Pager,
+  Panel,
+  Table,
+  Time,
+  type Column,
+} from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { keysQuery } from './queries';
 import { RevokeDialog } from './revoke-dialog';
@@ -15,6 +25,16 @@ function Topics({ topics, subscriptions, scopes }: Key) {
   return scopes.includes('publish') ? 'All, only to publish' : 'None';
 }
 
+function Expiry({ expiresAt, status }: Key) {
+  if (expiresAt === null) return <span className="muted">Never</span>;
+  return (
+    <span className="row">
+      <Time value={expiresAt} />
+      {status !== 'active' && <Badge tone={status === 'expired' ? 'bad' : 'warn'}>{status}</Badge>}
+    </span>
+  );
+}
+
 const columns = (revoke: (id: string) => void): Column<Key>[] => [
   { header: 'Id', cell: ({ id }) => <strong>{id}</strong> },
   { header: 'Scopes', cell: ({ scopes }) => <Scopes scopes={scopes} /> },
@@ -22,6 +42,8 @@ const columns = (revoke: (id: string) => void): Column<Key>[] => [
   { header: 'Topics', cell: (key) => <Topics {...key} /> },
   { header: 'Subscriptions', cell: ({ subscriptions }) => <Limit names={subscriptions} /> },
   { header: 'Created', cell: ({ createdAt }) => <Time value={createdAt} /> },
+  { header: 'Expires', cell: (key) => <Expiry {...key} /> },
+  { header: 'Last used', cell: ({ lastUsedAt }) => <Time value={lastUsedAt} relative /> },
   {
     header: 'Actions',
     hideHeader: true,

@@ -1,6 +1,6 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
-import { api, hasStatus } from '../../api/client';
+import { api, hasStatus, MillraceError } from '../../api/client';
 import { explain } from '../../api/explain';
 import logo from '../../app/logo.svg';
 import { Button, Notice, PageHeader, TextField } from '../../components';
@@ -16,8 +16,11 @@ async function signIn(key: string): Promise<void> {
     throw new Error('The browser did not keep the session. Allow cookies for this site.');
 }
 
+const hasExpired = (error: Error): boolean =>
+  error instanceof MillraceError && error.code === 'AUTH.KEY_EXPIRED';
+
 const reasonOf = (error: Error): string =>
-  hasStatus(error, 401)
+  hasStatus(error, 401) && !hasExpired(error)
     ? 'Millrace does not know this key. It may be incomplete or revoked.'
     : explain(error);
 

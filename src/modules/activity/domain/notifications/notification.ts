@@ -1,5 +1,6 @@
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { parseJsonEvent } from '#common/events/codec/json-format.js';
+import type { ExpiringKey } from '#kafka/contracts/access.contracts.js';
 import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import type { HealthAlert, HealthReport } from '#kafka/contracts/health.contracts.js';
 import type {
@@ -10,18 +11,38 @@ import { alertText, titleOf } from '#shared/subscriptions/domain/alert-text.js';
 import { healthOf } from '#shared/subscriptions/domain/health.js';
 
 /** A change of a subscription that people should hear of. Subscription, type and time identify it. */
-export type Incident = { readonly subscriptionUid: string; readonly at: string } & (
+export type SubscriptionIncident = { readonly subscriptionUid: string; readonly at: string } & (
   | ({ readonly type: HealthAlert } & Pick<HealthReport, 'health' | 'error'>)
   | { readonly type: 'dead-lettered'; readonly count: number }
   | { readonly type: 'disabled'; readonly status: SubscriptionState['status'] }
 );
 
+/** A key that has been used will expire soon. */
+export interface KeyIncident extends ExpiringKey {
+  readonly type: 'key-expiring';
+}
+
+/** Something that people should hear of. */
+export type Incident = SubscriptionIncident | KeyIncident;
+
+/** The uid of the subscription or key that an incident is about. */
+export const subjectUidOf = (incident: Incident): string =>
+  incident.type === 'key-expiring' ? incident.uid : incident.subscriptionUid;
+
 /** An incident for each alert of a report. */
-export const healthIncidents = ({ alerts, error, ...report }: HealthReport): Incident[] =>
+export const healthIncidents = ({
+  alerts,
+  error,
+  ...report
+}: HealthReport): SubscriptionIncident[] =>
   alerts.map((type) => ({ ...report, type, error: type === 'failing' ? error : undefined }));
 
 /** The incident for a subscription whose endpoint or topic is gone. */
-export const disabledIncident = ({ uid, at, status }: SubscriptionLifecycle): Incident => ({
+export const disabledIncident = ({
+  uid,
+  at,
+  status,
+}: SubscriptionLifecycle): SubscriptionIncident => ({
   subscriptionUid: uid,
   type: 'disabled',
   at,
@@ -29,7 +50,11 @@ export const disabledIncident = ({ uid, at, status }: SubscriptionLifecycle): In
 });
 
 /** The incident for new dead letters. */
-export const deadLetterIncident = ({ subscriptionUid, at, count }: DeadLettersAdded): Incident => ({
+export const deadLetterIncident = ({
+  subscriptionUid,
+  at,
+  count,
+}: DeadLettersAdded): SubscriptionIncident => ({
   subscriptionUid,
   type: 'dead-lettered',
   at,
@@ -37,11 +62,14 @@ export const deadLetterIncident = ({ subscriptionUid, at, count }: DeadLettersAd
 });
 
 /** The id of an incident's notification, the same for every repeat. */
-const idOf = ({ subscriptionUid, type, at }: Incident): string =>
-  `${subscriptionUid}.${type}.${Date.parse(at)}`;
+const idOf = (incident: Incident): string =>
+  `${subjectUidOf(incident)}.${incident.type}.${Date.parse(incident.at)}`;
 
 /** The end of the text, and the further data. A health lacks its message, which can quote a receiver. */
-function describe(incident: Incident, subscription: SubscriptionState): [string, object] {
+function describe(
+  incident: SubscriptionIncident,
+  subscription: SubscriptionState,
+): [string, object] {
   switch (incident.type) {
     case 'dead-lettered': {
       const { count } = incident;
@@ -62,22 +90,43 @@ function describe(incident: Incident, subscription: SubscriptionState): [string,
 }
 
 /** The CloudEvent about an incident. Its text has only names that cannot contain a chat's markup. */
-export function notificationOf(incident: Incident, subscription: SubscriptionState): CloudEvent {
+export function notificationOf(
+  incident: SubscriptionIncident,
+  subscription: SubscriptionState,
+): CloudEvent {
   const { id, kind, topic, tenant } = subscription;
-  const { subscriptionUid, type, at } = incident;
+  const { subscriptionUid, type } = incident;
   const [predicate, details] = describe(incident, subscription);
   const text = `${titleOf(subscription)} ${predicate}`;
+  const data = { text, subscription: id, subscriptionUid, kind, topic, tenant, ...details };
+  return eventOf(incident, `millrace.subscription.${type}`, id, data);
+}
+
+/** The CloudEvent about an expiring key. */
+export function keyNotificationOf(incident: KeyIncident): CloudEvent {
+  const { uid: keyUid, id: keyId, tenant, expiresAt, lastUsedAt } = incident;
+  const text = `The API key ${keyId} expires at ${expiresAt}. It was last used at ${lastUsedAt}.`;
+  const data = { text, keyId, keyUid, tenant, expiresAt, lastUsedAt };
+  return eventOf(incident, 'millrace.key.expiring', keyId, data);
+}
+
+function eventOf(
+  incident: Incident,
+  type: string,
+  subject: string,
+  data: { readonly tenant: string | null },
+): CloudEvent {
   const event = parseJsonEvent({
     specversion: '1.0',
     id: idOf(incident),
     source: '/millrace/activity',
-    type: `millrace.subscription.${type}`,
-    subject: id,
-    time: at,
-    partitionkey: id,
+    type,
+    subject,
+    time: incident.at,
+    partitionkey: subject,
     datacontenttype: 'application/json',
-    data: { text, subscription: id, subscriptionUid, kind, topic, tenant, ...details },
+    data,
   });
   // Not parsed: a subscription with an odd tenant must not hold up all notifications.
-  return { ...plainEvent(event), tenant: tenant ?? undefined };
+  return { ...plainEvent(event), tenant: data.tenant ?? undefined };
 }

@@ -20,7 +20,11 @@ import {
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
-import { notificationOf, type Incident } from '../../domain/notifications/notification.js';
+import {
+  keyNotificationOf,
+  notificationOf,
+  type Incident,
+} from '../../domain/notifications/notification.js';
 import { IncidentStore } from '../../persistence/incident.store.js';
 
 /** For incidents that a failure or another process has left behind. */
@@ -79,6 +83,7 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
     const topic = [...this.topics.values()].find(({ name }) => name === this.settings.topic);
     if (topic === undefined) return this.advise();
     const events = incidents.flatMap((incident) => {
+      if (incident.type === 'key-expiring') return [keyNotificationOf(incident)];
       const subscription = this.subscriptions.get(incident.subscriptionUid);
       // A notification about the topic's own subscription would fail there, and raise the next.
       if (subscription === undefined || subscription.topic === topic.name) return [];

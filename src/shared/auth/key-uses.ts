@@ -1,0 +1,82 @@
+import { Inject, Injectable, Logger, type BeforeApplicationShutdown } from '@nestjs/common';
+
+import { PeriodicTask } from '#common/async/periodic-task.js';
+import { waitAtMost } from '#common/async/wait.js';
+import { messageOf } from '#common/errors/message-of.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import {
+  keysState,
+  noteKeyUses,
+  type KeyState,
+  type KeyUse,
+} from '#kafka/contracts/access.contracts.js';
+import { sendWithoutReply } from '#kafka/transport/client/request-client.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TransportCore } from '#kafka/transport/transport-core.js';
+import { ADMIN } from './principal.js';
+
+/** A process notes a key at most this often, however many requests it makes. */
+const PRECISION_MS = 60_000;
+const SEND_EVERY_MS = 2_000;
+/** So many stay below the 100,000 bytes to which some brokers limit a batch. */
+const USES_PER_REQUEST = 1_000;
+const DRAIN_MS = 500;
+
+/**
+ * Tells `access` which keys are in use (ADR 165). A request only reads a map; a timer sends the
+ * news. There is no timer while there is nothing to send.
+ */
+@Injectable()
+export class KeyUses implements BeforeApplicationShutdown {
+  private readonly logger = new Logger(KeyUses.name);
+  /** Monotonic milliseconds, by the key's uid. */
+  private readonly notedAt = new Map<string, number>();
+  private readonly unsent = new Map<string, KeyUse>();
+  private readonly task = new PeriodicTask({
+    pauseMs: () => SEND_EVERY_MS,
+    run: () => this.send(),
+    isNeeded: () => this.unsent.size > 0,
+    onError: (error, failures) => {
+      if (failures === 1)
+        this.logger.warn(`The use of keys is reported later: ${messageOf(error)}`);
+    },
+  });
+
+  constructor(
+    private readonly core: TransportCore,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @InjectStateTable(keysState) keys: StateTable<KeyState>,
+  ) {
+    keys.onChange((uid, key) => {
+      if (key === undefined) this.notedAt.delete(uid);
+    });
+  }
+
+  /** Call it for each use of a valid key. It never waits and never throws. */
+  note(uid: string): void {
+    if (uid === ADMIN.keyUid) return;
+    const now = this.clock.monotonicMs();
+    if (now - (this.notedAt.get(uid) ?? -Infinity) < PRECISION_MS) return;
+    this.notedAt.set(uid, now);
+    this.unsent.set(uid, { uid, at: this.clock.now().toISOString() });
+    this.task.start();
+  }
+
+  /** Sends the last uses, while the connections to Kafka are still open. */
+  async beforeApplicationShutdown(): Promise<void> {
+    const lastRun = this.task.idle().then(() => this.task.run());
+    void this.task.stop();
+    await waitAtMost(DRAIN_MS, lastRun);
+  }
+
+  private async send(): Promise<void> {
+    const all = [...this.unsent.values()];
+    for (let start = 0; start < all.length; start += USES_PER_REQUEST) {
+      const uses = all.slice(start, start + USES_PER_REQUEST);
+      await sendWithoutReply(this.core, noteKeyUses, { uses });
+      // A newer use may have come meanwhile.
+      for (const use of uses) if (this.unsent.get(use.uid) === use) this.unsent.delete(use.uid);
+    }
+  }
+}
