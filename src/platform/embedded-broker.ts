@@ -36,13 +36,15 @@ export interface BrokerOptions {
   readonly program?: string;
   /** Called when the process exists, long before the broker is ready. */
   readonly onSpawned?: () => void;
+  /** Ends the restarts. */
+  readonly draining?: AbortSignal;
 }
 
 const HOST = '127.0.0.1';
 const builtProgram = fileURLToPath(import.meta.resolve('millrace-broker/main'));
 const READY_TIMEOUT_MS = 60_000;
-/** How long a broker whose parent was killed may take to end by itself. */
-const ORPHAN_EXIT_MS = 5_000;
+/** How long a broker may take to end after its channel to the parent has closed. */
+const EXIT_MS = 10_000;
 /**
  * The young generation is small, because the broker has few objects. The old generation is large,
  * because V8 counts buffers there, and would otherwise run a full collection every ten megabytes.
@@ -69,11 +71,8 @@ async function stopOrphan(options: BrokerOptions, log: PlatformLog): Promise<voi
   const pid = Number.parseInt(content, 10);
   if (!(pid > 0) || !(await commandLineOf(pid))?.includes(brokerDirectory(options))) return;
   log.warn(`Waiting for the broker of an earlier run (process ${pid}) to end`);
-  if (await waitUntilGone(pid, ORPHAN_EXIT_MS)) return;
-  await endProcess(pid, [
-    { signal: 'SIGTERM', timeoutMs: ORPHAN_EXIT_MS },
-    { signal: 'SIGKILL', timeoutMs: 1_000 },
-  ]);
+  if (await waitUntilGone(pid, EXIT_MS)) return;
+  await endProcess(pid, [{ signal: 'SIGKILL', timeoutMs: 1_000 }]);
 }
 
 const pidFile = ({ dataDir }: BrokerOptions): string => join(dataDir, 'broker.pid');
@@ -91,7 +90,8 @@ function spawnBroker(
   port: number,
   log: number,
 ): ChildProcess {
-  const args = ['--port', String(port), '--host', HOST];
+  // The application needs the broker for its drain, also if a signal goes to all processes.
+  const args = ['--port', String(port), '--host', HOST, '--ignore-signals'];
   const { reserve } = options;
   if (reserve) args.push(`--reserve-bytes=${reserve.bytes}`);
   for (const prefix of reserve?.topicPrefixes ?? []) args.push(`--reserve-topic-prefix=${prefix}`);
@@ -99,7 +99,7 @@ function spawnBroker(
   return fork(
     options.program ?? builtProgram,
     [...args, '--data-dir', brokerDirectory(options), '--fsync', 'always'],
-    // Detached, so that Ctrl-C does not reach the broker before the application has drained.
+    // Detached, so that the terminal's signals do not reach the broker.
     {
       detached: true,
       env: { ...ENVIRONMENT, ...process.env },
@@ -127,8 +127,8 @@ const announcementOf = (options: BrokerOptions): Announcement<number> => ({
 async function stopBroker(child: ChildProcess): Promise<void> {
   if (child.pid === undefined || hasExited(child)) return;
   const gone = ended(child);
-  child.kill('SIGTERM');
-  if (!(await waitUntilGone(child.pid, 10_000))) child.kill('SIGKILL');
+  if (child.connected) child.disconnect();
+  if (!(await waitUntilGone(child.pid, EXIT_MS))) child.kill('SIGKILL');
   await gone;
 }
 
@@ -209,7 +209,7 @@ export async function startEmbeddedBroker(
     },
     stop: stopBroker,
   };
-  const supervised = new SupervisedProcess(plan, log);
+  const supervised = new SupervisedProcess(plan, log, options.draining);
   await supervised.start();
   const stop = () => supervised.stop().then(() => removePid(options, log));
   return { address: `${HOST}:${port}`, pid: () => supervised.pid, stop };

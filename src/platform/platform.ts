@@ -1,3 +1,4 @@
+import { unlessAborted } from '#common/async/wait.js';
 import { loadInstallationKeys, removeEncryptionKey } from '#common/config/key-files.js';
 import type { Overrides, RequestedSettings, Settings } from '#common/config/settings.js';
 import { StartRefused } from '#common/config/start-refused.js';
@@ -29,6 +30,14 @@ interface Started {
   broker?: EmbeddedBroker;
 }
 
+/** What the start of a server needs besides the settings. */
+interface ServerStart {
+  readonly log: PlatformLog;
+  readonly onSpawned: () => void;
+  /** Ends the restarts. */
+  readonly draining: AbortSignal;
+}
+
 /** Stops everything, even if one part fails. */
 async function stopAll(started: Started): Promise<void> {
   const outcomes = await Promise.allSettled([started.broker?.stop(), started.postgres?.stop()]);
@@ -45,22 +54,20 @@ const outcomeOf = <T>(outcome: PromiseSettledResult<T>): T => {
 async function databaseOf(
   { storage, database }: RequestedSettings,
   started: Started,
-  log: PlatformLog,
-  onSpawned: () => void,
+  { log, onSpawned, draining }: ServerStart,
 ): Promise<string> {
   if (database.url !== undefined) {
     onSpawned();
     return database.url;
   }
-  started.postgres = await startEmbeddedPostgres(storage.dataDir, log, onSpawned);
+  started.postgres = await startEmbeddedPostgres(storage.dataDir, log, onSpawned, draining);
   return started.postgres.url;
 }
 
 async function brokersOf(
   { storage: { dataDir, reserveBytes = 0 }, kafka, notifications }: RequestedSettings,
   started: Started,
-  log: PlatformLog,
-  onSpawned: () => void,
+  { log, onSpawned, draining }: ServerStart,
 ): Promise<readonly string[]> {
   if (kafka.brokers !== undefined) {
     onSpawned();
@@ -69,7 +76,7 @@ async function brokersOf(
   // Modules need their own topics to deliver, and to delete what fills the disk.
   const topicPrefixes = [kafka.prefix, notifications.topic];
   const reserve = { bytes: reserveBytes, topicPrefixes };
-  const options = { dataDir, port: kafka.embeddedPort, reserve, onSpawned };
+  const options = { dataDir, port: kafka.embeddedPort, reserve, onSpawned, draining };
   started.broker = await startEmbeddedBroker(options, log);
   return [started.broker.address];
 }
@@ -78,12 +85,7 @@ const hasEmbeddedServer = ({ database, kafka }: RequestedSettings): boolean =>
   database.url === undefined || kafka.brokers === undefined;
 
 /** Starts both servers at the same time and adds them to `started`. */
-async function startServers(
-  requested: RequestedSettings,
-  started: Started,
-  log: PlatformLog,
-  onSpawned: () => void,
-) {
+async function startServers(requested: RequestedSettings, started: Started, start: ServerStart) {
   const { dataDir } = requested.storage;
   // Without embedded servers, the directory contains only keys, which processes may share.
   if (hasEmbeddedServer(requested)) {
@@ -91,8 +93,8 @@ async function startServers(
     started.lock = await lockDataDir(dataDir);
   }
   const [database, brokers] = await Promise.allSettled([
-    databaseOf(requested, started, log, onSpawned),
-    brokersOf(requested, started, log, onSpawned),
+    databaseOf(requested, started, start),
+    brokersOf(requested, started, start),
   ]);
   return { url: outcomeOf(database), brokers: outcomeOf(brokers) };
 }
@@ -120,7 +122,8 @@ async function explained(dataDir: string, error: unknown): Promise<unknown> {
 /**
  * Provides everything that the settings do not name: keys, an embedded Postgres and an embedded
  * broker. With an embedded server, it locks the data directory. Then it claims the database.
- * @param stopping ends the waiting for Kafka; the start then rejects with its reason
+ * @param stopping ends the servers' restarts, and the waiting for Kafka and Postgres; the start then
+ *   rejects with its reason
  * @param onSpawned called when both servers are starting: only then is there time for other work
  * @throws StartRefused if something fails; no server is running then
  */
@@ -141,7 +144,8 @@ export async function startPlatform(
   try {
     await makeDurableDirectory(dataDir, 0o700);
     const chosen = await withReserve(requested);
-    const { url, brokers } = await startServers(chosen, started, log, countDown);
+    const start = { log, onSpawned: countDown, draining: stopping };
+    const { url, brokers } = await startServers(chosen, started, start);
     const { adminKeyCreated, encryptionKeyCreated, ...keys } = await loadInstallationKeys(
       dataDir,
       requested.keys,
@@ -154,12 +158,13 @@ export async function startPlatform(
     };
     // The Kafka client loads only now, so that it does not delay the servers.
     const { claimDatabase } = await import('./database/claim-database.js');
-    const poolSizes = await claimDatabase(settings, log, stopping).catch(async (error: unknown) => {
+    const claimed = claimDatabase(settings, log, stopping).catch(async (error: unknown) => {
       // The operator could take the new file for the original one.
       if (encryptionKeyCreated && error instanceof EncryptionKeyRefused)
         await removeEncryptionKey(dataDir);
       throw error;
     });
+    const poolSizes = await unlessAborted(claimed, stopping);
     return {
       settings,
       overrides: {

@@ -3,6 +3,7 @@ import { describeEnvFile, loadEnvFile, type EnvFile } from '#common/config/env-f
 import { loadSettings } from '#common/config/load-settings.js';
 import type { RequestedSettings } from '#common/config/settings.js';
 import { StartRefused } from '#common/config/start-refused.js';
+import { messageOf } from '#common/errors/message-of.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 import { ApplicationLogger } from './application-logger.js';
 import { checkDatabase } from './database/prepare-database.js';
@@ -62,8 +63,12 @@ export async function runProgram(program: Program): Promise<void> {
     if (settings.database.url !== undefined) await checkDatabase(settings.database.url, logger);
     await program.start(settings, logger, stopping.signal, envFile);
   } catch (error) {
-    // A start that a signal has ended is no failure. The drain ends the process.
-    if (stopping.signal.aborted && error === stopping.signal.reason) await new Promise(() => {});
+    // A start that a signal has ended is no failure. The signal may have ended a server too.
+    if (stopping.signal.aborted) {
+      if (error !== stopping.signal.reason) logger.warn(`The start has ended: ${messageOf(error)}`);
+      // The drain ends the process.
+      await new Promise(() => {});
+    }
     await fail(error, program, logger, envFile);
   }
 }

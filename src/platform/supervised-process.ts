@@ -45,9 +45,14 @@ export class SupervisedProcess {
   private failures = 0;
   private watching: Promise<void> = Promise.resolve();
 
+  /**
+   * @param draining ends the restarts, and leaves the process running until `stop`. A signal that
+   *   begins the drain may have reached the process too (ADR 161).
+   */
   constructor(
     private readonly plan: ProcessPlan,
     private readonly log: PlatformLog,
+    private readonly draining?: AbortSignal,
   ) {}
 
   /** The process id; undefined during a restart. */
@@ -58,6 +63,8 @@ export class SupervisedProcess {
   /** Starts the process. Does not retry if the first start fails. */
   async start(): Promise<void> {
     await this.startOne();
+    if (this.draining?.aborted) return;
+    this.draining?.addEventListener('abort', () => this.stopping.abort(), { once: true });
     this.watching = this.watch();
   }
 

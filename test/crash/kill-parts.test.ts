@@ -26,6 +26,16 @@ describe('kill -9 under load', () => {
     expect(faults).toEqual([]);
   });
 
+  it('is not needed after a SIGTERM to all processes, which restarts and loses nothing', async () => {
+    const faults = await faultsOfQueues(millrace, 'terminated', async () => {
+      const starts = await millrace.serverStarts();
+      expect(await millrace.terminateAll()).toBe(0);
+      expect(await millrace.serverStarts()).toEqual(starts);
+      await millrace.start();
+    });
+    expect(faults).toEqual([]);
+  });
+
   it('leaves a Millrace that stops with exit code 0', async () => {
     expect(await millrace.stop()).toBe(0);
   });

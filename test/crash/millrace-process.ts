@@ -35,6 +35,8 @@ export class MillraceProcess {
   private constructor(
     private readonly child: ChildProcess,
     readonly dataDir: string,
+    /** Whether the child is npm, which leads a process group of its own. */
+    private readonly isNpm = false,
   ) {
     child.stdout?.on('data', (chunk: Buffer) => (this.output += chunk.toString()));
     child.stderr?.on('data', (chunk: Buffer) => (this.output += chunk.toString()));
@@ -65,14 +67,23 @@ export class MillraceProcess {
     dataDir: string,
     more: Readonly<Record<string, string>> = {},
   ): Promise<MillraceProcess> {
-    const millrace = MillraceProcess.spawn(dataDir, more);
+    return MillraceProcess.spawn(dataDir, more).greeted();
+  }
+
+  /** Like `start`, but through npm and its shell. Signals go to npm, and the exit code is npm's. */
+  static async startByNpm(dataDir: string): Promise<MillraceProcess> {
+    const options = { cwd: join(SCRIPTS, '..'), env: environment(dataDir, {}), detached: true };
+    return new MillraceProcess(spawn('npm', ['start'], options), dataDir, true).greeted();
+  }
+
+  private async greeted(): Promise<this> {
     await eventually(
-      () => millrace.text,
-      (text) => text.includes('/events -H') || millrace.child.exitCode !== null,
+      () => this.text,
+      (text) => text.includes('/events -H') || this.child.exitCode !== null,
       170,
     );
-    if (millrace.child.exitCode !== null) throw new Error(`it ended: ${millrace.text}`);
-    return millrace;
+    if (this.child.exitCode !== null) throw new Error(`it ended: ${this.text}`);
+    return this;
   }
 
   /** Its whole output so far. */
@@ -96,7 +107,9 @@ export class MillraceProcess {
 
   /** Sends a signal and waits for the end of the process. */
   async end(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
-    this.child.kill(signal);
+    // A terminal sends Ctrl-C to the whole group, and npm cannot pass a SIGKILL on.
+    if (this.isNpm && signal !== 'SIGTERM') process.kill(-this.child.pid!, signal);
+    else this.child.kill(signal);
     return this.ended;
   }
 

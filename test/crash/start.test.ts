@@ -41,16 +41,16 @@ describe('a start', () => {
       await pasteUntil(stream, '12.5');
       expect(await first.end()).toBe(0);
 
-      const second = await MillraceProcess.start(dataDir);
+      const second = await MillraceProcess.startByNpm(dataDir);
       expect(second.text).not.toContain(key);
       expect((await second.call('GET', '/v1/topics/orders')).status).toBe(200);
       await pasteUntil(second.curlLines[2] ?? '', '12.5');
       expect(await second.end('SIGINT')).toBe(0);
     }));
 
-  it('locks its data directory, and ends all processes that it started', () =>
+  it('locks its data directory, and ends all processes after a SIGTERM to npm', () =>
     withDataDir(async (dataDir) => {
-      const first = await MillraceProcess.start(dataDir);
+      const first = await MillraceProcess.startByNpm(dataDir);
       const second = MillraceProcess.spawn(dataDir);
       expect(await second.exitCode()).toBe(1);
       expect(second.text).toContain(`Another Millrace is running on the data directory ${dataDir}`);

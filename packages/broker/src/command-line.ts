@@ -28,6 +28,7 @@ const OPTIONS = {
   'tls-key': { type: 'string' },
   'tls-client-ca': { type: 'string' },
   'sasl-users': { type: 'string' },
+  'ignore-signals': { type: 'boolean', default: false },
   help: { type: 'boolean', short: 'h' },
   version: { type: 'boolean' },
 } as const;
@@ -51,6 +52,11 @@ export interface CommandLine {
   readonly reserveTopicPrefixes: readonly string[];
   readonly tls: TlsSettings | undefined;
   readonly sasl: SaslSettings | undefined;
+  /**
+   * SIGTERM and SIGINT do nothing: the broker ends when its IPC channel closes. It is not in the
+   * usage, because it is only for a parent that forks main.js itself.
+   */
+  readonly ignoresSignals: boolean;
 }
 
 /** Parses the command line. @throws UnusableCommandLine, or an error if a file cannot be read */
@@ -79,6 +85,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine | 'help' 
     reserveTopicPrefixes: values['reserve-topic-prefix'] ?? [],
     tls: tlsOf(values),
     sasl: values['sasl-users'] === undefined ? undefined : { usersFile: values['sasl-users'] },
+    ignoresSignals: values['ignore-signals'],
   };
 }
 

@@ -6,6 +6,7 @@ import { ConnectionFailures } from './server/connection-failures.js';
 import { startBroker } from './start-broker.js';
 
 const PACKAGE = new URL('../package.json', import.meta.url);
+const SIGNALS = ['SIGTERM', 'SIGINT'] as const;
 
 /** Runs a broker until SIGTERM, SIGINT, or the end of the parent process, which IPC reports. */
 async function main(): Promise<void> {
@@ -13,12 +14,14 @@ async function main(): Promise<void> {
   const commandLine = parseCommandLine(process.argv.slice(2));
   if (commandLine === 'help') return print(USAGE);
   if (commandLine === 'version') return print(`${versionOf(readFileSync(PACKAGE, 'utf8'))}\n`);
+  const { ignoresSignals, ...options } = commandLine;
+  if (ignoresSignals) ignoreSignals();
   // Otherwise, a start that never completes would end with exit code 0 and no message.
   const stuck = (): never => fail(new Error('The start waits for something that never happens.'));
   process.once('beforeExit', stuck);
   const connections = new ConnectionFailures(printError);
   const broker = await startBroker({
-    ...commandLine,
+    ...options,
     // Exit at once: more writes would damage the data of the other broker.
     onFailure: (error) =>
       error instanceof DataDirectoryLost ? fail(error) : printError(String(error)),
@@ -35,8 +38,7 @@ async function main(): Promise<void> {
     );
   };
   // Not once: a second signal, such as one to the whole process group, would interrupt the stop.
-  process.on('SIGTERM', stop);
-  process.on('SIGINT', stop);
+  if (!ignoresSignals) for (const signal of SIGNALS) process.on(signal, stop);
   process.on('disconnect', stop);
   // Only now, because whoever reads this line may stop the broker at once.
   const { host, port, leaderEpoch } = broker;
@@ -45,6 +47,12 @@ async function main(): Promise<void> {
   // If the parent has ended already, sending fails, and no 'disconnect' follows.
   const sent = (error: Error | null): void => (error ? stop() : undefined);
   process.send?.({ port }, undefined, undefined, sent);
+}
+
+function ignoreSignals(): void {
+  if (process.send === undefined)
+    throw new UnusableCommandLine('--ignore-signals needs a parent with an IPC channel');
+  for (const signal of SIGNALS) process.on(signal, () => undefined);
 }
 
 /** A reader that has ended, or a full disk for the output, must not stop the broker. */

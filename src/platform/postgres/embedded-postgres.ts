@@ -242,11 +242,13 @@ const planOf = (server: Server, log: PlatformLog): ProcessPlan => ({
  * ends. The first start creates the cluster and a random password, which it stores in the data
  * directory. The caller must hold the data directory's lock.
  * @param onSpawned called when a process exists, long before Postgres is ready
+ * @param draining ends the restarts
  */
 export async function startEmbeddedPostgres(
   dataDir: string,
   log: PlatformLog,
   onSpawned: () => void = () => {},
+  draining?: AbortSignal,
 ): Promise<EmbeddedPostgres> {
   // First, so that nothing is created if the binaries are missing.
   const installed = await findPostgresBinaries();
@@ -267,7 +269,7 @@ export async function startEmbeddedPostgres(
     url: `postgres://${CLUSTER_USER}:${password.value}@127.0.0.1:${port}/postgres`,
     onSpawned,
   };
-  const supervised = new SupervisedProcess(planOf(server, log), log);
+  const supervised = new SupervisedProcess(planOf(server, log), log, draining);
   await supervised.start();
   // Also stops Postgres if this process exits without draining.
   process.once('exit', () => supervised.signal('SIGINT'));

@@ -1,4 +1,4 @@
-import { execFile, fork, type ChildProcess } from 'node:child_process';
+import { execFile, fork, spawnSync, type ChildProcess } from 'node:child_process';
 import { mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,6 +20,14 @@ export type Part = 'everything' | 'application' | 'broker' | 'postgres';
 
 interface Listening {
   readonly url: string;
+}
+
+async function descendantsOf(root: number): Promise<readonly number[]> {
+  const { stdout } = await promisify(execFile)('ps', ['-A', '-o', 'pid=', '-o', 'ppid=']);
+  const rows = stdout.split('\n').map((line) => line.trim().split(/\s+/).map(Number));
+  const below = (pid: number): number[] =>
+    rows.filter(([, parent]) => parent === pid).flatMap(([child]) => [child!, ...below(child!)]);
+  return below(root);
 }
 
 /**
@@ -113,6 +121,25 @@ export class RealMillrace {
     this.address = undefined;
     child.kill(signal);
     return ended;
+  }
+
+  /**
+   * Sends SIGTERM to the application and all its descendants at once, as systemd does by default.
+   * @returns the application's exit code
+   */
+  async terminateAll(): Promise<number | null> {
+    const others = await descendantsOf(this.child!.pid!);
+    const ended = this.stop('SIGTERM');
+    // One of Postgres's processes may have ended meanwhile, which `kill` reports and passes over.
+    spawnSync('sh', ['-c', `kill -s TERM ${others.join(' ')}`]);
+    return ended;
+  }
+
+  /** How often the broker and Postgres have started, according to their logs. */
+  async serverStarts(): Promise<readonly number[]> {
+    const count = async (name: string, line: string): Promise<number> =>
+      (await readFile(join(this.dataDir, `logs/${name}.log`), 'utf8')).split(line).length - 1;
+    return [await count('broker', '{"listening"'), await count('postgres', 'starting PostgreSQL')];
   }
 
   /**

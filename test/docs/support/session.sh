@@ -90,7 +90,7 @@ pick() {
     typeof part === 'string' ? part : JSON.stringify(part)"
 }
 
-run_start_script() { cd "$CHECKOUT" && exec $START_SCRIPT; }
+run_start_script() { cd "$CHECKOUT" && $START_SCRIPT; }
 
 # start_millrace [TOPIC…]: runs the script of `npm start` as `millrace`, and creates the topics.
 start_millrace() {

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { startEmbeddedBroker } from '#platform/embedded-broker.js';
-import { isRunning } from '#platform/running-processes.js';
+import { isKnown, isRunning } from '#platform/running-processes.js';
 import { eventually } from '../../support/eventually.js';
 import { withTakenPort } from '../../support/taken-port.js';
 import { keptLog, withScratchDirectory } from './scratch-directory.js';
@@ -63,6 +63,24 @@ describe('the embedded broker', () => {
       }
       await broker.stop();
       expect(await listenerOf(broker.address)).toBeUndefined();
+    }));
+
+  it('is not restarted once the drain has begun', () =>
+    withScratchDirectory(async (dataDir) => {
+      const [log, drain] = [keptLog(), new AbortController()];
+      const options = { dataDir, port: 0, program: fake, draining: drain.signal };
+      const broker = await startEmbeddedBroker(options, log);
+      const pid = broker.pid()!;
+      drain.abort();
+      expect(await listenerOf(broker.address)).toBe(pid);
+      process.kill(pid, 'SIGKILL');
+      // The id is free only after Node has reported the exit.
+      await eventually(
+        () => isKnown(pid),
+        (known) => !known,
+      );
+      await broker.stop();
+      expect(log.lines).toEqual([]);
     }));
 
   it('names the setting to change if its port is taken', () =>

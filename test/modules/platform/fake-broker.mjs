@@ -7,4 +7,3 @@ server.listen(Number(argument('--port')), argument('--host'), () => {
   process.send({ port: server.address().port });
 });
 process.on('disconnect', () => process.exit(0));
-process.on('SIGTERM', () => process.exit(0));
