@@ -2,8 +2,10 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { ExternalListener } from '#common/config/kafka.config.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { CLIENT_ID } from '#kafka/client/network/connection-options.js';
+import { checkListener, listenerArguments, listenerWarning } from './external-listener.js';
 import { isPortFree } from './free-port.js';
 import { lastLines, openLogFile } from './log-file.js';
 import { readyMessage, type Announcement } from './ready-message.js';
@@ -30,6 +32,7 @@ export interface BrokerOptions {
   readonly dataDir: string;
   /** 0 selects a free port, which the broker keeps after a restart. */
   readonly port: number;
+  readonly external?: ExternalListener;
   /** Bytes of the disk that only the topics with these prefixes may use; default: none. */
   readonly reserve?: { readonly bytes: number; readonly topicPrefixes: readonly string[] };
   /** The broker's program; default: the built one. */
@@ -92,7 +95,8 @@ function spawnBroker(
 ): ChildProcess {
   // The application needs the broker for its drain, also if a signal goes to all processes.
   const args = ['--port', String(port), '--host', HOST, '--ignore-signals'];
-  const { reserve } = options;
+  const { external, reserve } = options;
+  if (external) args.push(...listenerArguments(external));
   if (reserve) args.push(`--reserve-bytes=${reserve.bytes}`);
   for (const prefix of reserve?.topicPrefixes ?? []) args.push(`--reserve-topic-prefix=${prefix}`);
   if (isFirst) args.push('--ended-client', CLIENT_ID);
@@ -197,6 +201,7 @@ export async function startEmbeddedBroker(
   log: PlatformLog,
 ): Promise<EmbeddedBroker> {
   await stopOrphan(options, log);
+  if (options.external) await checkListener(options.external);
   let { port } = options;
   let isFirst = true;
   const plan: ProcessPlan = {
@@ -211,6 +216,7 @@ export async function startEmbeddedBroker(
   };
   const supervised = new SupervisedProcess(plan, log, options.draining);
   await supervised.start();
+  if (options.external) log.warn(listenerWarning(options.external));
   const stop = () => supervised.stop().then(() => removePid(options, log));
   return { address: `${HOST}:${port}`, pid: () => supervised.pid, stop };
 }

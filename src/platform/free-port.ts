@@ -14,7 +14,8 @@ export function freePort(): Promise<number> {
   return listenBriefly(0, '127.0.0.1');
 }
 
-async function listenBriefly(port: number, host: string): Promise<number> {
+/** Listens on a port and frees it again. @returns the port @throws the error of `listen` */
+export async function listenBriefly(port: number, host: string): Promise<number> {
   const server = createServer().listen({ port, host, exclusive: true });
   await once(server, 'listening');
   const bound = (server.address() as AddressInfo).port;

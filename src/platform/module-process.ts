@@ -40,6 +40,10 @@ function environmentOf(settings: Settings, module: string, port: number): NodeJS
     MILLRACE_IGNORE_ENV_FILE: 'true',
     DATABASE_URL: settings.database.url,
     KAFKA_BROKERS: settings.kafka.brokers.join(','),
+    // The parent runs the embedded broker.
+    MILLRACE_KAFKA_LISTEN: undefined,
+    MILLRACE_KAFKA_ADVERTISE: undefined,
+    MILLRACE_KAFKA_USERS_FILE: undefined,
     MILLRACE_ADMIN_KEY: settings.keys.adminKey,
     MILLRACE_ENCRYPTION_KEY: settings.keys.encryptionKey.toString('hex'),
     MILLRACE_DATA_DIR: settings.storage.dataDir,

@@ -76,7 +76,8 @@ async function brokersOf(
   // Modules need their own topics to deliver, and to delete what fills the disk.
   const topicPrefixes = [kafka.prefix, notifications.topic];
   const reserve = { bytes: reserveBytes, topicPrefixes };
-  const options = { dataDir, port: kafka.embeddedPort, reserve, onSpawned, draining };
+  const { embeddedPort: port, externalListener: external } = kafka;
+  const options = { dataDir, port, external, reserve, onSpawned, draining };
   started.broker = await startEmbeddedBroker(options, log);
   return [started.broker.address];
 }
@@ -140,7 +141,7 @@ export async function startPlatform(
     if (toSpawn === 0) onSpawned();
   };
   const { dataDir } = requested.storage;
-  const { embeddedPort: _, ...kafka } = requested.kafka;
+  const { ssl, sasl, prefix } = requested.kafka;
   try {
     await makeDurableDirectory(dataDir, 0o700);
     const chosen = await withReserve(requested);
@@ -154,7 +155,7 @@ export async function startPlatform(
       ...chosen,
       keys: { ...chosen.keys, ...keys },
       database: { ...chosen.database, url },
-      kafka: { ...kafka, brokers },
+      kafka: { brokers, ssl, sasl, prefix },
     };
     // The Kafka client loads only now, so that it does not delay the servers.
     const { claimDatabase } = await import('./database/claim-database.js');

@@ -51,9 +51,6 @@ const MEASURE_DISK_MS = 500;
 export interface BrokerNode {
   readonly nodeId: number;
   readonly clusterId: string;
-  /** The address that clients connect to. */
-  readonly host: string;
-  readonly port: number;
   /** Rises at each start. */
   readonly leaderEpoch: number;
 }
@@ -62,7 +59,6 @@ export interface BrokerNode {
 export class Broker {
   readonly fetchSessions: FetchSessions;
   readonly reserve: DiskReserve;
-  private address = { host: '', port: 0 };
   private stopJobs: ReadonlyArray<() => Promise<void>> = [];
 
   private constructor(
@@ -176,12 +172,7 @@ export class Broker {
 
   get node(): BrokerNode {
     const { clusterId, leaderEpoch } = this.directory;
-    return { nodeId: NODE_ID, clusterId, leaderEpoch, ...this.address };
-  }
-
-  /** Sets the address that clients connect to, once the server knows it. */
-  advertise(host: string, port: number): void {
-    this.address = { host, port };
+    return { nodeId: NODE_ID, clusterId, leaderEpoch };
   }
 
   /** The broker's own configurations, all of them read-only. */

@@ -97,10 +97,21 @@ const sasl: Check = (value, setting) => {
   }
 };
 
-const check = objectWith<keyof BrokerSettings | 'port' | 'host' | 'advertisedHost'>({
-  port: wholeNumber(0, 65_535),
+const port = wholeNumber(0, 65_535);
+
+const external: Check = (value, setting) => {
+  const required = { host: text, port, sasl };
+  const advertisedPort = wholeNumber(1, 65_535);
+  objectWith({ ...required, advertisedHost: text, advertisedPort })(value, setting);
+  for (const [name, checkGiven] of Object.entries(required))
+    checkGiven((value as Readonly<Record<string, unknown>>)[name], `${setting}.${name}`);
+};
+
+const check = objectWith<keyof BrokerSettings | 'port' | 'host' | 'advertisedHost' | 'external'>({
+  port,
   host: text,
   advertisedHost: text,
+  external,
   dataDir: text,
   fsync: mustBe(`one of ${FSYNC_MODES.join(', ')}`, (mode) =>
     FSYNC_MODES.includes(mode as FsyncMode),

@@ -11,6 +11,19 @@ describe('the command line of a broker', () => {
     });
   });
 
+  it('describes a second listener, which offers only SCRAM', () => {
+    const args = '--external [::]:9094 --external-users u --external-advertised kafka:19094';
+    expect(parseCommandLine(['--data-dir', 'd', ...args.split(' ')])).toMatchObject({
+      external: {
+        host: '::',
+        port: 9094,
+        advertisedHost: 'kafka',
+        advertisedPort: 19_094,
+        sasl: { usersFile: 'u', mechanisms: ['SCRAM-SHA-256', 'SCRAM-SHA-512'] },
+      },
+    });
+  });
+
   it.each([
     [['--help'], 'help'],
     [['-h', '--data-dir', 'd'], 'help'],
@@ -21,6 +34,8 @@ describe('the command line of a broker', () => {
 
   it.each([
     [[], '--data-dir is missing'],
+    [['--data-dir', 'd', '--external', 'a:1'], 'needs --external and --external-users'],
+    [['--data-dir', 'd', '--external', 'a', '--external-users', 'u'], 'must be host:port'],
     [['--data-dir', 'd', '--sync', 'always'], "Unknown option '--sync'"],
     [['--data-dir', 'd', 'more'], "Unexpected argument 'more'"],
     [['--data-dir', 'd', '--port', '65536'], '--port must be a whole number from 0 to 65535'],

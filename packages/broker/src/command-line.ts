@@ -1,7 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import type { Address } from './address.js';
+import { SCRAM_MECHANISMS } from './security/mechanism.js';
 import type { SaslSettings } from './security/sasl.js';
 import type { TlsSettings } from './security/tls.js';
+import type { ExternalListener } from './start-broker.js';
 import type { FsyncMode } from './storage/log-types.js';
 import { MAX_PARTITIONS } from './topics/topic-partitions.js';
 
@@ -10,7 +13,8 @@ export const USAGE =
   'usage: millrace-broker --data-dir D [--port N] [--host H] [--advertised-host H] ' +
   '[--fsync never|interval|always] [--partitions N] [--no-auto-create] [--ended-client ID] ' +
   '[--reserve-bytes N [--reserve-topic-prefix P]...] ' +
-  '[--tls-cert FILE --tls-key FILE [--tls-client-ca FILE]] [--sasl-users FILE]\n' +
+  '[--tls-cert FILE --tls-key FILE [--tls-client-ca FILE]] [--sasl-users FILE] ' +
+  '[--external H:N --external-users FILE [--external-advertised H:N]]\n' +
   '       millrace-broker --help | --version\n';
 
 const OPTIONS = {
@@ -28,6 +32,9 @@ const OPTIONS = {
   'tls-key': { type: 'string' },
   'tls-client-ca': { type: 'string' },
   'sasl-users': { type: 'string' },
+  external: { type: 'string' },
+  'external-users': { type: 'string' },
+  'external-advertised': { type: 'string' },
   'ignore-signals': { type: 'boolean', default: false },
   help: { type: 'boolean', short: 'h' },
   version: { type: 'boolean' },
@@ -52,6 +59,7 @@ export interface CommandLine {
   readonly reserveTopicPrefixes: readonly string[];
   readonly tls: TlsSettings | undefined;
   readonly sasl: SaslSettings | undefined;
+  readonly external: ExternalListener | undefined;
   /**
    * SIGTERM and SIGINT do nothing: the broker ends when its IPC channel closes. It is not in the
    * usage, because it is only for a parent that forks main.js itself.
@@ -85,6 +93,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine | 'help' 
     reserveTopicPrefixes: values['reserve-topic-prefix'] ?? [],
     tls: tlsOf(values),
     sasl: values['sasl-users'] === undefined ? undefined : { usersFile: values['sasl-users'] },
+    external: externalOf(values),
     ignoresSignals: values['ignore-signals'],
   };
 }
@@ -111,6 +120,31 @@ function tlsOf(files: Partial<Record<TlsFlag, string>>): TlsSettings | undefined
   };
   const pair = { cert: read('tls-cert'), key: read('tls-key') };
   return files['tls-client-ca'] === undefined ? pair : { ...pair, clientCa: read('tls-client-ca') };
+}
+
+const EXTERNAL_FLAGS = ['external', 'external-users', 'external-advertised'] as const;
+
+/** It offers no PLAIN, which would send passwords over the network. */
+function externalOf(
+  flags: Partial<Record<(typeof EXTERNAL_FLAGS)[number], string>>,
+): ExternalListener | undefined {
+  if (EXTERNAL_FLAGS.every((flag) => flags[flag] === undefined)) return undefined;
+  const { external, 'external-users': usersFile, 'external-advertised': advertised } = flags;
+  if (external === undefined || usersFile === undefined)
+    throw new UnusableCommandLine('A second listener needs --external and --external-users');
+  const sasl = { usersFile, mechanisms: SCRAM_MECHANISMS };
+  const listener = { ...addressOf('--external', external), sasl };
+  if (advertised === undefined) return listener;
+  const { host, port } = addressOf('--external-advertised', advertised);
+  return { ...listener, advertisedHost: host, advertisedPort: port };
+}
+
+/** Parses `host:port` or `[v6]:port`. */
+function addressOf(name: string, text: string): Address {
+  const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(text) ?? [];
+  const host = bracketed ?? plain;
+  if (host === undefined) throw new UnusableCommandLine(`${name} must be host:port`);
+  return { host, port: wholeNumber(`The port of ${name}`, port!, 0, 65_535) };
 }
 
 function wholeNumber(name: string, text: string, min: number, max: number): number {

@@ -1,5 +1,10 @@
 /** The exports of the package `millrace-broker`. */
-export { startBroker, type RunningBroker, type StartBrokerOptions } from './start-broker.js';
+export {
+  startBroker,
+  type ExternalListener,
+  type RunningBroker,
+  type StartBrokerOptions,
+} from './start-broker.js';
 export { InvalidSetting } from './check-settings.js';
 export { DataDirectoryInUse, DataDirectoryLost } from './directory-lock.js';
 export { HardLinksMissing } from './lock-file.js';

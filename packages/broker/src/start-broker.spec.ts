@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Broker } from './broker.js';
 import { DataDirectoryLost } from './directory-lock.js';
 import { DEFAULT_SETTINGS } from './settings.js';
-import { startBroker } from './start-broker.js';
+import { startBroker, type ExternalListener } from './start-broker.js';
 import { batchOf } from './storage/testing/log-fixture.js';
 import { claimedBy } from './testing/held-directory.js';
 
@@ -28,6 +28,27 @@ async function contents(): Promise<ReadonlyMap<string, string>> {
     await Promise.all(paths.map(async (path) => [path, await readFile(path, 'latin1')] as const)),
   );
 }
+
+describe('a second listener', () => {
+  const address = { host: '127.0.0.1', port: 0 };
+  const sasl = { users: { ann: 'secret' } };
+
+  it('is refused without users', async () => {
+    await expect(startBroker({ external: address as ExternalListener })).rejects.toThrow(
+      'external.sasl must be an object',
+    );
+  });
+
+  it('ends, and frees the data directory, if the first one cannot listen', async () => {
+    const other = await startBroker({ external: { ...address, sasl } });
+    const external = { ...other.external!, sasl };
+    await other.stop();
+    await expect(startBroker({ dataDir, port: external.port, external })).rejects.toMatchObject({
+      code: 'EADDRINUSE',
+    });
+    await (await startBroker({ dataDir, external })).stop();
+  });
+});
 
 describe('a broker that has lost its data directory', () => {
   it('changes nothing in it any more, neither for requests nor when it stops', async () => {

@@ -1,13 +1,23 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Address } from './address.js';
 import { Broker } from './broker.js';
 import { checkSettings } from './check-settings.js';
 import { loadSaltSecret } from './security/salt-secret.js';
 import { Sasl, type SaslSettings } from './security/sasl.js';
-import { Server } from './server/server.js';
+import { Server, type Listener } from './server/server.js';
 import { DEFAULT_SETTINGS, type BrokerSettings } from './settings.js';
 import { validateConfigs } from './topics/config-values.js';
+
+/** A second listener, for clients that reach the broker under another address. They must log in. */
+export interface ExternalListener extends Address {
+  /** Host that its clients connect to; by default the one to listen on. */
+  readonly advertisedHost?: string;
+  /** Port that its clients connect to; by default the one to listen on. */
+  readonly advertisedPort?: number;
+  readonly sasl: SaslSettings;
+}
 
 /** The options of a new broker; all have defaults. */
 export interface StartBrokerOptions extends Partial<
@@ -19,6 +29,7 @@ export interface StartBrokerOptions extends Partial<
   readonly host?: string;
   /** Host that clients connect to; by default the one to listen on. */
   readonly advertisedHost?: string;
+  readonly external?: ExternalListener;
   /** Directory for the data; by default a new temporary one, which stop() removes. */
   readonly dataDir?: string;
   readonly groups?: Partial<BrokerSettings['groups']>;
@@ -29,6 +40,8 @@ export interface StartBrokerOptions extends Partial<
 export interface RunningBroker {
   readonly host: string;
   readonly port: number;
+  /** The address that clients of the second listener connect to, if there is one. */
+  readonly external: Address | undefined;
   readonly dataDir: string;
   /** Rises at each start on the same data directory. */
   readonly leaderEpoch: number;
@@ -50,7 +63,8 @@ export interface RunningBroker {
  */
 export async function startBroker(options: StartBrokerOptions = {}): Promise<RunningBroker> {
   checkSettings(options);
-  const { port = 0, host = '127.0.0.1', advertisedHost, groups, transactions, ...rest } = options;
+  const { port = 0, host = '127.0.0.1', advertisedHost, external, ...settings } = options;
+  const { groups, transactions, ...rest } = settings;
   validateConfigs(options.topicDefaults ?? {});
   const temporary = options.dataDir === undefined;
   const dataDir = options.dataDir ?? (await mkdtemp(join(tmpdir(), 'kafka-broker-')));
@@ -65,11 +79,10 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Run
       groups: { ...DEFAULT_SETTINGS.groups, ...given(groups) },
       transactions: { ...DEFAULT_SETTINGS.transactions, ...given(transactions) },
     });
-    const server = await listen(broker, host, port);
-    broker.advertise(advertisedHost ?? reachable(host), server.port);
+    const server = new Server(broker);
+    const first = { host, port, advertisedHost, sasl: options.sasl };
     return {
-      host: broker.node.host,
-      port: server.port,
+      ...(await listen(broker, server, first, external)),
       dataDir,
       leaderEpoch: broker.node.leaderEpoch,
       clean: () => broker.clean(),
@@ -94,23 +107,36 @@ function given<T extends object>(options: T | undefined): Partial<T> {
   return Object.fromEntries(chosen) as Partial<T>;
 }
 
-async function listen(broker: Broker, host: string, port: number): Promise<Server> {
+type ListenerOptions = Omit<ExternalListener, 'sasl'> & { readonly sasl?: SaslSettings };
+
+/** Closes the server and the broker if it fails. */
+async function listen(
+  broker: Broker,
+  server: Server,
+  first: ListenerOptions,
+  second: ListenerOptions | undefined,
+): Promise<Pick<RunningBroker, 'host' | 'port' | 'external'>> {
   try {
-    const server = await Server.listen(broker, await saslOf(broker), host, port);
+    const external = second && (await server.listen(await listenerOf(broker, second)));
+    const address = await server.listen(await listenerOf(broker, first));
     broker.lost.addEventListener('abort', () => void server.close());
-    if (broker.lost.aborted) await server.close();
     broker.lost.throwIfAborted();
-    return server;
+    return { ...address, external };
   } catch (error) {
+    await server.close();
     // Report why it cannot listen, not what closing throws.
     await broker.close().catch(broker.settings.onFailure);
     throw error;
   }
 }
 
-async function saslOf(broker: Broker): Promise<Sasl | undefined> {
-  const { sasl, dataDir, onFailure } = broker.settings;
-  if (sasl === undefined) return undefined;
+async function listenerOf(broker: Broker, options: ListenerOptions): Promise<Listener> {
+  const { host, advertisedHost = reachable(host), sasl } = options;
+  return { ...options, advertisedHost, sasl: sasl && (await saslOf(broker, sasl)) };
+}
+
+async function saslOf(broker: Broker, sasl: SaslSettings): Promise<Sasl> {
+  const { dataDir, onFailure } = broker.settings;
   const settings = given(sasl) as SaslSettings;
   return Sasl.open(settings, await loadSaltSecret(dataDir), onFailure);
 }

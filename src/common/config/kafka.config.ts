@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { registerAs } from '@nestjs/config';
 import { SettingInvalid } from './start-refused.js';
 import { required, Variables, type Environment } from './variables.js';
@@ -21,12 +22,24 @@ export interface KafkaSettings {
   readonly prefix: string;
 }
 
+/** The embedded broker's second listener, for clients in other containers. They must log in. */
+export interface ExternalListener {
+  /** The address to listen on. IPv6 has no brackets here. */
+  readonly host: string;
+  readonly port: number;
+  /** The `host:port` that its clients connect to. */
+  readonly advertised: string;
+  /** An absolute path. */
+  readonly usersFile: string;
+}
+
 /** The settings of an external or embedded Kafka. */
 export interface RequestedKafka extends Omit<KafkaSettings, 'brokers'> {
   /** Undefined: an embedded broker. */
   readonly brokers?: readonly string[];
   /** Port of the embedded broker; 0 selects a free one. */
   readonly embeddedPort: number;
+  readonly externalListener?: ExternalListener;
 }
 
 /** The prefix becomes part of Kafka topic names, which have this alphabet and limited length. */
@@ -40,6 +53,40 @@ function brokerAddress(value: string): string {
   const port = match?.[2] === undefined ? 9092 : Number(match[2]);
   if (match?.[1] !== undefined && port >= 1 && port <= 65_535) return `${match[1]}:${port}`;
   throw new SettingInvalid('KAFKA_BROKERS', `must be a list of host:port, not "${value}"`);
+}
+
+const LISTEN = 'MILLRACE_KAFKA_LISTEN';
+const ADVERTISE = 'MILLRACE_KAFKA_ADVERTISE';
+const USERS_FILE = 'MILLRACE_KAFKA_USERS_FILE';
+const ALL_ADDRESSES = /^(?:0\.0\.0\.0|[0:]+)$/;
+
+function hostAndPort(name: string, value: string): { host: string; port: number } {
+  const [, host, digits] = brokerPattern.exec(value) ?? [];
+  const port = Number(digits);
+  if (host !== undefined && port >= 1 && port <= 65_535)
+    return { host: host.replaceAll(/[[\]]/g, ''), port };
+  throw new SettingInvalid(name, `must be host:port, not "${value}"`);
+}
+
+function loadExternalListener(variables: Variables): ExternalListener | undefined {
+  const given = [LISTEN, ADVERTISE, USERS_FILE].find((name) => variables.optional(name));
+  if (given === undefined) return undefined;
+  if (variables.optional('KAFKA_BROKERS') !== undefined)
+    throw new SettingInvalid(given, 'is only for the embedded broker, but KAFKA_BROKERS is set');
+  const listen = variables.optional(LISTEN);
+  if (listen === undefined) throw new SettingInvalid(given, `needs ${LISTEN}, which is not set`);
+  const address = hostAndPort(LISTEN, listen);
+  const usersFile = variables.optional(USERS_FILE);
+  if (usersFile === undefined) {
+    const danger = 'without passwords, everybody who reaches the port could read and delete events';
+    throw new SettingInvalid(LISTEN, `needs ${USERS_FILE}: ${danger}`);
+  }
+  const advertised = variables.text(ADVERTISE, listen);
+  if (ALL_ADDRESSES.test(hostAndPort(ADVERTISE, advertised).host)) {
+    const expectation = 'must be the host:port at which clients reach the broker';
+    throw new SettingInvalid(ADVERTISE, `${expectation}: they cannot connect to ${advertised}`);
+  }
+  return { ...address, advertised, usersFile: resolve(usersFile) };
 }
 
 function loadSasl(variables: Variables): SaslCredentials | undefined {
@@ -78,12 +125,20 @@ export function requestedKafka(env: Environment): RequestedKafka {
       'needs KAFKA_BROKERS, which is not set',
     );
   }
+  const embeddedPort = variables.port('MILLRACE_KAFKA_PORT', 9092);
+  const externalListener = loadExternalListener(variables);
+  if (externalListener?.port === embeddedPort)
+    throw new SettingInvalid(
+      LISTEN,
+      `needs another port than MILLRACE_KAFKA_PORT, ${embeddedPort}`,
+    );
   return {
     brokers,
     ssl,
     sasl,
     prefix: loadPrefix(variables),
-    embeddedPort: variables.port('MILLRACE_KAFKA_PORT', 9092),
+    embeddedPort,
+    externalListener,
   };
 }
 
@@ -91,7 +146,7 @@ export function requestedKafka(env: Environment): RequestedKafka {
 export const kafkaConfig = registerAs(
   'kafka',
   (env: Environment = process.env, overrides: Partial<KafkaSettings> = {}): KafkaSettings => {
-    const { embeddedPort: _, ...kafka } = { ...requestedKafka(env), ...overrides };
-    return { ...kafka, brokers: required('KAFKA_BROKERS', kafka.brokers) };
+    const { brokers, ssl, sasl, prefix } = { ...requestedKafka(env), ...overrides };
+    return { brokers: required('KAFKA_BROKERS', brokers), ssl, sasl, prefix };
   },
 );

@@ -5,6 +5,8 @@ import { SettingInvalid } from './start-refused.js';
 const load = (env: Record<string, string>) => loadSettings(env, moduleNames);
 const settingsOf = (env: Record<string, string>) => load(env).settings;
 
+const listener = { MILLRACE_KAFKA_LISTEN: '[fd00::1]:9094', MILLRACE_KAFKA_USERS_FILE: 'users' };
+
 describe('settings', () => {
   it('default to all modules on 127.0.0.1:8080 with embedded servers', () => {
     const { settings, warnings } = load({});
@@ -33,6 +35,17 @@ describe('settings', () => {
     const settings = settingsOf({ MILLRACE_HTTP_PORT: '0', MILLRACE_KAFKA_PORT: '0' });
     expect(settings.http.port).toBe(0);
     expect(settings.kafka.embeddedPort).toBe(0);
+  });
+
+  it("advertise the address of the broker's second listener, unless they name another", () => {
+    expect(settingsOf(listener).kafka.externalListener).toEqual({
+      host: 'fd00::1',
+      port: 9094,
+      advertised: '[fd00::1]:9094',
+      usersFile: `${process.cwd()}/users`,
+    });
+    const named = settingsOf({ ...listener, MILLRACE_KAFKA_ADVERTISE: 'millrace:19094' });
+    expect(named.kafka.externalListener?.advertised).toBe('millrace:19094');
   });
 
   it('sort the selected modules and remove duplicates', () => {
@@ -92,6 +105,13 @@ describe('settings', () => {
     ['MILLRACE_HTTP_PORT', { MILLRACE_HTTP_PORT: '65536' }],
     ['MILLRACE_HTTP_PORT', { MILLRACE_HTTP_PORT: '-1' }],
     ['MILLRACE_KAFKA_PORT', { MILLRACE_KAFKA_PORT: '1.5' }],
+    ['MILLRACE_KAFKA_LISTEN', { MILLRACE_KAFKA_LISTEN: '10.0.0.1:9094' }],
+    ['MILLRACE_KAFKA_LISTEN', { ...listener, MILLRACE_KAFKA_LISTEN: '10.0.0.1' }],
+    ['MILLRACE_KAFKA_LISTEN', { ...listener, MILLRACE_KAFKA_LISTEN: '10.0.0.1:9092' }],
+    ['MILLRACE_KAFKA_LISTEN', { ...listener, KAFKA_BROKERS: 'kafka' }],
+    ['MILLRACE_KAFKA_ADVERTISE', { ...listener, MILLRACE_KAFKA_LISTEN: '0.0.0.0:9094' }],
+    ['MILLRACE_KAFKA_ADVERTISE', { ...listener, MILLRACE_KAFKA_ADVERTISE: '[::]:9094' }],
+    ['MILLRACE_KAFKA_USERS_FILE', { MILLRACE_KAFKA_USERS_FILE: 'users' }],
     ['MILLRACE_KAFKA_PREFIX', { MILLRACE_KAFKA_PREFIX: 'a b' }],
     ['MILLRACE_MODULES', { MILLRACE_MODULES: 'access,webhoks' }],
     ['MILLRACE_MODULES', { MILLRACE_MODULES: ',' }],

@@ -1,10 +1,12 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, readdir, readFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import kafkajs, { type SASLOptions } from 'kafkajs';
 import { startEmbeddedBroker } from '#platform/embedded-broker.js';
+import { freePort } from '#platform/free-port.js';
 import { isKnown, isRunning } from '#platform/running-processes.js';
 import { eventually } from '../../support/eventually.js';
 import { withTakenPort } from '../../support/taken-port.js';
@@ -109,4 +111,55 @@ describe('the embedded broker', () => {
       expect(await ended).toEqual([0, null]);
       expect(await readdir(dataDir)).not.toContain('broker.pid');
     }));
+});
+
+/** The brokers that a client is told to connect to. */
+async function brokersSeenAt(address: string, sasl?: SASLOptions): Promise<readonly string[]> {
+  const { Kafka, logLevel } = kafkajs;
+  const options = { brokers: [address], logLevel: logLevel.NOTHING, retry: { retries: 0 } };
+  // kafkajs stores the password's login in the object that it gets, so it gets a copy.
+  const admin = new Kafka({ ...options, sasl: sasl && { ...sasl } }).admin();
+  try {
+    await admin.connect();
+    return (await admin.describeCluster()).brokers.map(({ host, port }) => `${host}:${port}`);
+  } finally {
+    await admin.disconnect();
+  }
+}
+
+describe("the embedded broker's second listener", () => {
+  const host = '127.0.0.1';
+
+  it('admits only its users, tells them its own address, and outlives a SIGTERM', () =>
+    withScratchDirectory(async (dataDir) => {
+      const [port, usersFile, log] = [await freePort(), join(dataDir, 'users'), keptLog()];
+      await writeFile(usersFile, 'ann:secret\n');
+      const external = { host, port, advertised: `localhost:${port}`, usersFile };
+      const broker = await startEmbeddedBroker({ dataDir, port: 0, external }, log);
+      try {
+        process.kill(broker.pid()!, 'SIGTERM');
+        const seenWith = (sasl?: SASLOptions) => brokersSeenAt(`${host}:${port}`, sasl);
+        const ann = { mechanism: 'scram-sha-512', username: 'ann', password: 'secret' } as const;
+        expect(await seenWith(ann)).toEqual([`localhost:${port}`]);
+        await expect(seenWith({ ...ann, password: 'wrong' })).rejects.toThrow('uthentication');
+        await expect(seenWith({ ...ann, mechanism: 'plain' })).rejects.toThrow('mechanism');
+        await expect(seenWith()).rejects.toThrow('Closed connection');
+        expect(await brokersSeenAt(broker.address)).toEqual([broker.address]);
+        expect(log.lines).toEqual([expect.stringContaining('as mighty as the admin key')]);
+      } finally {
+        await broker.stop();
+      }
+    }));
+
+  it('names the setting to change for a missing users file, and for a taken port', () =>
+    withScratchDirectory((dataDir) =>
+      withTakenPort(async (port) => {
+        const usersFile = join(dataDir, 'users');
+        const external = { host, port, advertised: `${host}:${port}`, usersFile };
+        const start = () => startEmbeddedBroker({ dataDir, port: 0, external }, keptLog());
+        await expect(start()).rejects.toThrow('MILLRACE_KAFKA_USERS_FILE cannot be read');
+        await writeFile(usersFile, 'ann:secret\n');
+        await expect(start()).rejects.toThrow(`MILLRACE_KAFKA_LISTEN ${host}:${port} is taken`);
+      }),
+    ));
 });

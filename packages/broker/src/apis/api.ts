@@ -8,6 +8,7 @@ import {
 } from '@millrace/kafka-protocol/grammar/version-range.js';
 import { WireReader } from '@millrace/kafka-protocol/grammar/wire-reader.js';
 import { WireWriter } from '@millrace/kafka-protocol/grammar/wire-writer.js';
+import type { Address } from '../address.js';
 import type { Broker } from '../broker.js';
 import type { Authentication } from '../security/authentication.js';
 
@@ -27,6 +28,8 @@ export const SASL_AUTHENTICATE_KEY = 36;
 /** What a handler gets besides the request itself. */
 export interface RequestContext {
   readonly broker: Broker;
+  /** The address that clients of the request's listener connect to. */
+  readonly advertised: Address;
   /** Every API that this broker has. */
   readonly servedApis: readonly Api[];
   /** The authentication of the request's connection. */

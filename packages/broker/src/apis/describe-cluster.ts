@@ -6,17 +6,17 @@ import { api } from './api.js';
 export const describeCluster = api({
   ...describeClusterApi,
   versions: '0-2',
-  handle({ endpointType }, { broker }) {
+  handle({ endpointType }, { broker, advertised }) {
     const errorCode = errorOfEndpointType(endpointType);
     if (errorCode !== ErrorCode.NONE) {
       return { errorCode, endpointType: BROKER_ENDPOINT, clusterId: '', brokers: [] };
     }
-    const { nodeId, host, port, clusterId } = broker.node;
+    const { nodeId, clusterId } = broker.node;
     return {
       errorCode,
       clusterId,
       controllerId: nodeId,
-      brokers: [{ brokerId: nodeId, host, port }],
+      brokers: [{ brokerId: nodeId, ...advertised }],
     };
   },
 });

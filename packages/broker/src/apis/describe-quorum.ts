@@ -9,8 +9,8 @@ import { api } from './api.js';
 export const describeQuorum = api({
   ...describeQuorumApi,
   versions: '0-2',
-  handle({ topics }, { broker }) {
-    const { nodeId, leaderEpoch, host, port } = broker.node;
+  handle({ topics }, { broker, advertised }) {
+    const { nodeId, leaderEpoch } = broker.node;
     const self = { replicaId: nodeId, logEndOffset: 0 };
     return {
       errorCode: ErrorCode.NONE,
@@ -29,7 +29,7 @@ export const describeQuorum = api({
           observers: [],
         })),
       })),
-      nodes: [{ nodeId, listeners: [{ name: 'PLAINTEXT', host, port }] }],
+      nodes: [{ nodeId, listeners: [{ name: 'PLAINTEXT', ...advertised }] }],
     };
   },
 });

@@ -32,11 +32,11 @@ export const findCoordinator = api({
       '4+',
     ).or([]),
   },
-  handle({ key, keyType, coordinatorKeys }, { broker, version }) {
-    const { nodeId, host, port } = broker.node;
+  handle({ key, keyType, coordinatorKeys }, { broker, advertised, version }) {
+    const { nodeId } = broker.node;
     const find = (each: string) =>
       keyType === GROUP || keyType === TRANSACTION
-        ? { key: each, nodeId, host, port, errorCode: ErrorCode.NONE }
+        ? { key: each, nodeId, ...advertised, errorCode: ErrorCode.NONE }
         : { key: each, nodeId: -1, host: '', port: -1, errorCode: ErrorCode.INVALID_REQUEST };
     return version < 4 ? find(key) : { coordinators: coordinatorKeys.map(find) };
   },

@@ -12,7 +12,7 @@ import { errorCodeOf } from './error-code-of.js';
 export const metadata = api({
   ...metadataApi,
   versions: '0-12',
-  async handle({ topics, allowAutoTopicCreation }, { broker, version }) {
+  async handle({ topics, allowAutoTopicCreation }, { broker, advertised, version }) {
     const isFirst = firstOccurrence();
     const wantsAll = topics === null || (version === 0 && topics.length === 0);
     const described: DescribedTopic[] = wantsAll
@@ -27,9 +27,9 @@ export const metadata = api({
           : await describeByName(broker, name, allowAutoTopicCreation),
       );
     }
-    const { nodeId, host, port, clusterId } = broker.node;
+    const { nodeId, clusterId } = broker.node;
     return {
-      brokers: [{ nodeId, host, port }],
+      brokers: [{ nodeId, ...advertised }],
       clusterId,
       controllerId: nodeId,
       topics: described,

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 
 import { WireWriter } from '@millrace/kafka-protocol/grammar/wire-writer.js';
+import type { Address } from '../address.js';
 import type { RequestContext } from '../apis/api.js';
 import { SERVED_APIS } from '../apis/index.js';
 import type { Broker } from '../broker.js';
@@ -49,9 +50,15 @@ interface ConnectionLimits {
 }
 
 /** The memory of all connections that have not authenticated yet, and of all others. */
-interface ConnectionMemory {
+export interface ConnectionMemory {
   readonly unauthenticated: HeldBytes;
   readonly authenticated: HeldBytes;
+}
+
+/** What depends on the listener that has accepted the connection. */
+interface ConnectionListener {
+  readonly sasl: Sasl | undefined;
+  readonly advertised: Address;
 }
 
 /**
@@ -79,10 +86,11 @@ export class Connection {
     private readonly broker: Broker,
     private readonly limits: ConnectionLimits,
     private readonly memory: ConnectionMemory,
-    sasl: Sasl | undefined,
+    private readonly listener: ConnectionListener,
     /** Called once the client has authenticated, or at once if it need not. */
     private readonly onAuthenticated: () => void,
   ) {
+    const { sasl } = listener;
     this.clientHost = `/${socket.remoteAddress ?? 'unknown'}`;
     const peer = { host: this.clientHost, closed: this.closing.signal };
     this.authentication = new Authentication(sasl, peer);
@@ -224,6 +232,7 @@ export class Connection {
   ): RequestContext {
     return {
       broker: this.broker,
+      advertised: this.listener.advertised,
       servedApis: SERVED_APIS,
       authentication: this.authentication,
       version,

@@ -23,7 +23,7 @@ interface Peer {
 }
 
 /**
- * All sockets of the listener. Their number is limited, so that file handles are left for files.
+ * All sockets of the listeners. Their number is limited, so that file handles are left for files.
  * Beyond the limit, it closes the connection that has waited longest without authenticating, or
  * else the new one.
  */
@@ -91,6 +91,6 @@ export class OpenConnections {
 }
 
 /** The same for a TCP socket and for the TLS socket above it, which Node does not link. */
-function addressOf({ remoteAddress, remotePort, localAddress }: Socket): string {
-  return `${remoteAddress} ${remotePort} ${localAddress}`;
+function addressOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
+  return `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
 }

@@ -1,9 +1,11 @@
+import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server as NetServer, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
+import type { Address } from '../address.js';
 import type { Broker } from '../broker.js';
 import type { Sasl } from '../security/sasl.js';
 import { handshakeFailure, tlsOptions } from '../security/tls.js';
-import { Connection } from './connection.js';
+import { Connection, type ConnectionMemory } from './connection.js';
 import { affordableConnections } from './handles.js';
 import { HeldBytes } from './held-bytes.js';
 import { OpenConnections } from './open-connections.js';
@@ -11,73 +13,75 @@ import { OpenConnections } from './open-connections.js';
 /** Share of maxHeldBytes for clients that have not authenticated, to protect all others. */
 const UNAUTHENTICATED_SHARE = 1 / 16;
 
-/** The broker's listener, for TCP or for TLS. */
+/** Where to listen, and for whom. */
+export interface Listener extends Address {
+  /** The host that clients connect to. */
+  readonly advertisedHost: string;
+  /** The port that clients connect to; by default the one to listen on. */
+  readonly advertisedPort?: number | undefined;
+  /** If set, clients must authenticate first. */
+  readonly sasl: Sasl | undefined;
+}
+
+const portOf = (server: NetServer): number => (server.address() as AddressInfo).port;
+
+/** The broker's listeners, for TCP or for TLS. They share the limits on connections and memory. */
 export class Server {
   private closing = false;
+  private readonly servers: NetServer[] = [];
+  private readonly connections: OpenConnections;
+  private readonly memory: ConnectionMemory;
 
-  private constructor(
-    private readonly broker: Broker,
-    private readonly listener: NetServer,
-    private readonly connections: OpenConnections,
-  ) {}
-
-  /**
-   * Starts to listen; port 0 takes any free port. Resolves once clients can connect.
-   * @param sasl if set, clients must authenticate first
-   * @throws UnusableCertificate, or the listener's error
-   */
-  static async listen(
-    broker: Broker,
-    sasl: Sasl | undefined,
-    host: string,
-    port: number,
-  ): Promise<Server> {
-    const { tls, idleMs, maxHeldBytes, maxConnections, maxAuthenticationMs } = broker.settings;
-    const { onFailure, onConnectionFailure } = broker.settings;
-    const listener = tls
-      ? createTlsServer({ ...tlsOptions(tls, idleMs), noDelay: true })
-      : createServer({ noDelay: true });
-    const connections = new OpenConnections({
+  constructor(private readonly broker: Broker) {
+    const { maxHeldBytes, maxConnections, maxAuthenticationMs } = broker.settings;
+    this.connections = new OpenConnections({
       max: Math.min(maxConnections, affordableConnections()),
       maxAuthenticationMs,
-      onClosed: onConnectionFailure,
+      onClosed: broker.settings.onConnectionFailure,
     });
-    const server = new Server(broker, listener, connections);
-    const memory = {
+    this.memory = {
       unauthenticated: new HeldBytes(maxHeldBytes * UNAUTHENTICATED_SHARE),
       authenticated: new HeldBytes(maxHeldBytes),
     };
-    // With TLS, this is the TCP socket below, which exists before the handshake.
-    listener.on('connection', (socket: Socket) => connections.add(socket));
-    listener.on(tls ? 'secureConnection' : 'connection', (socket: Socket) => {
-      if (socket.destroyed) return;
-      const onAuthenticated = (): void => connections.setAuthenticated(socket);
-      void new Connection(socket, broker, broker.settings, memory, sasl, onAuthenticated);
-    });
-    listener.on('tlsClientError', (error: Error, socket: TLSSocket) => {
-      server.reportHandshakeFailure(error, socket);
-    });
-    await new Promise<void>((resolve, reject) => {
-      listener.once('error', reject);
-      listener.listen({ host, port }, () => {
-        listener.off('error', reject);
-        resolve();
-      });
-    });
-    listener.on('error', onFailure);
-    return server;
   }
 
-  get port(): number {
-    return (this.listener.address() as AddressInfo).port;
+  /**
+   * Adds a listener; port 0 takes any free port.
+   * @returns the address that clients connect to, once they can
+   * @throws UnusableCertificate, or the listener's error
+   */
+  async listen(listener: Listener): Promise<Address> {
+    const { tls, idleMs, onFailure } = this.broker.settings;
+    const server = tls
+      ? createTlsServer({ ...tlsOptions(tls, idleMs), noDelay: true })
+      : createServer({ noDelay: true });
+    await once(server.listen({ host: listener.host, port: listener.port }), 'listening');
+    this.servers.push(server);
+    const { sasl, advertisedHost, advertisedPort = portOf(server) } = listener;
+    const advertised = { host: advertisedHost, port: advertisedPort };
+    // No client is missed: Node accepts the first one in a later turn of its event loop.
+    // With TLS, this is the TCP socket below, which exists before the handshake.
+    server.on('connection', (socket: Socket) => this.connections.add(socket));
+    server.on(tls ? 'secureConnection' : 'connection', (socket: Socket) => {
+      if (socket.destroyed) return;
+      const { broker, memory } = this;
+      const onAuthenticated = (): void => this.connections.setAuthenticated(socket);
+      const accepted = { sasl, advertised };
+      void new Connection(socket, broker, broker.settings, memory, accepted, onAuthenticated);
+    });
+    server.on('tlsClientError', (error: Error, socket: TLSSocket) => {
+      this.reportHandshakeFailure(error, socket);
+    });
+    server.on('error', onFailure);
+    return advertised;
   }
 
   /** Stops listening and closes every connection, including those in a TLS handshake. */
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.closing = true;
-    const closed = new Promise<void>((resolve) => this.listener.close(() => resolve()));
+    const closed = this.servers.map((server) => new Promise((resolve) => server.close(resolve)));
     this.connections.closeAll();
-    return closed;
+    await Promise.all(closed);
   }
 
   private reportHandshakeFailure(error: Error, socket: TLSSocket): void {

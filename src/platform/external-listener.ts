@@ -1,0 +1,35 @@
+/** The embedded broker's second listener, for Kafka clients in other containers (ADR 162). */
+import { readFile } from 'node:fs/promises';
+import type { ExternalListener } from '#common/config/kafka.config.js';
+import { SettingInvalid } from '#common/config/start-refused.js';
+import { errorCode } from '#common/errors/error-code.js';
+import { messageOf } from '#common/errors/message-of.js';
+import { listenBriefly } from './free-port.js';
+
+const addressOf = ({ host, port }: ExternalListener): string =>
+  `${host.includes(':') ? `[${host}]` : host}:${port}`;
+
+/** The broker would find these faults too, but it cannot name the variable. @throws SettingInvalid */
+export async function checkListener(listener: ExternalListener): Promise<void> {
+  await readFile(listener.usersFile).catch((error: unknown) => {
+    throw new SettingInvalid('MILLRACE_KAFKA_USERS_FILE', `cannot be read: ${messageOf(error)}`);
+  });
+  await listenBriefly(listener.port, listener.host).catch((error: unknown) => {
+    const fault =
+      errorCode(error) === 'EADDRINUSE'
+        ? 'is taken by another program'
+        : `is no address that Millrace can listen on: ${messageOf(error)}`;
+    throw new SettingInvalid('MILLRACE_KAFKA_LISTEN', `${addressOf(listener)} ${fault}`);
+  });
+}
+
+/** The listener on the broker's command line. */
+export const listenerArguments = (listener: ExternalListener): readonly string[] => [
+  `--external=${addressOf(listener)}`,
+  `--external-advertised=${listener.advertised}`,
+  `--external-users=${listener.usersFile}`,
+];
+
+/** What the log says at each start. */
+export const listenerWarning = (listener: ExternalListener): string =>
+  `The embedded broker also listens on ${addressOf(listener)}, as ${listener.advertised}, without encryption. Each user in ${listener.usersFile} is as mighty as the admin key: it can read, write and delete the events of all tenants, and Millrace's own topics.`;
