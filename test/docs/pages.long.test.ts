@@ -9,8 +9,16 @@ import { runPage } from './support/run-page.js';
 const PAGE_MS = 1_500_000;
 const isPythonHere = await hasPython();
 
+/** An older `pg_dump` refuses the embedded Postgres. `initdb` shows that the server is there too. */
+const hasPostgres18 = (): boolean =>
+  ['pg_dump', 'initdb'].every((program) => {
+    const { stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' });
+    return Number(/\d+/.exec(stdout ?? '')?.[0]) >= 18;
+  });
+
 function canRun({ notes: { needs } }: Block): boolean {
   if (needs === 'python') return isPythonHere;
+  if (needs === 'postgres-18') return hasPostgres18();
   return needs === undefined || spawnSync('sh', ['-c', `command -v ${needs}`]).status === 0;
 }
 

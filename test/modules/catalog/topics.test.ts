@@ -194,6 +194,9 @@ describe('topics', () => {
   it('are created again by PUT if they were deleted in Kafka', async () => {
     const { name, uid, kafkaTopicId } = await make({ partitions: 2 });
     await catalog.log.admin.deleteTopic(name);
+    // Kafka gets the new factor, and refuses it. The former one would create the topic.
+    expect((await call('PUT', name, { replicationFactor: 5 })).status).toBe(400);
+    expect((await call('GET', name)).body['status']).toBe('missing');
     const again = await call('PUT', name);
     expect(again.body).toMatchObject({ uid, status: 'active', partitions: 2 });
     expect(again.body.kafkaTopicId).not.toBe(kafkaTopicId);

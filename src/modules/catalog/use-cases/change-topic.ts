@@ -67,7 +67,7 @@ export class ChangeTopic {
 
   private async changeInKafka(topic: Topic, input: TopicInput): Promise<KafkaFacts> {
     const { name } = topic;
-    const facts = (await this.kafka.facts(name)) ?? (await this.recreate(topic));
+    const facts = (await this.kafka.facts(name)) ?? (await this.recreate(topic, input));
     if (!topic.managed) {
       requireSameInKafka(name, input, facts);
       return facts;
@@ -78,14 +78,18 @@ export class ChangeTopic {
     return this.kafka.factsOfExisting(name);
   }
 
-  /** PUT creates a managed topic again that was deleted in Kafka. */
-  private async recreate(topic: Topic): Promise<KafkaFacts> {
+  /**
+   * PUT creates a managed topic again that was deleted in Kafka, or that a new Kafka lacks. Only now
+   * can its replication factor change.
+   */
+  private async recreate(topic: Topic, input: TopicInput): Promise<KafkaFacts> {
     if (!topic.managed)
       throw new TopicMissingInKafka(
         `"${topic.name}" was deleted in Kafka. Create it there again, or delete it here.`,
         { topic: topic.name },
       );
-    await this.kafka.make(topic);
+    const { replicationFactor = topic.replicationFactor } = input;
+    await this.kafka.make({ ...topic, replicationFactor });
     return this.kafka.factsOfExisting(topic.name);
   }
 }
