@@ -191,6 +191,8 @@ tests:
         values: '1x20'
       - series: 'millrace_ingest_events_total{outcome="failed"}'
         values: '0+5x20'
+      - series: 'millrace_keys_expiring'
+        values: '1x20'
       - series: 'millrace_log_unreadable_ranges'
         values: '1x20'
       - series: 'millrace_outbox_oldest_age_seconds'
@@ -206,6 +208,7 @@ tests:
           - { value: 1, labels: '{alertname="MillraceKafkaDegraded"}' }
           - { value: 1, labels: '{alertname="MillracePublishingFails"}' }
           - { value: 1, labels: '{alertname="MillraceEventsUnreadable"}' }
+          - { value: 1, labels: '{alertname="MillraceKeysExpireSoon"}' }
           - { value: 1, labels: '{alertname="MillraceOutboxStuck"}' }
           - { value: 1, labels: '{alertname="MillraceModuleDeadLetters"}' }
           - { value: 1, labels: '{alertname="MillraceCommandsUnanswered"}' }

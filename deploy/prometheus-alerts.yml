@@ -253,6 +253,15 @@ groups:
 
   - name: millrace-modules
     rules:
+      - alert: MillraceKeysExpireSoon
+        expr: max by (namespace, job) (millrace_keys_expiring) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'API keys in use that expire soon: {{ $value }}.'
+          description: >-
+            Their programs will get 401. GET /v1/keys shows each key's `expiresAt`. Create a new key,
+            give it to the program, and revoke the old one.
+
       - alert: MillraceOutboxStuck
         expr: max by (namespace, job, module) (millrace_outbox_oldest_age_seconds) > 60
         for: 2m
