@@ -16,11 +16,10 @@ const INPUTS = [
 
 /**
  * The path contains a hash of the compiled sources, the installed packages and the bundler.
- * Undefined: a bundle cannot run here. It needs `require` of ES modules, and npm's list of packages.
+ * Undefined: a bundle cannot run here. It needs npm's list of packages.
  */
 export function bundlePath() {
-  const isPossible = INPUTS.every((path) => existsSync(join(root, path)));
-  if (!isPossible || !process.features.require_module) return undefined;
+  if (!INPUTS.every((path) => existsSync(join(root, path)))) return undefined;
   const hash = createHash('sha256');
   for (const path of INPUTS) hash.update(readFileSync(join(root, path)));
   return join(root, 'dist/bundle', `main-${hash.digest('hex').slice(0, 16)}.cjs`);

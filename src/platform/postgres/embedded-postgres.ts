@@ -25,7 +25,8 @@ import {
 } from '../supervised-process.js';
 import { CLUSTER_USER, initialiseCluster } from './initialise-cluster.js';
 import { findPostgresBinaries } from './postgres-binaries.js';
-import { openForChild, runnableBinaries } from './reachable-directory.js';
+import { openForChild } from './reachable-directory.js';
+import { runnableBinaries } from './runnable-binaries.js';
 import { unprivilegedUser, type SystemUser } from './unprivileged-user.js';
 
 /**
@@ -251,12 +252,12 @@ export async function startEmbeddedPostgres(
   draining?: AbortSignal,
 ): Promise<EmbeddedPostgres> {
   // First, so that nothing is created if the binaries are missing.
-  const installed = await findPostgresBinaries();
+  const installed = findPostgresBinaries();
   const [user, password] = await Promise.all([
     unprivilegedUser(),
     keepSecret(dataDir, 'postgres.password', newEncryptionKey),
   ]);
-  const binaries = await runnableBinaries(installed, user);
+  const binaries = await runnableBinaries(installed, user, dataDir);
   const directory = join(dataDir, 'postgres');
   await initialiseCluster({ binaries, user, directory, password: password.value, onSpawned });
   const port = await freePort();

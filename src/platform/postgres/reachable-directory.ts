@@ -1,22 +1,5 @@
-import {
-  chmod,
-  chown,
-  cp,
-  lstat,
-  mkdir,
-  open,
-  rename,
-  rm,
-  stat,
-  type FileHandle,
-} from 'node:fs/promises';
-import { createHash, randomUUID } from 'node:crypto';
-import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
-import { StartRefused } from '#common/config/start-refused.js';
-import { errorCode } from '#common/errors/error-code.js';
-import { messageOf } from '#common/errors/message-of.js';
-import type { PostgresBinaries } from './postgres-binaries.js';
+import { chown, mkdir, open, stat, type FileHandle } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import type { SystemUser } from './unprivileged-user.js';
 
 /** A directory that a child process can open. */
@@ -44,56 +27,11 @@ async function mayEnter(user: SystemUser, directory: string): Promise<boolean> {
   return (mode & bit) !== 0;
 }
 
-async function canReach(user: SystemUser, path: string): Promise<boolean> {
+/** Whether the user may enter every directory above a path. */
+export async function canReach(user: SystemUser, path: string): Promise<boolean> {
   for (let directory = dirname(path); ; directory = dirname(directory)) {
     if (!(await mayEnter(user, directory))) return false;
     if (directory === dirname(directory)) return true;
-  }
-}
-
-/**
- * Returns programs that the user can run: the installed ones, or a copy in the temporary directory
- * if the user has no access to the parent directories. (A descriptor does not help, because
- * PostgreSQL finds its libraries relative to its resolved path.)
- * @throws StartRefused if the copy fails
- */
-export async function runnableBinaries(
-  installed: PostgresBinaries,
-  user: SystemUser | undefined,
-): Promise<PostgresBinaries> {
-  if (user === undefined || (await canReach(user, installed.postgres))) return installed;
-  const native = resolve(dirname(installed.postgres), '..');
-  const { mtimeMs, size } = await stat(installed.postgres);
-  const key = createHash('sha256').update(`${native} ${mtimeMs} ${size}`).digest('hex');
-  const copy = join(tmpdir(), `millrace-postgres-${key.slice(0, 16)}`);
-  await copyOnce(native, copy);
-  return { postgres: join(copy, 'bin/postgres'), initdb: join(copy, 'bin/initdb') };
-}
-
-/** A copy counts only if it belongs to this user, because anybody can create one. */
-async function isOwnCopy(path: string): Promise<boolean> {
-  const found = await lstat(path).catch(() => undefined);
-  return found?.isDirectory() === true && found.uid === process.getuid?.();
-}
-
-/** Of several processes that copy at once, the first one to finish provides the copy for all. */
-async function copyOnce(from: string, to: string): Promise<void> {
-  if (await isOwnCopy(to)) return;
-  const draft = `${to}.${randomUUID()}`;
-  try {
-    await mkdir(draft, { mode: 0o700 });
-    await cp(from, draft, { recursive: true, verbatimSymlinks: true });
-    // Not by `mkdir`, because the umask may lock the other user out.
-    await chmod(draft, 0o755);
-    await rename(draft, to);
-  } catch (cause) {
-    if (await isOwnCopy(to)) return;
-    throw new StartRefused(
-      `Cannot copy Postgres's programs to ${to} (${errorCode(cause) ?? messageOf(cause)}). Set TMPDIR to another directory.`,
-      { cause },
-    );
-  } finally {
-    await rm(draft, { recursive: true, force: true });
   }
 }
 
