@@ -1,6 +1,6 @@
 /**
- * Bundles Millrace and its broker, each with the packages that it imports, unless that is done.
- * `npm start` runs this program in the background. See docs/adr/0083.
+ * Bundles Millrace, its broker and its encoder's thread, each with the packages that it imports,
+ * unless that is done. `npm start` runs this program in the background. See docs/adr/0083 and 0159.
  */
 import { decode, encode } from '@jridgewell/sourcemap-codec';
 import { existsSync } from 'node:fs';
@@ -19,6 +19,9 @@ const target = bundlePath();
 const directory = join(root, 'dist/bundle');
 /** Always the same path, because a running Millrace may have to start its broker again. */
 const broker = join(directory, 'broker.cjs');
+const thread = join(directory, 'encoder-thread.cjs');
+/** A copy of the codecs of `@platformatic/kafka`, because the package `millrace` lacks the original. */
+const wasm = join(directory, 'native.wasm');
 
 /** An expression for a file's URL. It is relative, because the project's folder may move. */
 const urlOf = (path) => {
@@ -35,9 +38,11 @@ const origins = {
   // With its own `require`, a module would load a second copy of a package that is bundled.
   'const require = createRequire(import.meta.url);': () => '',
   "import.meta.resolve('millrace-broker/main')": () => urlOf(broker),
+  "'./encoder-thread.js'": () => urlOf(thread),
+  "'../dist/native.wasm'": () => urlOf(wasm),
 };
 const ORIGINS =
-  /^const require = createRequire\(import\.meta\.url\);$|import\.meta\.resolve\('millrace-broker\/main'\)|\bimport\.meta\.url\b|(?<![\w$.])__(?:dirname|filename)\b/gm;
+  /^const require = createRequire\(import\.meta\.url\);$|import\.meta\.resolve\('millrace-broker\/main'\)|'\.\/encoder-thread\.js'|'\.\.\/dist\/native\.wasm'|\bimport\.meta\.url\b|(?<![\w$.])__(?:dirname|filename)\b/gm;
 
 const keepOrigins = {
   name: 'keep-origins',
@@ -145,13 +150,17 @@ async function store(path, { code, map }) {
 
 async function bundleAll() {
   await mkdir(directory, { recursive: true });
-  const [main, ofBroker] = await Promise.all([
+  const [main, ofBroker, ofThread] = await Promise.all([
     bundle('entry', target),
     bundle('./packages/broker/dist/main.js', broker),
+    bundle('./dist/modules/batches/pipeline/spool/encoder-thread.js', thread),
   ]);
   // The sources may have changed meanwhile, and another bundler may be done with them.
   if (bundlePath() !== target) process.exit(0);
   await store(broker, ofBroker);
+  await store(thread, ofThread);
+  const original = join(root, 'node_modules/@platformatic/wasm-utils/dist/native.wasm');
+  await replaceFile(wasm, await readFile(original), ONTO_DISK);
   await store(target, main);
 }
 

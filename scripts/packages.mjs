@@ -1,7 +1,7 @@
 /**
- * `npm run packages [-- FOLDER]` writes the tarballs of the client, the command line, the package
- * for Nest and the broker to FOLDER, by default tarballs/. With `--build`, it only builds the
- * workspaces' JavaScript.
+ * `npm run packages [-- FOLDER]` writes the tarballs of Millrace itself, the client, the command
+ * line, the package for Nest and the broker to FOLDER, by default tarballs/. With `--build`, it only
+ * builds the workspaces' JavaScript.
  */
 import { execFileSync, execSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -47,9 +47,10 @@ async function packAll(destination) {
   try {
     for (const name of Object.keys(ENTRIES)) await assemble(name, join(stage, name));
     for (const name of ['client', 'nest']) await declare(name, join(stage, name));
-    const buildBroker = [join(root, 'packages/broker/build.mjs'), join(stage, 'broker')];
-    execFileSync(process.execPath, buildBroker, { stdio: 'inherit' });
-    const pack = 'npm pack --ignore-scripts --json ./client ./cli ./nest ./broker';
+    const builders = { broker: 'packages/broker/build.mjs', server: 'scripts/server-package.mjs' };
+    for (const [name, program] of Object.entries(builders))
+      execFileSync(process.execPath, [join(root, program), join(stage, name)], { stdio: 'inherit' });
+    const pack = 'npm pack --ignore-scripts --json ./server ./client ./cli ./nest ./broker';
     for (const { filename } of Object.values(JSON.parse(execSync(pack, { cwd: stage })))) {
       cpSync(join(stage, filename), join(destination, filename));
       console.log(join(destination, filename));

@@ -2,17 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import nodeModule from 'node:module';
 import { join } from 'node:path';
-
-const OLDEST = [20, 19];
-
-function checkNodeVersion() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > OLDEST[0] || (major === OLDEST[0] && minor >= OLDEST[1])) return;
-  process.stderr.write(
-    `Millrace needs Node ${OLDEST.join('.')} or newer; this is ${process.version}.\n`,
-  );
-  process.exit(1);
-}
+import { checkNodeVersion } from './node-version.mjs';
 
 /**
  * Compiles changed files in a separate process, so that this one does not keep the compiler's

@@ -5,9 +5,9 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { setFlagsFromString } from 'node:v8';
 import { bundlePath, codePath, compileBundle, runBundle } from './bundled.mjs';
 import { buildInBackground } from './console-state.mjs';
+import { optimiseEarly } from './node-version.mjs';
 import { getReadyToRun } from './ready-to-run.mjs';
 
 await getReadyToRun();
@@ -20,9 +20,7 @@ if (path !== undefined && existsSync(path)) {
   const { started } = await import('../dist/main.js');
   await started;
 }
-// Node 20 has no compiler between the slow and the fast one, and at moderate load it is minutes until
-// all code is fast. This starts the fast one earlier. A start itself is quicker without it.
-if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=5000');
+optimiseEarly();
 
 if (path !== undefined && !hasCode) {
   const bundler = join(import.meta.dirname, 'bundle.mjs');

@@ -1,10 +1,18 @@
-import { exec } from 'node:child_process';
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { exec, execFile } from 'node:child_process';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { Millrace } from '@millrace/client';
 
+import { commandLineOf, isRunning } from '#platform/running-processes.js';
+import { START_SCRIPT } from '../docs/support/blocks.js';
+import { nodeProgram, pnpmProgram } from '../kafka/cached-tools.mjs';
 import { MillraceClient } from '../support/client.js';
+import { eventually } from '../support/eventually.js';
 import { startInstallation, type Installation } from '../support/installation.js';
+import { Receiver } from '../support/receiver.js';
+import { InstalledServer } from './support/installed-server.js';
 
 const root = resolve(import.meta.dirname, '../..');
 
@@ -68,7 +76,22 @@ const nestProgram = (topic: string, queue: string) => `
   main();
 `;
 
-describe('the tarballs, installed in an empty folder', () => {
+const SLOW_MS = 600_000;
+let packed: string;
+let server: string;
+let libraries: readonly string[];
+
+beforeAll(async () => {
+  packed = await mkdtemp(join(tmpdir(), 'millrace-tarballs-'));
+  await promisify(execFile)(process.execPath, [join(root, 'scripts/packages.mjs'), packed]);
+  const tarballs = (await readdir(packed)).map((name) => join(packed, name));
+  server = tarballs.find((path) => /millrace-\d[^/]*\.tgz$/.test(path))!;
+  libraries = tarballs.filter((path) => path !== server);
+}, SLOW_MS);
+
+afterAll(() => rm(packed, { recursive: true, force: true }));
+
+describe('the tarballs of the libraries, installed in an empty folder', () => {
   let installation: Installation;
   let folder: string;
   let topic: string;
@@ -90,10 +113,8 @@ describe('the tarballs, installed in an empty folder', () => {
     const client = new MillraceClient(installation);
     topic = await client.createTopic();
     folder = await mkdtemp(join(tmpdir(), 'millrace-user-'));
-    await run(`node "${root}/scripts/packages.mjs" .`);
-    const tarballs = (await readdir(folder)).map((name) => `./${name}`);
     await writeFile(join(folder, 'package.json'), '{}');
-    await run(`npm install --prefer-offline --no-audit ${tarballs.join(' ')} ${NEST_11}`);
+    await run(`npm install --prefer-offline --no-audit ${libraries.join(' ')} ${NEST_11}`);
     for (const extension of ['mts', 'cts']) {
       const own = await client.createTopic({ partitions: 1 });
       const queue = await client.createQueue(own, { start: 'earliest' });
@@ -130,4 +151,94 @@ describe('the tarballs, installed in an empty folder', () => {
     expect(await run('npx --no -- millrace topics')).toContain(topic);
     expect(await run('npx --no -- millrace-broker --help')).toContain('--port');
   });
+
+  it('name the package of the server, and find it once it is there', async () => {
+    const serve = 'node node_modules/@millrace/cli/bin/millrace.mjs serve --port none';
+    await expect(run(serve)).rejects.toThrow('install the tarball of the package `millrace`');
+    await run(`npm install --prefer-offline --no-audit --ignore-scripts --omit=optional ${server}`);
+    await expect(run(serve)).rejects.toThrow('MILLRACE_HTTP_PORT must be a port');
+  });
+});
+
+/** Starts the server, gets one event by all four ways, and stops it. @returns its command line */
+async function expectToServe(installed: InstalledServer, receiver: Receiver): Promise<string> {
+  const options = ['--files-dir=files', '--webhook-allow-cidrs=127.0.0.0/8'];
+  const { url, pid, millrace, stop } = await installed.serve(...options);
+  const read = (path: string) => readFile(join(installed.home, path), 'utf8');
+  await eventually(async () => (await fetch(`${url}/readyz`)).ok, Boolean, 180);
+  await millrace('topics create orders --partitions 1');
+  const ways = ['stream', 'queue', `webhook --endpoint ${receiver.url}`, 'batch --files file:lake'];
+  for (const way of ways)
+    await millrace(`subscriptions create ${way.split(' ')[0]} --topic orders --kind ${way}`);
+  const client = new Millrace({ url, apiKey: (await read('.millrace/admin.key')).trim() });
+  await client.publish('orders', { data: 'parcel' });
+
+  const seen: unknown[] = [];
+  for await (const { event } of client.subscribe('stream')) {
+    seen.push(event.data);
+    break;
+  }
+  const worked = new AbortController();
+  const work = async ({ event }: { event: { data?: unknown } }) => {
+    seen.push(event.data);
+    worked.abort();
+  };
+  await client.work('queue', work, { signal: worked.signal });
+  expect(seen).toEqual(['parcel', 'parcel']);
+  expect(String((await receiver.received(1))[0]!.body)).toContain('parcel');
+  await millrace('subscriptions flush batch');
+  const files = await readdir(join(installed.home, 'files'), { recursive: true });
+  const parquet = files.filter((name) => name.endsWith('.parquet'));
+  expect(parquet).toHaveLength(1);
+  expect(await read(`files/${parquet[0]}`)).toMatch(/^PAR1[^]+PAR1$/);
+  for (const path of ['/console', '/openapi.json'])
+    expect((await fetch(url + path)).status).toBe(200);
+
+  const pidFiles = ['.millrace/postgres/postmaster.pid', '.millrace/broker.pid'];
+  const servers = (await Promise.all(pidFiles.map(read))).map((text) => Number.parseInt(text, 10));
+  const commandLine = await commandLineOf(pid);
+  expect(await stop()).toBe(0);
+  expect(servers.filter(isRunning)).toEqual([]);
+  return commandLine ?? '';
+}
+
+// npm has both versions of Node under these names only for Linux.
+const onLinux = process.platform === 'linux' ? describe : describe.skip;
+
+onLinux('the tarball of the server, installed in an empty folder without scripts', () => {
+  let installed: InstalledServer | undefined;
+  let receiver: Receiver;
+
+  beforeEach(async () => {
+    installed = undefined;
+    receiver = await Receiver.listen();
+  });
+
+  afterEach(async () => {
+    await installed?.remove();
+    await receiver.close();
+  });
+
+  it(
+    'serves from a read-only folder of npm, on Node 20',
+    async () => {
+      const install = ['npm', 'install', '--prefer-offline', '--no-audit', '--ignore-scripts'];
+      installed = await InstalledServer.install(await nodeProgram(20), [...install, server]);
+      await installed.makeReadOnly();
+      await expectToServe(installed, receiver);
+      expect(await readdir(join(installed.home, '.millrace'))).toContain('postgres-programs');
+    },
+    SLOW_MS,
+  );
+
+  it(
+    'serves from a folder of pnpm, on Node 24 with the flags of npm start',
+    async () => {
+      const install = [await pnpmProgram(), 'add', '--prefer-offline', '--ignore-scripts'];
+      installed = await InstalledServer.install(await nodeProgram(24), [...install, server]);
+      const commandLine = await expectToServe(installed, receiver);
+      expect(commandLine.match(/--[\w=-]+/g)).toEqual(START_SCRIPT.match(/--[\w=-]+/g));
+    },
+    SLOW_MS,
+  );
 });

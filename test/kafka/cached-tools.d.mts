@@ -17,3 +17,9 @@ export function environmentWith(...requirements: string[]): Promise<string>;
 
 /** A folder whose `node_modules` has these packages, each given as `name@version`. */
 export function npmPackages(...packages: string[]): Promise<string>;
+
+/** The path of a Node of this major version, on Linux. */
+export function nodeProgram(major: 20 | 24): Promise<string>;
+
+/** The path of pnpm. */
+export function pnpmProgram(): Promise<string>;

@@ -16,7 +16,8 @@ export function startCommand(line: string | readonly string[], host: Partial<Hos
   const interrupt = new AbortController();
   const streams = { stdin: Readable.from([]), stdout: into('stdout'), stderr: into('stderr') };
   const args = typeof line === 'string' ? line.split(' ') : line;
-  const code = run(args, { ...streams, env: {}, fetch, signal: interrupt.signal, ...host });
+  const serve = () => Promise.reject(new Error('A test must not start the server in its process.'));
+  const code = run(args, { ...streams, env: {}, fetch, signal: interrupt.signal, serve, ...host });
   const ended = code.then((value) => ({ code: value, ...seen }));
   return { seen, ended, interrupt: () => interrupt.abort() };
 }

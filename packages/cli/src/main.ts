@@ -1,9 +1,20 @@
 import { ExitCode } from './failure.js';
 import { run } from './run.js';
+import { findServer } from './server.js';
+
+const SIGNALS = ['SIGINT', 'SIGTERM'];
 
 const interrupt = new AbortController();
+const onSignal = (): void => interrupt.abort();
 // `once`: a second Ctrl-C ends the process at once.
-for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => interrupt.abort());
+for (const name of SIGNALS) process.once(name, onSignal);
+
+async function serve(variables: Readonly<Record<string, string>>): Promise<void> {
+  // The server handles them. Until it does, it has started nothing, and they may end the process.
+  for (const name of SIGNALS) process.off(name, onSignal);
+  Object.assign(process.env, variables);
+  await import(findServer());
+}
 
 const { stdin, stdout, stderr, env } = process;
 const code = await run(process.argv.slice(2), {
@@ -13,6 +24,7 @@ const code = await run(process.argv.slice(2), {
   env,
   fetch,
   signal: interrupt.signal,
+  serve,
 });
 // A pipe that nobody reads would keep the process alive.
 if (code === ExitCode.interrupted) process.exit(code);

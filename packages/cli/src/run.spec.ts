@@ -112,6 +112,16 @@ describe('millrace export', () => {
   });
 });
 
+describe('millrace serve', () => {
+  it('passes on the options that were given as variables, and no defaults', async () => {
+    const served: object[] = [];
+    const serve: Host['serve'] = async (variables) => void served.push(variables);
+    await millrace('serve', { serve });
+    await millrace('serve --port 0 --kafka-brokers a:1,b:2', { serve });
+    expect(served).toEqual([{}, { MILLRACE_HTTP_PORT: '0', KAFKA_BROKERS: 'a:1,b:2' }]);
+  });
+});
+
 describe('millrace', () => {
   it.each([
     ['http://localhost:1', 'Bearer mr_admin'],
@@ -138,6 +148,8 @@ describe('millrace', () => {
   it.each([
     ['tial t', 'Did you mean tail'],
     ['tail t --from yesterday', 'Use earliest'],
+    ['serve --data-dir=', 'must not be empty'],
+    ['serve --url http://localhost:1', 'serve does not take --url'],
     ['publish t {', 'not JSON'],
     ['publish t --id 1', 'names one event'],
     ['subscriptions create s --topic t --kind webhook', 'needs --endpoint'],

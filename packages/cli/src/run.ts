@@ -10,6 +10,7 @@ import { addKeys } from './commands/keys.js';
 import { addListen } from './commands/listen.js';
 import { addPublish } from './commands/publish.js';
 import { addSeek } from './commands/seek.js';
+import { addServe } from './commands/serve.js';
 import { addSubscriptions } from './commands/subscriptions.js';
 import { addTail } from './commands/tail.js';
 import { addTopics } from './commands/topics.js';
@@ -65,6 +66,7 @@ export async function run(args: readonly string[], host: Host): Promise<number> 
   // A result gets its error from the write's callback. A note has no other place to go.
   for (const stream of [host.stdout, host.stderr]) stream.on('error', () => {});
   const program = programOf(host);
+  addServe(program, host);
   let session: Session | undefined;
   for (const add of commands)
     add(program, () => (session ??= new Session(host, program.opts<GlobalOptions>())));

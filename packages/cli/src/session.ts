@@ -16,6 +16,8 @@ export interface Host {
   readonly fetch: (url: string, init: RequestInit) => Promise<Response>;
   /** Ctrl-C. */
   readonly signal: AbortSignal;
+  /** Starts the server in this process, with these variables added to the environment. */
+  readonly serve: (variables: Readonly<Record<string, string>>) => Promise<void>;
 }
 
 /** The options of every command. */

@@ -1,0 +1,56 @@
+import { InvalidArgumentError, Option, type Command } from 'commander';
+
+import { Failure } from '../failure.js';
+import type { Host } from '../session.js';
+import { examples } from '../text.js';
+
+/** Each option only sets a variable, which the server checks. Secrets have no option. */
+const SETTINGS = [
+  ['--host <address>', 'MILLRACE_HTTP_HOST', 'listen on this address; default 127.0.0.1'],
+  ['--port <port>', 'MILLRACE_HTTP_PORT', 'listen on this port; default 8080'],
+  ['--data-dir <directory>', 'MILLRACE_DATA_DIR', 'keep keys and data here; default .millrace'],
+  ['--kafka-port <port>', 'MILLRACE_KAFKA_PORT', "the embedded broker's port; default 9092"],
+  ['--kafka-brokers <addresses>', 'KAFKA_BROKERS', 'use your own Kafka'],
+  ['--modules <names>', 'MILLRACE_MODULES', 'run only these modules'],
+  ['--log-level <level>', 'MILLRACE_LOG_LEVEL', 'such as warn or debug; default info'],
+  ['--files-dir <directory>', 'MILLRACE_FILES_DIR', 'let subscriptions write files below it'],
+  [
+    '--webhook-allow-cidrs <blocks>',
+    'MILLRACE_WEBHOOK_ALLOW_CIDRS',
+    'let webhooks reach these private networks',
+  ],
+] as const;
+
+/** The server takes an empty variable for a missing one, and would use its default. */
+function notEmpty(text: string): string {
+  if (text.trim() === '') throw new InvalidArgumentError('It must not be empty.');
+  return text;
+}
+
+/** Adds `millrace serve`. */
+export function addServe(program: Command, host: Host): void {
+  const variables: Record<string, string> = {};
+  const command = program
+    .command('serve')
+    .summary('start Millrace')
+    .description(
+      'Starts Millrace and its console, with an embedded Postgres unless DATABASE_URL is set, and an embedded broker unless KAFKA_BROKERS is set. An option wins over its variable, and a variable over the file .env. Ctrl-C or SIGTERM drains and ends it.',
+    )
+    .configureHelp({ showGlobalOptions: false })
+    .addHelpText('after', examples('serve', 'serve --host 0.0.0.0 --data-dir /var/lib/millrace'))
+    .action(() => {
+      refuseOptionsOfClients(program);
+      return host.serve(variables);
+    });
+  for (const [flags, variable, meaning] of SETTINGS) {
+    const option = new Option(flags, `${meaning} (${variable})`);
+    command.addOption(option.argParser((text) => (variables[variable] = notEmpty(text))));
+  }
+}
+
+function refuseOptionsOfClients(program: Command): void {
+  const given = program.options.find(
+    (option) => program.getOptionValueSource(option.attributeName()) === 'cli',
+  );
+  if (given !== undefined) throw new Failure('usage', `serve does not take ${given.long}.`);
+}

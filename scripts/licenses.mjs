@@ -1,0 +1,41 @@
+/** The licenses of other people's packages, which a bundle of their code must bring along. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
+
+const root = resolve(import.meta.dirname, '..');
+const PACKAGE_FOLDER = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/;
+const IMPORTED_PACKAGE = /\bfrom '(?!@millrace\/|node:)((?:@[\w-]+\/)?\w[\w-]*)/g;
+
+const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+
+/** The folders of the packages to which these files belong. */
+export const packagesOf = (files) =>
+  files.flatMap((path) => PACKAGE_FOLDER.exec(path.replaceAll(sep, '/')) ?? []);
+
+/** The folders of the packages that the console imports, and of their dependencies. */
+export function packagesOfConsole() {
+  const source = join(root, 'web/src');
+  const imported = readdirSync(source, { recursive: true })
+    .filter((path) => /(?<!\.spec)\.tsx?$/.test(path))
+    .flatMap((path) => [...readFileSync(join(source, path), 'utf8').matchAll(IMPORTED_PACKAGE)]);
+  const folders = new Set(imported.map(([, name]) => join(root, 'node_modules', name)));
+  // The loop also visits what it adds.
+  for (const folder of folders)
+    for (const name of Object.keys(manifestOf(folder).dependencies ?? {}))
+      folders.add([folder, root].map((each) => join(each, 'node_modules', name)).find(existsSync));
+  return [...folders];
+}
+
+function sectionOf(folder) {
+  const { name, version, license = 'see below' } = manifestOf(folder);
+  const texts = readdirSync(folder, { withFileTypes: true })
+    .filter((entry) => entry.isFile() && /^(?:licen[cs]e|copying|notice)/i.test(entry.name))
+    .map((entry) => readFileSync(join(folder, entry.name), 'utf8').trim());
+  return [`=== ${name}@${version} (${license})`, ...texts].join('\n\n');
+}
+
+/** One text with the name, version and license of each package. */
+export function licensesOf(folders) {
+  const sections = [...new Set([...new Set(folders)].map(sectionOf))].sort();
+  return `Millrace contains code of these packages.\n\n${sections.join('\n\n')}\n`;
+}
