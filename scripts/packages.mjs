@@ -49,7 +49,9 @@ async function packAll(destination) {
     for (const name of ['client', 'nest']) await declare(name, join(stage, name));
     const builders = { broker: 'packages/broker/build.mjs', server: 'scripts/server-package.mjs' };
     for (const [name, program] of Object.entries(builders))
-      execFileSync(process.execPath, [join(root, program), join(stage, name)], { stdio: 'inherit' });
+      execFileSync(process.execPath, [join(root, program), join(stage, name)], {
+        stdio: 'inherit',
+      });
     const pack = 'npm pack --ignore-scripts --json ./server ./client ./cli ./nest ./broker';
     for (const { filename } of Object.values(JSON.parse(execSync(pack, { cwd: stage })))) {
       cpSync(join(stage, filename), join(destination, filename));

@@ -90,7 +90,9 @@ function writeServer() {
   write('dist/bundle/main.cjs', readFileSync(main, 'utf8').replace(basename(main), 'main.cjs'));
   cpSync(`${main}.map`, join(target, 'dist/bundle/main.cjs.map'));
   return ['main.cjs', ...PROGRAMS]
-    .flatMap((name) => [...readFileSync(join(target, 'dist/bundle', name), 'utf8').matchAll(ORIGIN)])
+    .flatMap((name) => [
+      ...readFileSync(join(target, 'dist/bundle', name), 'utf8').matchAll(ORIGIN),
+    ])
     .map(([, path]) => join(root, path));
 }
 

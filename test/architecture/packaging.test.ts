@@ -34,9 +34,6 @@ describe('the packaging', () => {
     );
     expect([...project.probes].sort()).toEqual(['/livez', '/readyz']);
     expect(project.drainLimitSeconds).toBeGreaterThan(0);
-    expect(project.startFlags).toHaveLength(1);
-    expect(project.buildConfiguration).toContain('tsconfig.json');
-    expect(project.imports.size).toBeGreaterThan(10);
   });
 
   it('fits the project, and its parts fit each other', () => {
@@ -65,8 +62,9 @@ describe('the packaging', () => {
   });
 
   it('is turned red by a script that is gone', () => {
-    expect(packagingFaults(packaging, { ...project, scripts: [] })).toContain(
-      'npm run build: package.json has no such script',
+    const files = project.files.filter((path) => path !== 'scripts/server-package.mjs');
+    expect(packagingFaults(packaging, { ...project, files })).toContain(
+      'RUN node scripts/server-package.mjs: there is no such script',
     );
   });
 

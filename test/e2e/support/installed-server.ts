@@ -48,12 +48,17 @@ export class InstalledServer {
     const args = ['serve', '--port=0', '--kafka-port=0', ...options];
     const child = spawn(this.command, args, this.options());
     let output = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (text) => (output += text));
     const ended = once(child, 'exit').then(([code]) => code as number | null);
     const stop = () => (child.kill('SIGTERM'), ended);
     this.stop = stop;
     const urlOf = () => /listens on (\S+)\s/.exec(output)?.[1];
-    await eventually(() => urlOf() ?? child.exitCode ?? child.signalCode, (seen) => seen !== null, 240);
+    await eventually(
+      () => urlOf() ?? child.exitCode ?? child.signalCode,
+      (seen) => seen !== null,
+      240,
+    );
     const url = urlOf();
     if (url === undefined) throw new Error(`It has ended: ${output}`);
     const millrace = async (line: string): Promise<string> =>

@@ -56,7 +56,9 @@ async function readiness(session: Session): Promise<readonly Check[]> {
         'Not checked: this address has no /readyz. Behind a gateway, ask each process.';
       return [{ name: 'readiness', ok: true, detail }];
     }
-    session.note('Start Millrace with `millrace serve` or `npm start`, or set MILLRACE_URL to its address.');
+    session.note(
+      'Start Millrace with `millrace serve` or `npm start`, or set MILLRACE_URL to its address.',
+    );
     throw error;
   }
 }

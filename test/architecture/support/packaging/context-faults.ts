@@ -1,6 +1,6 @@
 import { isIgnored } from './docker-ignore.js';
 import { copyOf, type Instruction, type Stage } from './dockerfile.js';
-import { isCompiled, SOURCES, type ProjectFacts } from './project-facts.js';
+import { BUILD_FILES, BUILDER, isCompiled, SOURCES, type ProjectFacts } from './project-facts.js';
 import { faultsOf, type Rule } from './rule.js';
 
 /** Secrets, and what would only make the context large. */
@@ -46,16 +46,15 @@ function stageCopyRules(copy: Instruction, earlier: readonly Stage[]): readonly 
   const { from, sources } = copyOf(copy);
   const stage = earlier.find(({ name }) => name === from);
   const ran = (stage?.instructions ?? []).filter(({ keyword }) => keyword === 'RUN');
-  const makes = (pattern: RegExp): boolean => ran.some(({ text }) => pattern.test(text));
+  const makes = (source: string): boolean =>
+    ran.some(({ text }) =>
+      source.includes('/node_modules/')
+        ? text.includes('npm ci')
+        : text === `node ${BUILDER} ${source}`,
+    );
   return [
     [stage !== undefined, `COPY --from=${from}: there is no such stage before`],
-    ...sources.flatMap((source): readonly Rule[] => [
-      [!source.endsWith('/dist') || makes(/npm run build/), `${from} does not make ${source}`],
-      [
-        !source.endsWith('/node_modules') || makes(/npm ci .*--omit=dev/),
-        `${from} installs development packages too`,
-      ],
-    ]),
+    ...sources.map((source): Rule => [makes(source), `${from} does not make ${source}`]),
   ];
 }
 
@@ -63,15 +62,15 @@ function runRules(stage: Stage, index: number, project: ProjectFacts): readonly 
   const { text } = stage.instructions[index] ?? { text: '' };
   const copied = copiedBefore(stage, index);
   const has = (path: string): boolean => copied.some((source) => isAt(source, path));
-  const script = /npm run ([\w:-]+)/.exec(text)?.[1];
+  const script = /^node (\S+)/.exec(text)?.[1];
   const needed = [
     ...(text.includes('npm ci') ? ['package.json', 'package-lock.json', ...project.manifests] : []),
-    ...(script === 'build' ? [...project.buildConfiguration, ...SOURCES] : []),
+    ...(script === BUILDER ? [...BUILD_FILES, ...SOURCES] : []),
   ];
   return [
     [
-      script === undefined || project.scripts.includes(script),
-      `npm run ${script}: package.json has no such script`,
+      script === undefined || project.files.includes(script),
+      `RUN node ${script}: there is no such script`,
     ],
     ...needed.map((path): Rule => [has(path), `RUN ${text}: ${path} was not copied before it`]),
   ];

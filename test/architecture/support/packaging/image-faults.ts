@@ -1,4 +1,3 @@
-import { SERVER_WORKSPACES } from '../sources.js';
 import {
   copyOf,
   environmentOf,
@@ -85,17 +84,10 @@ function environmentRules(final: Stage | undefined, project: ProjectFacts): read
 
 function programRules(final: Stage | undefined, project: ProjectFacts): readonly Rule[] {
   const command = execForm(lastOf(final, 'CMD')?.text ?? '') ?? [];
-  const program = /^dist\/(.+)\.js$/.exec(command.at(-1) ?? '')?.[1];
-  const flags = ['--enable-source-maps', ...project.startFlags];
   const probe = lastOf(final, 'HEALTHCHECK')?.text ?? '';
   const path = /127\.0\.0\.1:.*?(\/\w+)'/.exec(probe)?.[1] ?? 'nothing';
   return [
-    [command[0] === 'node', 'CMD does not start node itself, so signals go astray'],
-    [
-      project.files.includes(`src/${program}.ts`),
-      `CMD starts ${command.at(-1)}, which is not built`,
-    ],
-    ...flags.map((flag): Rule => [command.includes(flag), `CMD lacks ${flag}`]),
+    [command.join(' ') === 'millrace serve', 'CMD is not millrace serve, without a shell'],
     [lastOf(final, 'ENTRYPOINT') === undefined, 'ENTRYPOINT stands before CMD'],
     [lastOf(final, 'STOPSIGNAL')?.text === 'SIGTERM', 'STOPSIGNAL is not SIGTERM'],
     [project.probes.has(path), `HEALTHCHECK asks ${path}, which is no probe`],
@@ -103,40 +95,24 @@ function programRules(final: Stage | undefined, project: ProjectFacts): readonly
   ];
 }
 
-function contentRules(stages: readonly Stage[], project: ProjectFacts): readonly Rule[] {
-  const runs = stages.flatMap(({ instructions }) =>
-    instructions.filter(({ keyword }) => keyword === 'RUN').map(({ text }) => text),
-  );
-  const removed = runs.flatMap((text) => [...text.matchAll(/ node_modules\/(\S+)/g)]);
-  const used = removed
-    .map((match) => match[1] ?? '')
-    .filter((name) => [...project.imports].some((each) => `${each}/`.startsWith(`${name}/`)));
-  const final = stages.at(-1)?.instructions ?? [];
-  const copied = final.filter(({ keyword }) => keyword === 'COPY').map(copyOf);
-  const builds = final.some(
-    ({ keyword, text }) => keyword === 'RUN' && /\b(npm|npx|nest|tsc|swc)\b/.test(text),
-  );
+function contentRules(final: Stage | undefined): readonly Rule[] {
+  const instructions = final?.instructions ?? [];
+  const runs = instructions.filter(({ keyword }) => keyword === 'RUN').map(({ text }) => text);
+  const copied = instructions.filter(({ keyword }) => keyword === 'COPY').map(copyOf);
+  const has = (source: string, target: string): boolean =>
+    copied.some((copy) => copy.sources.includes(source) && copy.target === target);
+  const link = `ln -s ${lastOf(final, 'WORKDIR')?.text}/bin/millrace.mjs /usr/local/bin/millrace`;
   return [
-    [used.length === 0, `the program imports what is removed: ${used.join(', ')}`],
-    [!runs.some((text) => text.includes('--omit=optional')), 'native packages are left out'],
-    [!builds, 'the last stage builds or installs'],
     [
-      copied.some(({ from, sources }) => from === undefined && sources.includes('package.json')),
-      'without package.json, Node takes dist/ for CommonJS',
+      !runs.some((text) => /\b(npm|npx|nest|tsc|swc)\b/.test(text)),
+      'the last stage builds or installs',
     ],
-    ...SERVER_WORKSPACES.map((folder): Rule => [
-      copied.some(({ sources }) => sources.includes(`${folder}/package.json`)),
-      `without its package.json, Node does not find ${folder}`,
-    ]),
-    ...[
-      'dist',
-      'web/dist',
-      'node_modules',
-      ...SERVER_WORKSPACES.map((folder) => `${folder}/dist`),
-    ].map((target): Rule => [
-      copied.some((copy) => copy.from !== undefined && copy.target === target),
-      `${target} is not in the image`,
-    ]),
+    [has('/package', './'), 'the package is not in the image'],
+    [
+      has('/app/node_modules/@node-rs', 'node_modules/@node-rs'),
+      'the native CRC is not in the image',
+    ],
+    [runs.includes(link), 'millrace is not on the PATH'],
   ];
 }
 
@@ -148,6 +124,6 @@ export function imageFaults(stages: readonly Stage[], project: ProjectFacts): re
     ...userRules(final, imageFactsOf(stages).dataDir),
     ...environmentRules(final, project),
     ...programRules(final, project),
-    ...contentRules(stages, project),
+    ...contentRules(final),
   ]);
 }

@@ -1,9 +1,13 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { readSources, SERVER_WORKSPACES } from '../sources.js';
+import { readSources } from '../sources.js';
 
-/** The folders that `npm run build` reads. */
+/** The program that writes the package for the image. */
+export const BUILDER = 'scripts/server-package.mjs';
+/** The files at the top that it reads, besides npm's. */
+export const BUILD_FILES = ['LICENSE', 'tsconfig.json', '.swcrc'];
+/** The folders that it reads. */
 export const SOURCES = [
   'src',
   'scripts',
@@ -11,6 +15,7 @@ export const SOURCES = [
   'packages/kafka-protocol/src',
   'packages/broker/src',
   'packages/client/src',
+  'packages/cli/src',
 ];
 
 /** What the image and the compose file must agree with. */
@@ -19,8 +24,6 @@ export interface ProjectFacts {
   readonly files: readonly string[];
   /** The package.json of each workspace. */
   readonly manifests: readonly string[];
-  /** Names of package.json's scripts. */
-  readonly scripts: readonly string[];
   /** Oldest Node, as [major, minor]. */
   readonly oldestNode: readonly [number, number];
   /** Environment variables that src/common/config reads. */
@@ -28,12 +31,6 @@ export interface ProjectFacts {
   /** Paths that answer without a key. */
   readonly probes: ReadonlySet<string>;
   readonly drainLimitSeconds: number;
-  /** V8's flags of `npm start`. */
-  readonly startFlags: readonly string[];
-  /** What `npm run build` reads besides SOURCES. */
-  readonly buildConfiguration: readonly string[];
-  /** Packages that the program imports, without what is for tests. */
-  readonly imports: ReadonlySet<string>;
 }
 
 /** Whether a path under src is compiled into dist/. */
@@ -42,13 +39,6 @@ export const isCompiled = (path: string): boolean =>
 
 const matches = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map((match) => match[1] ?? '');
-
-function buildConfigurationOf(read: (path: string) => string): readonly string[] {
-  const [tsconfig = ''] = matches(read('nest-cli.json'), /"tsConfigPath": "([^"]+)"/g);
-  const [swcrc = ''] = matches(read('nest-cli.json'), /"swcrcPath": "([^"]+)"/g);
-  const parents = matches(read(tsconfig), /"extends": "\.\/([^"]+)"/g);
-  return ['nest-cli.json', tsconfig, swcrc, ...parents];
-}
 
 function filesOf(root: string): readonly string[] {
   const top = readdirSync(root, { withFileTypes: true }).filter((entry) => entry.isFile());
@@ -63,19 +53,13 @@ function filesOf(root: string): readonly string[] {
 /** Reads the facts from the project's own files. */
 export function readProjectFacts(root: string): ProjectFacts {
   const read = (path: string): string => readFileSync(join(root, path), 'utf8');
-  const { scripts, engines, workspaces } = JSON.parse(read('package.json')) as {
-    scripts: Record<string, string>;
+  const { engines, workspaces } = JSON.parse(read('package.json')) as {
     engines: { node: string };
     workspaces: string[];
   };
   const manifests = workspaces.map((folder) => `${folder}/package.json`);
   const [major = 0, minor = 0] = (engines.node.match(/\d+/g) ?? []).map(Number);
   const config = readSources(root, 'src/common/config').filter(({ path }) => isCompiled(path));
-  const program = readSources(
-    root,
-    'src',
-    ...SERVER_WORKSPACES.map((folder) => `${folder}/src`),
-  ).filter(({ path }) => isCompiled(path));
   const drainLimit = matches(
     read('src/platform/shutdown-signals.ts'),
     /DRAIN_LIMIT_MS = ([\d_]+)/g,
@@ -83,7 +67,6 @@ export function readProjectFacts(root: string): ProjectFacts {
   return {
     files: [...filesOf(root), ...manifests],
     manifests,
-    scripts: Object.keys(scripts),
     oldestNode: [major, minor],
     variables: new Set(
       config.flatMap(({ text }) => matches(text, /'((?:MILLRACE_|KAFKA_|DATABASE_)[A-Z_]+)'/g)),
@@ -94,8 +77,5 @@ export function readProjectFacts(root: string): ProjectFacts {
       ),
     ),
     drainLimitSeconds: Number(drainLimit[0]?.replaceAll('_', '')) / 1_000,
-    startFlags: matches(read('package.json'), /"start": "exec node (--\S+) /g),
-    buildConfiguration: buildConfigurationOf(read),
-    imports: new Set(program.flatMap(({ text }) => matches(text, /\bfrom '([^'.][^']*)'/g))),
   };
 }
