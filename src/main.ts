@@ -3,6 +3,7 @@ import type { Logger } from '@nestjs/common';
 import type { EnvFile } from '#common/config/env-file.js';
 import type { RequestedSettings } from '#common/config/settings.js';
 import { greeting } from '#platform/greeting.js';
+import { isJournal } from '#platform/journal.js';
 import { startPlatform, type Platform } from '#platform/platform.js';
 import { runProgram } from '#platform/run-program.js';
 import { tuneHeap } from '#platform/tune-heap.js';
@@ -45,12 +46,14 @@ function announce(
     process.send({ url });
     return;
   }
+  // The journal keeps the greeting, and more users can read it than the key's file.
+  const showsKey = platform.adminKeyCreated && !isJournal(process.stdout.fd, process.env);
   const text = greeting({
     url,
     requested,
     envFile,
     brokers: platform.settings.kafka.brokers,
-    newAdminKey: platform.adminKeyCreated ? platform.settings.keys.adminKey : undefined,
+    newAdminKey: showsKey ? platform.settings.keys.adminKey : undefined,
     startedInMs: process.uptime() * 1_000,
   });
   process.stdout.write(text);

@@ -1,0 +1,37 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+const unit = readFileSync(join(import.meta.dirname, '../../deploy/millrace.service'), 'utf8');
+const { stdout: version } = spawnSync('systemd-analyze', ['--version'], { encoding: 'utf8' });
+/** The first version that has `security --offline`. */
+const hasSystemd = Number(/\d+/.exec(version ?? '')?.[0]) >= 250;
+/** In tenths, on a scale from 0 to 10. A unit without any protection has 9.6. */
+const MAX_EXPOSURE = 20;
+
+function analyze(text: string, ...args: readonly string[]) {
+  const folder = mkdtempSync(join(tmpdir(), 'millrace-unit-'));
+  try {
+    const file = join(folder, 'millrace.service');
+    writeFileSync(file, text);
+    const { status, stderr } = spawnSync('systemd-analyze', [...args, file], { encoding: 'utf8' });
+    // It also complains about the machine's own units, and exits with 0 after an unknown setting.
+    return { status, faults: stderr.split('\n').filter((line) => line.includes('millrace')) };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+(hasSystemd ? describe : describe.skip)('the unit file, with systemd-analyze 250 or newer', () => {
+  it('is valid', () => {
+    expect(analyze(unit, 'verify')).toEqual({ status: 0, faults: [] });
+    expect(analyze(unit.replace('KillMode=', 'KilMode='), 'verify').faults).toHaveLength(1);
+  });
+
+  it('exposes little of the machine', () => {
+    const security = ['security', '--offline=true', `--threshold=${MAX_EXPOSURE}`];
+    expect(analyze(unit, ...security).status).toBe(0);
+    expect(analyze(unit.replace('CapabilityBoundingSet=\n', ''), ...security).status).toBe(1);
+  });
+});
