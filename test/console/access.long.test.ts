@@ -147,6 +147,16 @@ describe('the page Keys', () => {
     await dialog.waitFor({ state: 'detached' });
     await row.waitFor({ state: 'detached' });
     await eventually(use, ({ status }) => status === 401);
+
+    await eventually(
+      () => harness.millrace.must<{ data: object[] }>('GET', `/v1/activity/audit?subject=${id}`),
+      ({ data }) => data.length === 2,
+    );
+    await page.getByRole('link', { name: 'Audit' }).click();
+    await page.getByRole('searchbox', { name: 'Subject' }).fill(id);
+    await page.getByRole('row', { name: new RegExp(`admin Revoked a key ${id}`) }).waitFor();
+    await expectHostileAsText(page);
+    await expectGoodLooks(page, 'audit');
   });
 
   it("shows a tenant's key only its own rights", async () => {

@@ -5,6 +5,7 @@ import { eventually } from '../support/eventually.js';
 import { notificationsAbout, notificationsTopicOf } from '../support/notifications.js';
 import { SseConnection } from '../support/sse.js';
 import { useMillrace } from '../support/use-millrace.js';
+import { describeAuditLog } from './support/audit-log.js';
 import { describeSessions } from './support/sessions.js';
 
 const millrace = useMillrace();
@@ -114,3 +115,4 @@ describe('keys', () => {
 });
 
 describeSessions(millrace);
+describeAuditLog(millrace);

@@ -297,6 +297,10 @@ ${hook}
     expect(await must('keys')).toMatch(new RegExp(`${id} +publish,consume +- +active`));
     expect((await start('keys', { env: { MILLRACE_API_KEY: key.trim() } }).ended).code).toBe(4);
     await must(`keys revoke ${id}`);
+    await eventually(
+      () => must(`audit --subject ${id}`),
+      (text) => /admin +key\.revoked .*\n.*admin +key\.created/.test(text),
+    );
     expect((await start(`keys show ${id}`).ended).code).toBe(1);
     for (const wrong of ['--scopes root', '--scopes read --expires soon'])
       expect((await start(`keys create ${wrong}`).ended).code).toBe(2);

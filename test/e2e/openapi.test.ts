@@ -71,6 +71,7 @@ const ROUTES = [
   ),
   'GET /v1/activity/overview',
   'GET /v1/activity/series',
+  'GET /v1/activity/audit',
   'POST GET /v1/batch-jobs',
   'GET DELETE /v1/batch-jobs/{id}',
   ...['slices', 'files', 'events'].map((list) => `GET /v1/batch-jobs/{id}/${list}`),

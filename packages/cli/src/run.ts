@@ -2,6 +2,7 @@ import { Command, CommanderError } from 'commander';
 import { createRequire } from 'node:module';
 
 import { addApply } from './commands/apply.js';
+import { addAudit } from './commands/audit.js';
 import { addCluster } from './commands/cluster.js';
 import { addDeadLetters } from './commands/dead-letters.js';
 import { addDoctor } from './commands/doctor.js';
@@ -32,6 +33,7 @@ const commands = [
   addDeadLetters,
   addSeek,
   addKeys,
+  addAudit,
   addCluster,
   addDoctor,
 ];

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 91b1ca27d9022bc0bb42a217d64c1cb8934cdc7b28c234d08e405c67a661a0e2
+ * Source: 121c2dced4c147e066f6bd4a3c9af585c2263f807ec011d94f3ad63574e2fd61
  */
 export interface paths {
     "/livez": {
@@ -891,6 +891,26 @@ export interface paths {
          * @description Returns the attempts of a webhook, a queue or a batch subscription, newest first: one item per event and attempt. An attempt appears some seconds after its end. A stream has none.
          */
         get: operations["AttemptsController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/activity/audit": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the audit log
+         * @description Returns who has changed something or read a secret, newest first, within the key's limits. Entries about keys need the scope `admin`. An entry appears a moment after its change.
+         */
+        get: operations["AuditLogController_list"];
         put?: never;
         post?: never;
         delete?: never;
@@ -2772,6 +2792,57 @@ export interface components {
              * @description Attempts before this time may be missing. Null: the attempt log is switched off.
              */
             completeSince: string | null;
+        };
+        AuditEntryView: {
+            /** Format: uuid */
+            id: string;
+            /** Format: date-time */
+            at: string;
+            /** @enum {string} */
+            action: "key.created" | "key.revoked" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "secret.read" | "secret.rotated" | "job.created" | "job.cancelled" | "job.deleted";
+            /** @description Null for a tenant's key, if the operator has acted. */
+            actor: {
+                /** @description `admin` for the installation's admin key. */
+                keyId: string;
+                keyUid: string;
+                tenant: string | null;
+            } | null;
+            subject: {
+                /** @enum {string} */
+                type: "key" | "topic" | "subscription" | "job";
+                uid: string;
+                /** @description For a topic, its name. */
+                id: string;
+                /** @description Null for a key. */
+                topic: string | null;
+                tenant: string | null;
+            };
+            details: {
+                /** @description Of a new key. */
+                scopes?: ("publish" | "read" | "consume" | "manage" | "admin")[];
+                /**
+                 * Format: date-time
+                 * @description Of a new key.
+                 */
+                expiresAt?: string;
+                /** @description The names of changed fields. */
+                fields?: string[];
+                /** @description Of a schema. */
+                eventType?: string;
+                /** @description The schema's newest version. */
+                version?: number;
+                /** @description Whether the events of a topic were deleted with it. */
+                dataDeleted?: boolean;
+                /** @description Of a seek or a purge. */
+                operationId?: string;
+                deadLetterId?: string;
+                /** @description Whether a new job writes files. */
+                isExport?: boolean;
+            };
+        };
+        AuditEntryPageView: {
+            data: components["schemas"]["AuditEntryView"][];
+            nextCursor: string | null;
         };
         DeadLetterView: {
             id: string;
@@ -6970,6 +7041,78 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["AttemptPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AuditLogController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                action?: "key.created" | "key.revoked" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "secret.read" | "secret.rotated" | "job.created" | "job.cancelled" | "job.deleted";
+                /** @description Only what this key has done. */
+                keyId?: string;
+                /** @description Only about the key, topic, subscription or job with this id. */
+                subject?: string;
+                /** @description Only about this tenant's subjects. */
+                tenant?: string;
+                /** @description Only from this time. */
+                since?: string;
+                /** @description Only before this time. */
+                until?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "at": "2026-03-02T09:30:00.000Z",
+                     *           "action": "subscription.changed",
+                     *           "actor": {
+                     *             "keyId": "deploy",
+                     *             "keyUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *             "tenant": null
+                     *           },
+                     *           "subject": {
+                     *             "type": "subscription",
+                     *             "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *             "id": "mail",
+                     *             "topic": "orders",
+                     *             "tenant": null
+                     *           },
+                     *           "details": {
+                     *             "fields": [
+                     *               "filter"
+                     *             ]
+                     *           }
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["AuditEntryPageView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

@@ -16,6 +16,7 @@ describe('settings', () => {
       log: { level: 'info' },
       kafka: { ssl: false, prefix: 'millrace.', embeddedPort: 9092 },
       attempts: { enabled: true, retentionSeconds: 604_800, maxBytes: 2_000_000_000 },
+      audit: { retentionSeconds: 31_536_000, maxEntries: 10_000 },
       webhooks: { allowCidrs: [] },
       files: { dir: undefined, allowCidrs: [] },
     });
@@ -122,6 +123,7 @@ describe('settings', () => {
     ['MILLRACE_WEBHOOK_ALLOW_CIDRS', { MILLRACE_WEBHOOK_ALLOW_CIDRS: '10.0.0.0' }],
     ['MILLRACE_ATTEMPTS_BYTES', { MILLRACE_ATTEMPTS_BYTES: '2GB' }],
     ['MILLRACE_ATTEMPTS_SECONDS', { MILLRACE_ATTEMPTS_SECONDS: '7' }],
+    ['MILLRACE_AUDIT_SECONDS', { MILLRACE_AUDIT_SECONDS: '365' }],
     ['MILLRACE_NOTIFICATIONS_TOPIC', { MILLRACE_NOTIFICATIONS_TOPIC: 'millrace.alerts' }],
     ['MILLRACE_FILES_ALLOW_CIDRS', { MILLRACE_FILES_ALLOW_CIDRS: 'minio' }],
     ['DATABASE_URL', { DATABASE_URL: 'mysql://localhost/x' }],

@@ -1,4 +1,5 @@
 import { attemptsConfig } from './attempts.config.js';
+import { auditConfig } from './audit.config.js';
 import { requestedDatabase } from './database.config.js';
 import { filesConfig } from './files.config.js';
 import { httpConfig } from './http.config.js';
@@ -69,6 +70,8 @@ const knownVariables = [
   'MILLRACE_ATTEMPTS',
   'MILLRACE_ATTEMPTS_SECONDS',
   'MILLRACE_ATTEMPTS_BYTES',
+  'MILLRACE_AUDIT_SECONDS',
+  'MILLRACE_AUDIT_ENTRIES',
   'MILLRACE_NOTIFICATIONS_TOPIC',
   'MILLRACE_WEBHOOK_ALLOW_CIDRS',
   'MILLRACE_DISK_RESERVE_BYTES',
@@ -111,6 +114,7 @@ export function loadSettings(
   const settings: RequestedSettings = {
     modules: loadModules(new Variables(env), moduleNames),
     attempts: attemptsConfig(env),
+    audit: auditConfig(env),
     database: requestedDatabase(env),
     files: filesConfig(env),
     http: httpConfig(env),

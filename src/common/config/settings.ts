@@ -1,5 +1,6 @@
 import type { ConfigType } from '@nestjs/config';
 import { attemptsConfig } from './attempts.config.js';
+import { auditConfig } from './audit.config.js';
 import { databaseConfig, type DatabaseSettings } from './database.config.js';
 import { filesConfig } from './files.config.js';
 import { httpConfig } from './http.config.js';
@@ -17,6 +18,7 @@ import { webhooksConfig } from './webhooks.config.js';
  */
 export const namespaces = {
   attempts: attemptsConfig,
+  audit: auditConfig,
   database: databaseConfig,
   files: filesConfig,
   http: httpConfig,

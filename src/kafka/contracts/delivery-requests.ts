@@ -1,4 +1,5 @@
 import * as s from '#common/json/schema.js';
+import { auditEntrySchema } from './audit.contracts.js';
 import { backlogRequest } from './backlog.contracts.js';
 import { defineRequest, type JsonSchema } from './contract.js';
 import {
@@ -38,6 +39,13 @@ export type PageRequest = s.Infer<typeof pageRequest>;
 const deadLetterRequest = aboutSubscription({ id: s.string() });
 export type DeadLetterRequest = s.Infer<typeof deadLetterRequest>;
 
+/** For the audit log. The module that makes the change publishes it in the same transaction. */
+const audit = s.optional(auditEntrySchema);
+
+/** Deletes one dead letter. */
+const deadLetterDeletion = s.closed({ ...deadLetterRequest.properties, audit });
+export type DeadLetterDeletion = s.Infer<typeof deadLetterDeletion>;
+
 /** Starts an operation. The caller chooses its id, so repeating the request starts nothing. */
 export const operationRequest = aboutSubscription({ operationId: s.string() });
 export type OperationRequest = s.Infer<typeof operationRequest>;
@@ -75,6 +83,7 @@ const seekRequest = s.closed({
   leaderEpochs: s.optional(leaderEpochsSchema),
   filterRevision: s.annotated(naturalNumber, "Number of the subscription's newest filter."),
   dryRun: s.boolean('Whether to return the positions without moving anything.'),
+  audit,
 });
 export type SeekRequest = s.Infer<typeof seekRequest>;
 
@@ -213,10 +222,10 @@ export function deliveryRequests(owner: ModuleName, kind: string) {
       deadLetterRequest,
       s.object({ deadLetter: s.anyObject(), event: s.anyObject(), headers: anyList }),
     ),
-    deleteDeadLetter: request<DeadLetterRequest, { readonly deleted: true }>(
+    deleteDeadLetter: request<DeadLetterDeletion, { readonly deleted: true }>(
       'dead-letter.delete',
       `Deletes one dead letter of a ${kind} subscription.`,
-      deadLetterRequest,
+      deadLetterDeletion,
       s.object({ deleted: s.confirmed() }),
     ),
     redrive: operation(

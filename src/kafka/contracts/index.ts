@@ -1,5 +1,6 @@
 import * as access from './access.contracts.js';
 import * as activity from './activity.contracts.js';
+import * as audit from './audit.contracts.js';
 import * as backlog from './backlog.contracts.js';
 import * as batches from './batches.contracts.js';
 import * as catalog from './catalog.contracts.js';
@@ -22,6 +23,7 @@ import * as webhooks from './webhooks.contracts.js';
 export const allContracts: readonly Contract[] = [
   access,
   activity,
+  audit,
   backlog,
   batches,
   catalog,

@@ -5,16 +5,20 @@ import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migra
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { AttemptLog } from './domain/attempts/attempt.js';
 import { AttemptsController } from './http/attempts.controller.js';
+import { AuditLogController } from './http/audit-log.controller.js';
 import { ConsoleModule } from './http/console/console.module.js';
 import { CountersController } from './http/counters.controller.js';
 import { FateController } from './http/fate.controller.js';
+import { AuditHandlers } from './kafka/audit.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
 import { AttemptStore } from './persistence/attempt.store.js';
+import { AuditStore } from './persistence/audit.store.js';
 import { CounterStore } from './persistence/counter.store.js';
 import { IncidentStore } from './persistence/incident.store.js';
 import { CreateActivity1798228800016 } from './persistence/migrations/1798228800016-create-activity.js';
 import { NameIncidentSubjects1798243320001 } from './persistence/migrations/1798243320001-name-incident-subjects.js';
+import { AddAuditLog1798243320002 } from './persistence/migrations/1798243320002-add-audit-log.js';
 import { PeriodStore } from './persistence/period.store.js';
 import { ReportListeners } from './persistence/report-listeners.js';
 import { ReportStore } from './persistence/report.store.js';
@@ -25,6 +29,8 @@ import { StoredEvents } from './reading/stored-events.js';
 import { ExpireAttempts } from './use-cases/attempts/expire-attempts.js';
 import { ListAttempts } from './use-cases/attempts/list-attempts.js';
 import { StoreReports } from './use-cases/attempts/store-reports.js';
+import { ExpireAuditEntries } from './use-cases/audit/expire-audit-entries.js';
+import { ListAuditEntries } from './use-cases/audit/list-audit-entries.js';
 import { GetOverview } from './use-cases/counters/get-overview.js';
 import { GetSeries } from './use-cases/counters/get-series.js';
 import { SampleEachMinute } from './use-cases/counters/sample-each-minute.js';
@@ -35,7 +41,7 @@ import { FindEvent } from './use-cases/fate/find-event.js';
 import { GetFate } from './use-cases/fate/get-fate.js';
 import { SendNotifications } from './use-cases/notifications/send-notifications.js';
 
-/** Shows what became of events: attempts, an event's fate, counters, and notifications. */
+/** Shows what happened: attempts, an event's fate, counters, notifications and the audit log. */
 @Module({
   imports: [
     ConsoleModule,
@@ -46,11 +52,19 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
         CreateTransport1798228800001,
         CreateActivity1798228800016,
         NameIncidentSubjects1798243320001,
+        AddAuditLog1798243320002,
       ],
     }),
     TransportModule.forModule({ module: 'activity', sendsRequests: true }),
   ],
-  controllers: [AttemptsController, CountersController, FateController, IncidentsHandlers],
+  controllers: [
+    AttemptsController,
+    AuditHandlers,
+    AuditLogController,
+    CountersController,
+    FateController,
+    IncidentsHandlers,
+  ],
   providers: [
     // Attempts
     { provide: AttemptLog, useExisting: AttemptStore },
@@ -62,6 +76,10 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     ReportReader,
     ReportStore,
     StoreReports,
+    // Audit log
+    AuditStore,
+    ExpireAuditEntries,
+    ListAuditEntries,
     // Counters
     CounterStore,
     GetOverview,

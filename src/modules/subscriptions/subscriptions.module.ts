@@ -42,6 +42,7 @@ import { BreakSubscriptions } from './use-cases/break-subscriptions.js';
 import { ChangeStatus } from './use-cases/change-status.js';
 import { ChangeSubscription } from './use-cases/change-subscription.js';
 import { CreateSubscription } from './use-cases/create-subscription.js';
+import { DeleteDeadLetter } from './use-cases/delete-dead-letter.js';
 import { DeleteSubscription } from './use-cases/delete-subscription.js';
 import { DisableSubscription } from './use-cases/disable-subscription.js';
 import { GetDeadLetter } from './use-cases/get-dead-letter.js';
@@ -62,6 +63,7 @@ const useCases = [
   ChangeStatus,
   ChangeSubscription,
   CreateSubscription,
+  DeleteDeadLetter,
   DeleteSubscription,
   DisableSubscription,
   GetDeadLetter,

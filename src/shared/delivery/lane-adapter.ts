@@ -59,8 +59,11 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
    * to 3 s for that, so that their next request finds the new position.
    */
   async seek({ uid, topic }: SubscriptionState, seek: Seek): Promise<OperationState> {
-    const { operationId: id, type } = seek;
-    const stored = await this.seeks.ask({ id, subscriptionUid: uid, type }, { ...seek, topic });
+    const { operationId: id, type, onStart } = seek;
+    const stored = await this.seeks.ask(
+      { id, subscriptionUid: uid, type, onStart },
+      { ...seek, topic },
+    );
     let operation = this.delivery.carryOut(uid, stored);
     if ('targets' in this.options.mode) return operation;
     const deadline = this.clock.monotonicMs() + SEEK_WAIT_MS;

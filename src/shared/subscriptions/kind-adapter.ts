@@ -1,5 +1,6 @@
 import type { EntityManager } from 'typeorm';
 
+import type { InTransaction } from '#common/database/in-transaction.js';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryStatus, EventPosition } from '#kafka/contracts/delivery-status.js';
@@ -8,8 +9,10 @@ import type { BacklogFacts } from './domain/backlog.js';
 import type { StatusRow } from './domain/delivery-status.js';
 
 /** A seek to start. A purge also ends the events that were redriven or resent before it. */
-export interface Seek extends Omit<SeekRequest, 'dryRun'> {
+export interface Seek extends Omit<SeekRequest, 'dryRun' | 'audit'> {
   readonly type: 'seek' | 'purge';
+  /** Pass it on as `NewOperation.onStart`: it records the seek in the audit log. */
+  readonly onStart: InTransaction | undefined;
 }
 
 /** The SQL for a kind's own tables. The kit runs it in the schema of the kind's module. */

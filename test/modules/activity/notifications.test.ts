@@ -26,6 +26,7 @@ import { eventually } from '../../support/eventually.js';
 import { expire } from '../../support/expire.js';
 import { ModuleApp, startModules, testBed, topicState } from '../../support/module-app.js';
 import { notificationsAbout } from '../../support/notifications.js';
+import { auditLogTests, MAX_AUDIT_ENTRIES } from './audit-log.js';
 import { subscribe } from './subscribe.js';
 
 const time = (second: number) => new Date(Date.UTC(2026, 2, 1, 0, 0, second)).toISOString();
@@ -55,7 +56,10 @@ describe('notifications', () => {
   beforeAll(async () => {
     const [bed, name] = [await testBed(), uniqueName('alerts')];
     app = new ModuleApp(
-      await startModules(bed, ['activity', 'streams'], { notifications: { topic: name } }),
+      await startModules(bed, ['activity', 'streams'], {
+        notifications: { topic: name },
+        audit: { maxEntries: MAX_AUDIT_ENTRIES },
+      }),
       bed,
     );
     [orders, alerts] = await Promise.all([app.createTopic(), app.createTopic({ name })]);
@@ -66,6 +70,8 @@ describe('notifications', () => {
   });
 
   afterEach(() => void jest.restoreAllMocks());
+
+  auditLogTests(() => app);
 
   const about = ({ id }: SubscriptionState) => notificationsAbout(app.client, alerts.name, id);
   const typesAbout = async (state: SubscriptionState) =>

@@ -122,7 +122,11 @@ describe('the routes under a webhook subscription', () => {
     const dropped = await call('DELETE', 'dead-letters/dl-1');
     expect([dropped.status, dropped.body]).toEqual([204, { text: '' }]);
     expect(app.webhooks.asked(webhookRequests.deleteDeadLetter)).toEqual([
-      { subscriptionUid: webhook.uid, id: 'dl-1' },
+      {
+        subscriptionUid: webhook.uid,
+        id: 'dl-1',
+        audit: expect.objectContaining({ action: 'dead-letter.deleted' }) as object,
+      },
     ]);
   });
 

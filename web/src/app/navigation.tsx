@@ -9,6 +9,8 @@ const PAGES = [
   { to: '/events', label: 'Find', icon: 'search' },
 ] as const;
 
+const MANAGER_PAGES = [{ to: '/audit', label: 'Audit', icon: 'list' }] as const;
+
 const ADMIN_PAGES = [
   { to: '/cluster', label: 'Cluster', icon: 'servers' },
   { to: '/keys', label: 'Keys', icon: 'key' },
@@ -16,7 +18,12 @@ const ADMIN_PAGES = [
 
 /** The links to the main pages. */
 export function Navigation() {
-  const pages = useSession().can('admin') ? [...PAGES, ...ADMIN_PAGES] : PAGES;
+  const session = useSession();
+  const pages = [
+    ...PAGES,
+    ...(session.can('admin') ? ADMIN_PAGES : []),
+    ...(session.can('manage') ? MANAGER_PAGES : []),
+  ];
   return (
     <nav className="navigation" aria-label="Main">
       {pages.map(({ to, label, icon }) => (

@@ -1,6 +1,7 @@
 import { createRoute, createRouter } from '@tanstack/react-router';
 import { onUnauthorized } from '../api/client';
 import { queryClient } from '../api/query-client';
+import { auditRoutes } from '../features/audit/routes';
 import { clusterRoutes } from '../features/cluster/routes';
 import { eventRoutes } from '../features/events/routes';
 import { keyRoutes } from '../features/keys/routes';
@@ -25,6 +26,7 @@ const routeTree = rootRoute.addChildren([
     ...subscriptionDetailRoutes,
     ...clusterRoutes,
     ...keyRoutes,
+    ...auditRoutes,
     createRoute({ getParentRoute: () => appRoute, path: '$', component: UnknownPage }),
   ]),
 ]);

@@ -24,6 +24,7 @@ export const commandNames = [
 ] as const;
 export const domainEventNames = [
     "access.key.expiring.v1",
+    "activity.action.recorded.v1",
     "batches.file.written.v1",
     "batches.health.reported.v1",
     "catalog.topic.deleted.v1",
@@ -1236,6 +1237,53 @@ export interface components {
                 readonly lastUsedAt: string;
                 /** Format: date-time */
                 readonly at: string;
+            };
+            /** @description A key has changed something, or has read a secret: an entry of the audit log. */
+            readonly "activity.action.recorded.v1": {
+                /** Format: uuid */
+                readonly id: string;
+                /** Format: date-time */
+                readonly at: string;
+                /** @enum {string} */
+                readonly action: "key.created" | "key.revoked" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "secret.read" | "secret.rotated" | "job.created" | "job.cancelled" | "job.deleted";
+                readonly actor: {
+                    /** @description `admin` for the installation's admin key. */
+                    readonly keyId: string;
+                    readonly keyUid: string;
+                    readonly tenant: string | null;
+                };
+                readonly subject: {
+                    /** @enum {string} */
+                    readonly type: "key" | "topic" | "subscription" | "job";
+                    readonly uid: string;
+                    /** @description For a topic, its name. */
+                    readonly id: string;
+                    /** @description Null for a key. */
+                    readonly topic: string | null;
+                    readonly tenant: string | null;
+                };
+                readonly details: {
+                    /** @description Of a new key. */
+                    readonly scopes?: readonly ("publish" | "read" | "consume" | "manage" | "admin")[];
+                    /**
+                     * Format: date-time
+                     * @description Of a new key.
+                     */
+                    readonly expiresAt?: string;
+                    /** @description The names of changed fields. */
+                    readonly fields?: readonly string[];
+                    /** @description Of a schema. */
+                    readonly eventType?: string;
+                    /** @description The schema's newest version. */
+                    readonly version?: number;
+                    /** @description Whether the events of a topic were deleted with it. */
+                    readonly dataDeleted?: boolean;
+                    /** @description Of a seek or a purge. */
+                    readonly operationId?: string;
+                    readonly deadLetterId?: string;
+                    /** @description Whether a new job writes files. */
+                    readonly isExport?: boolean;
+                };
             };
             /** @description A batch subscription has written a file. */
             readonly "batches.file.written.v1": {

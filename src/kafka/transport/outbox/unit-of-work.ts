@@ -44,6 +44,19 @@ export class UnitOfWork {
     return result;
   }
 
+  /**
+   * Adds messages to a transaction that a store has opened. Call it after the last row lock. The
+   * relay finds them within a second of the commit.
+   */
+  async join(
+    manager: EntityManager,
+    publish: (transaction: UnitOfWorkTransaction) => void,
+  ): Promise<void> {
+    const outgoing: OutgoingMessage[] = [];
+    publish(this.transactionOf(manager, outgoing));
+    await appendToOutbox(manager, outgoing);
+  }
+
   /** Runs `work` like `run`, with the checks of its messages, but stores and publishes nothing. */
   async rehearse<T>(work: (transaction: UnitOfWorkTransaction) => Promise<T>): Promise<T> {
     return this.dataSource.transaction(async (manager) => {

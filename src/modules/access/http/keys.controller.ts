@@ -121,7 +121,7 @@ export class KeysController {
       'The key, its read tokens and its sessions stop working in all processes within a second.',
   })
   @ApiNoContentResponse()
-  async revoke(@Param('id') id: string): Promise<void> {
-    await this.keys.remove(id);
+  async revoke(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<void> {
+    await this.keys.remove(principal, id);
   }
 }

@@ -3,6 +3,8 @@ import { Payload } from '@nestjs/microservices';
 
 import { noteKeyUses, revokeKey, type KeyUse } from '#kafka/contracts/access.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { KeyStore } from '../persistence/key.store.js';
 import { SaveKeyUses } from '../use-cases/save-key-uses.js';
@@ -23,8 +25,11 @@ export class KeysHandlers {
 
   @HandlesRequest(revokeKey)
   @RequireScope('admin')
-  async revokeKey(@Payload() { id }: { readonly id: string }): Promise<{ revoked: boolean }> {
-    await this.keys.remove(id);
+  async revokeKey(
+    @CurrentPrincipal() principal: Principal,
+    @Payload() { id }: { readonly id: string },
+  ): Promise<{ revoked: boolean }> {
+    await this.keys.remove(principal, id);
     return { revoked: true };
   }
 }

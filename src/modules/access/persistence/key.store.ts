@@ -11,11 +11,16 @@ import {
 } from '#kafka/contracts/access.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { KeyExists, KeyNotFound } from '../domain/access.errors.js';
 import { keyStateOf, type ApiKeyRecord } from '../domain/api-key-record.js';
 import { KeyEntity } from './key.entity.js';
 
 const FIRST_VERSION = 1;
+
+const keySubject = (key: ApiKeyRecord) => subjectOf('key', { ...key, topic: null });
 
 /** Stores keys and publishes them to every process, both in one transaction. */
 @Injectable()
@@ -29,27 +34,31 @@ export class KeyStore {
    * Stores a key. Resolves when requests can use it.
    * @throws KeyExists
    */
-  async add(key: ApiKeyRecord): Promise<void> {
-    await this.unitOfWork.run(async ({ manager, publishState }) => {
-      await manager
+  async add(creator: Principal, key: ApiKeyRecord): Promise<void> {
+    await this.unitOfWork.run(async (tx) => {
+      await tx.manager
         .insert(KeyEntity, { ...key, version: FIRST_VERSION })
         .catch((error: unknown) => {
           throw isTaken(error) ? new KeyExists(key.id) : error;
         });
-      publishState(keysState, key.uid, FIRST_VERSION, keyStateOf(key));
+      tx.publishState(keysState, key.uid, FIRST_VERSION, keyStateOf(key));
+      const details = { scopes: key.scopes, expiresAt: key.expiresAt?.toISOString() };
+      recordAction(tx, auditEntry(creator, 'key.created', keySubject(key), details));
     });
   }
 
   /** Revokes a key in every process. @throws KeyNotFound */
-  async remove(id: string): Promise<void> {
-    await this.unitOfWork.run(async ({ manager, publishState }) => {
+  async remove(caller: Principal, id: string): Promise<void> {
+    await this.unitOfWork.run(async (tx) => {
+      const { manager } = tx;
       const key = await manager.findOne(KeyEntity, {
         where: { id },
         lock: { mode: 'pessimistic_write' },
       });
       if (!key) throw new KeyNotFound(id);
       await manager.delete(KeyEntity, { uid: key.uid });
-      publishState(keysState, key.uid, key.version + 1, null);
+      tx.publishState(keysState, key.uid, key.version + 1, null);
+      recordAction(tx, auditEntry(caller, 'key.revoked', keySubject(key)));
     });
   }
 

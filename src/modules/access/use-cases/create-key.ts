@@ -45,7 +45,7 @@ export class CreateKey {
       expiresAt: checkedExpiry(expiresAt, creator.keyExpiresAt, now),
       lastUsedAt: null,
     };
-    await this.store.add(record);
+    await this.store.add(creator, record);
     return { record, key };
   }
 }

@@ -3,21 +3,13 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import { parseTimestamp } from '#common/time/timestamp.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { ListAttempts, type AttemptFilter } from '../use-cases/attempts/list-attempts.js';
 import { attemptPageSchema, AttemptsQuery } from './attempt.dto.js';
-
-function timeOf(query: AttemptsQuery, field: 'since' | 'until'): number | undefined {
-  const text = query[field];
-  if (text === undefined) return undefined;
-  const time = parseTimestamp(text);
-  if (time !== undefined) return time;
-  throw new RequestInvalid(`${field} must be an RFC 3339 time, such as 2026-01-31T12:00:00Z.`);
-}
+import { timeOf } from './time-range.js';
 
 function eventOf({ partition, offset }: AttemptsQuery): AttemptFilter['event'] {
   if (partition !== undefined && offset !== undefined) return { partition, offset };

@@ -22,10 +22,10 @@ export class RequestStore {
   /** Moves the partitions at once, and raises their epochs so that writers save nothing older. */
   seek(
     subscription: BatchSubscription,
-    { operationId, subscriptionUid, topicId, offsets, leaderEpochs }: Seek,
+    { operationId, subscriptionUid, topicId, offsets, leaderEpochs, onStart }: Seek,
   ): Promise<OperationState | undefined> {
     const partitions = Object.keys(offsets).map(Number);
-    const operation = { id: operationId, subscriptionUid, type: 'seek' } as const;
+    const operation = { id: operationId, subscriptionUid, type: 'seek', onStart } as const;
     return runOnce(this.dataSource, operation, async (manager) => {
       await ensurePartitions(manager, subscription, partitions);
       const stored = await progressOf(manager, subscriptionUid);

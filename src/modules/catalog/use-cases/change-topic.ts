@@ -10,6 +10,9 @@ import {
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { auditEntry, topicSubject } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { RetentionBelowDelay, TopicBusy, TopicMissingInKafka } from '../domain/catalog.errors.js';
 import { schemaSettings } from '../domain/schema-settings.js';
 import { planKafkaChange, requireSameInKafka } from '../domain/topic-change.js';
@@ -36,9 +39,14 @@ export class ChangeTopic {
    *   ReorderNotAllowed, ReplicationFixed, RetentionBelowDelay, SchemaSettingsConflict
    * @throws TopicBusy if the topic was deleted meanwhile
    */
-  async execute(uid: string, input: TopicInput, ifMatch: string | undefined): Promise<Topic> {
-    return this.unitOfWork.run(async ({ manager, publishState }) => {
-      const topic = await this.topics.lock(manager, uid);
+  async execute(
+    principal: Principal,
+    uid: string,
+    input: TopicInput,
+    ifMatch: string | undefined,
+  ): Promise<Topic> {
+    return this.unitOfWork.run(async (tx) => {
+      const topic = await this.topics.lock(tx.manager, uid);
       if (topic === undefined || topic.status !== 'active') throw new TopicBusy(topic?.name ?? uid);
       requireIfMatch(ifMatch, topic);
       this.requireTimeForDelays(topic, input);
@@ -50,8 +58,12 @@ export class ChangeTopic {
       const changed = withFacts(wanted, await this.changeInKafka(wanted, input));
       if (!differs(topic, changed)) return topic;
       const stored = { ...changed, version: topic.version + 1 };
-      await this.topics.update(manager, stored);
-      publishState(topicsState, uid, stored.version, topicStateOf(stored));
+      await this.topics.update(tx.manager, stored);
+      tx.publishState(topicsState, uid, stored.version, topicStateOf(stored));
+      const fields = (Object.keys(topic) as (keyof Topic)[]).filter(
+        (name) => topic[name] !== changed[name],
+      );
+      recordAction(tx, auditEntry(principal, 'topic.changed', topicSubject(topic), { fields }));
       return stored;
     });
   }

@@ -2,9 +2,13 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
+import { LogRequestInvalid } from '#kafka/client/log.errors.js';
 import { topicsState, type TopicInput } from '#kafka/contracts/catalog.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { auditEntry, topicSubject } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { newTopicSettings, requireSameInKafka } from '../domain/topic-change.js';
 import { requireNewTopicName } from '../domain/topic-name.js';
 import { topicStateOf, withFacts, type KafkaFacts, type Topic } from '../domain/topic.js';
@@ -28,28 +32,49 @@ export class CreateTopic {
    * @throws TopicBusy if another request is creating the topic
    * @throws TopicNotManaged if the settings differ from those of the existing topic
    */
-  async execute(name: string, input: TopicInput): Promise<Topic> {
+  async execute(principal: Principal, name: string, input: TopicInput): Promise<Topic> {
     const facts = await this.kafka.facts(name);
-    return facts === undefined ? this.make(name, input) : this.adopt(name, input, facts);
+    return facts === undefined
+      ? this.make(principal, name, input)
+      : this.adopt(principal, name, input, facts);
   }
 
-  private async make(name: string, input: TopicInput): Promise<Topic> {
+  /** The audit log gets the intent, because a later request or the reconciler may finish it. */
+  private async make(principal: Principal, name: string, input: TopicInput): Promise<Topic> {
     requireNewTopicName(name);
     const intent = this.newTopic(name, input);
-    await this.unitOfWork.runWithoutWaiting(({ manager }) => this.topics.insert(manager, intent));
-    return (await this.intents.finish(intent)) ?? this.make(name, input);
+    await this.unitOfWork.runWithoutWaiting(async (tx) => {
+      await this.topics.insert(tx.manager, intent);
+      recordAction(tx, auditEntry(principal, 'topic.created', topicSubject(intent)));
+    });
+    const topic = await this.intents.finish(intent).catch(async (error: unknown) => {
+      if (error instanceof LogRequestInvalid) await this.recordRejection(principal, intent);
+      throw error;
+    });
+    return topic ?? this.make(principal, name, input);
   }
 
-  private async adopt(name: string, input: TopicInput, facts: KafkaFacts): Promise<Topic> {
+  private recordRejection(principal: Principal, intent: Topic): Promise<void> {
+    const entry = auditEntry(principal, 'topic.rejected', topicSubject(intent));
+    return this.unitOfWork.runWithoutWaiting(async (tx) => recordAction(tx, entry));
+  }
+
+  private async adopt(
+    principal: Principal,
+    name: string,
+    input: TopicInput,
+    facts: KafkaFacts,
+  ): Promise<Topic> {
     requireSameInKafka(name, input, facts);
     const topic: Topic = {
       ...withFacts(this.newTopic(name, input), facts),
       status: 'active',
       managed: false,
     };
-    return this.unitOfWork.run(async ({ manager, publishState }) => {
-      await this.topics.insert(manager, topic);
-      publishState(topicsState, topic.uid, topic.version, topicStateOf(topic));
+    return this.unitOfWork.run(async (tx) => {
+      await this.topics.insert(tx.manager, topic);
+      tx.publishState(topicsState, topic.uid, topic.version, topicStateOf(topic));
+      recordAction(tx, auditEntry(principal, 'topic.created', topicSubject(topic)));
       return topic;
     });
   }

@@ -2,10 +2,13 @@ import { Injectable } from '@nestjs/common';
 
 import { requireIfMatch } from '#common/entities/etag.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
+import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import { countSubscriptions } from '#kafka/contracts/subscriptions.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectRequestClient, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { auditEntry, topicSubject } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
 import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {
@@ -47,8 +50,8 @@ export class DeleteTopic {
     requireIfMatch(options.ifMatch, topic);
     requireConfirmation(topic, options.deleteData);
     await this.requireNoSubscriptions(topic);
-    if (topic.managed) await this.deleteWithData(topic, options);
-    else await this.forget(topic, options);
+    if (topic.managed) await this.deleteWithData(principal, topic, options);
+    else await this.forget(principal, topic, options);
   }
 
   private async requireNoSubscriptions({ uid, name }: Topic): Promise<void> {
@@ -56,29 +59,42 @@ export class DeleteTopic {
     if (count > 0) throw new TopicHasSubscriptions(name, count);
   }
 
-  private async deleteWithData(topic: Topic, { ifMatch }: DeleteTopicOptions): Promise<void> {
+  private async deleteWithData(
+    principal: Principal,
+    topic: Topic,
+    { ifMatch }: DeleteTopicOptions,
+  ): Promise<void> {
     const deleting = await this.unitOfWork.run(async (tx) => {
       const locked = await this.topics.lock(tx.manager, topic.uid);
       if (locked === undefined) return undefined;
       if (locked.status === 'active') {
         requireIfMatch(ifMatch, locked);
         await this.intents.beginDeleting(tx, locked);
+        recordAction(tx, deletionOf(principal, locked));
       }
       return { ...locked, status: 'deleting' as const };
     });
     if (deleting !== undefined) await this.intents.finish(deleting);
   }
 
-  private async forget(topic: Topic, { ifMatch }: DeleteTopicOptions): Promise<void> {
+  private async forget(
+    principal: Principal,
+    topic: Topic,
+    { ifMatch }: DeleteTopicOptions,
+  ): Promise<void> {
     await this.unitOfWork.run(async (tx) => {
       const locked = await this.topics.lock(tx.manager, topic.uid);
       if (locked === undefined) return;
       requireIfMatch(ifMatch, locked);
       await this.intents.withdraw(tx, { ...locked, version: locked.version + 1 });
       await this.intents.forget(tx, locked, false);
+      recordAction(tx, deletionOf(principal, locked));
     });
   }
 }
+
+const deletionOf = (principal: Principal, topic: Topic): AuditEntry =>
+  auditEntry(principal, 'topic.deleted', topicSubject(topic), { dataDeleted: topic.managed });
 
 const requireConfirmation = ({ name, managed }: Topic, deleteData: boolean): void => {
   if (managed && !deleteData) throw new DataDeleteRequired(name);

@@ -9,6 +9,8 @@ import { schemaCheckingOf, schemasState } from '#kafka/contracts/catalog.contrac
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { auditEntry, topicSubject } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { CatalogReadOnly } from '../domain/catalog.errors.js';
 import type { Fits } from '../domain/compatibility/inclusion.js';
@@ -72,7 +74,12 @@ export class PutSchema {
       const checking = schemaCheckingOf(locked);
       if (subject !== undefined && (input.version ?? subject.newest) < subject.newest)
         return { ...(await this.repeat(tx, subject, input)), checking };
-      return { ...(await this.revise(tx, subject, topic.uid, input)), checking };
+      const registered = await this.revise(tx, subject, topic.uid, input);
+      if (registered.subject !== subject) {
+        const details = { eventType: input.type, version: registered.subject.newest };
+        recordAction(tx, auditEntry(principal, 'schema.changed', topicSubject(topic), details));
+      }
+      return { ...registered, checking };
     });
   }
 

@@ -45,9 +45,9 @@ export class PutTopic {
     const active = found && (await this.intents.finish(found));
     if (active === undefined) {
       requireIfMatch(ifMatch, undefined);
-      return { topic: await this.createTopic.execute(name, input), created: true };
+      return { topic: await this.createTopic.execute(principal, name, input), created: true };
     }
-    const topic = await this.changeTopic.execute(active.uid, input, ifMatch);
+    const topic = await this.changeTopic.execute(principal, active.uid, input, ifMatch);
     return { topic, created: found?.status === 'creating' };
   }
 }

@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { StartedSeek } from '#kafka/contracts/delivery-shapes.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
@@ -23,17 +24,21 @@ export class PurgeQueue {
 
   /** @throws SubscriptionNotFound, SubscriptionBroken, LogUnavailable, DatabaseUnavailable */
   async execute(principal: Principal, id: string): Promise<StartedSeek> {
-    const { uid, topic, filters } = await this.access.require(principal, id);
+    const queue = await this.access.require(principal, id);
+    const { uid, topic, filters } = queue;
     const description = await this.log.admin.describeTopic(topic);
     if (description === undefined) throw new SubscriptionBroken(id, null);
+    const operationId = newOperationId('queue');
+    const subject = subjectOf('subscription', queue);
     return this.seek.start({
       type: 'purge',
-      operationId: newOperationId('queue'),
+      operationId,
       subscriptionUid: uid,
       topicId: description.id,
       offsets: Object.fromEntries(await this.log.admin.offsets(topic, 'latest')),
       leaderEpochs: await leaderEpochsOf(this.log, topic),
       filterRevision: filters.at(-1)?.number ?? 0,
+      audit: auditEntry(principal, 'subscription.purged', subject, { operationId }),
     });
   }
 }

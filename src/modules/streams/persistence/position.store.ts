@@ -125,8 +125,8 @@ export class PositionStore {
    * @returns undefined if the subscription was deleted
    */
   async seek(seek: Seek): Promise<OperationState | undefined> {
-    const { operationId, subscriptionUid, offsets } = seek;
-    const operation = { id: operationId, subscriptionUid, type: 'seek' } as const;
+    const { operationId, subscriptionUid, offsets, onStart } = seek;
+    const operation = { id: operationId, subscriptionUid, type: 'seek', onStart } as const;
     const total = Object.keys(offsets).length;
     return runOnce(this.dataSource, operation, async (manager) => {
       await movePositions(manager, seek);

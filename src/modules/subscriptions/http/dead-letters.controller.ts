@@ -19,6 +19,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
+import { DeleteDeadLetter } from '../use-cases/delete-dead-letter.js';
 import { GetDeadLetter } from '../use-cases/get-dead-letter.js';
 import { RequestRedrive } from '../use-cases/request-redrive.js';
 import {
@@ -39,6 +40,7 @@ const letter = { id: '7', ...failedExample, deadAt: sample.later };
 export class SubscriptionDeadLettersController {
   constructor(
     private readonly askDelivery: AskDelivery,
+    private readonly deleteDeadLetter: DeleteDeadLetter,
     private readonly getDeadLetter: GetDeadLetter,
     private readonly requestRedrive: RequestRedrive,
   ) {}
@@ -95,7 +97,7 @@ export class SubscriptionDeadLettersController {
     @Param('id') id: string,
     @Param('deadLetterId') deadLetterId: string,
   ): Promise<void> {
-    await this.askDelivery.execute(principal, id, 'deleteDeadLetter', { id: deadLetterId });
+    await this.deleteDeadLetter.execute(principal, id, deadLetterId);
   }
 
   @Post('redrive')

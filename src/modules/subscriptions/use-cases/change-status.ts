@@ -6,6 +6,8 @@ import {
   subscriptionResumed,
   type SubscriptionLifecycle,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { enable, pause, resume, type Subscription } from '../domain/subscription.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
@@ -42,7 +44,10 @@ export class ChangeStatus {
   ): Promise<Subscription> {
     return this.writer.change(principal, id, async (tx, present, at) => {
       const changed = rule(present, at);
-      return changed === present ? present : this.writer.update(tx, changed, event, at);
+      if (changed === present) return present;
+      const action = changed.status === 'paused' ? 'subscription.paused' : 'subscription.resumed';
+      recordAction(tx, auditEntry(principal, action, subjectOf('subscription', present)));
+      return this.writer.update(tx, changed, event, at);
     });
   }
 }

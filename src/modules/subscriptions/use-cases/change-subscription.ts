@@ -10,6 +10,8 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
 import { requireSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
@@ -46,6 +48,19 @@ export interface SubscriptionRevision extends WriteOptions {
   /** Undefined keeps the present ones. */
   readonly recordHeaders: readonly string[] | undefined;
   readonly settingsOf: SettingsChange;
+}
+
+/** The names that REST has for the changed fields. The settings have the name of their kind. */
+function changedFields(before: Subscription, after: Subscription): readonly string[] {
+  const names = {
+    name: 'name',
+    filters: 'filter',
+    recordHeaders: 'recordHeaders',
+    settings: before.kind,
+  };
+  return (Object.keys(names) as (keyof typeof names)[])
+    .filter((field) => !isDeepStrictEqual(before[field], after[field]))
+    .map((field) => names[field]);
 }
 
 /**
@@ -85,6 +100,9 @@ export class ChangeSubscription {
         const changed = this.changed(principal, present, revision, from);
         requireNoneAdded(principal.tenant, present.recordHeaders, changed.recordHeaders);
         if (changed === present) return present;
+        const subject = subjectOf('subscription', present);
+        const fields = changedFields(present, changed);
+        recordAction(tx, auditEntry(principal, 'subscription.changed', subject, { fields }));
         return this.writer.update(tx, changed, subscriptionUpdated, at);
       },
       revision.dryRun,

@@ -11,6 +11,8 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
 import {
   requireChoiceOfId,
   requireSubscription,
@@ -71,14 +73,20 @@ export class CreateSubscription {
     if (principal.subscriptions === null) requireChoiceOfId(principal, chosenId);
     const subscription = await this.design(principal, { uid, id }, input);
     if (dryRun) await this.rehearse(principal, subscription);
-    else await this.unitOfWork.run((tx) => this.insert(tx, subscription));
+    else await this.unitOfWork.run((tx) => this.insert(tx, principal, subscription));
     return subscription;
   }
 
-  private async insert(tx: UnitOfWorkTransaction, subscription: Subscription): Promise<void> {
+  private async insert(
+    tx: UnitOfWorkTransaction,
+    principal: Principal,
+    subscription: Subscription,
+  ): Promise<void> {
     if (await this.deletedTopics.lockAndAsk(tx.manager, subscription.topicUid))
       throw new TopicNotFound(subscription.topic);
     await this.writer.create(tx, subscription, subscriptionCreated);
+    const subject = subjectOf('subscription', subscription);
+    recordAction(tx, auditEntry(principal, 'subscription.created', subject));
   }
 
   /** A dry run leaves no trace, so it must not let a key probe for ids that are hidden from it. */
@@ -86,7 +94,7 @@ export class CreateSubscription {
     const holder = await this.store.findById(subscription.id);
     if (holder && seesSubscription(principal, holder)) throw new SubscriptionIdTaken(holder.id);
     const withFreeId = { ...subscription, id: subscription.uid };
-    await this.unitOfWork.rehearse((tx) => this.insert(tx, withFreeId));
+    await this.unitOfWork.rehearse((tx) => this.insert(tx, principal, withFreeId));
   }
 
   private async design(

@@ -2,6 +2,8 @@ import { Injectable } from '@nestjs/common';
 
 import { requireIfMatch } from '#common/entities/etag.js';
 import { subscriptionDeleted } from '#kafka/contracts/subscriptions.contracts.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 
@@ -15,6 +17,8 @@ export class DeleteSubscription {
     await this.writer.change(principal, id, async (tx, subscription, at) => {
       requireIfMatch(ifMatch, subscription);
       await this.writer.remove(tx, subscription, subscriptionDeleted, at);
+      const subject = subjectOf('subscription', subscription);
+      recordAction(tx, auditEntry(principal, 'subscription.deleted', subject));
     });
   }
 }

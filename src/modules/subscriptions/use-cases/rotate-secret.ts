@@ -1,6 +1,8 @@
 import { Injectable } from '@nestjs/common';
 
 import { subscriptionUpdated } from '#kafka/contracts/subscriptions.contracts.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { UnsupportedByKind } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
@@ -46,6 +48,9 @@ export class RotateSecret {
     return this.writer.change(principal, id, async (tx, present, at) => {
       const { changed, secrets } = this.rotate(present, rotation, at);
       if (changed !== present) await this.writer.update(tx, changed, subscriptionUpdated, at);
+      // A repeated rotation changes nothing, but it returns the secrets too.
+      const action = changed === present ? 'secret.read' : 'secret.rotated';
+      recordAction(tx, auditEntry(principal, action, subjectOf('subscription', present)));
       return secrets;
     });
   }

@@ -3,6 +3,7 @@ import { Injectable } from '@nestjs/common';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { SeekReply, SoughtPartition } from '#kafka/contracts/delivery-shapes.js';
 import type { PartitionOffsets } from '#kafka/contracts/subscriptions.contracts.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
@@ -60,10 +61,12 @@ export class SeekSubscription {
     if (subscription.status === 'broken') throw new TransitionRefused('seek', 'broken');
     if (confirmation !== undefined) {
       requireAlone(choice);
-      return this.confirm(subscription, confirmation);
+      return this.confirm(principal, subscription, confirmation);
     }
     const move = await this.moveTo(subscription, parseStart(choice.to, 'to'));
-    return choice.dryRun === true ? this.preview(subscription, move) : this.ask(subscription, move);
+    return choice.dryRun === true
+      ? this.preview(subscription, move)
+      : this.seek(principal, subscription, move);
   }
 
   private async moveTo({ kind, topic }: Subscription, position: StartPosition): Promise<Move> {
@@ -87,7 +90,11 @@ export class SeekSubscription {
     return { partitions, ...this.confirmations.issue('seek', subscription.uid, plan) };
   }
 
-  private async confirm(subscription: Subscription, confirmation: string): Promise<SeekReply> {
+  private async confirm(
+    principal: Principal,
+    subscription: Subscription,
+    confirmation: string,
+  ): Promise<SeekReply> {
     const { partitions, ...plan } = this.confirmations.open('seek', subscription.uid, confirmation);
     const ends = await this.positions.fixStart(subscription.topic, 'latest');
     if (ends.kafkaTopicId !== plan.topicId)
@@ -98,12 +105,23 @@ export class SeekSubscription {
     const present = await this.ask(subscription, { ...plan, offsets }, { dryRun: true });
     if (skipsMore(partitions, present.partitions))
       throw new ConfirmationOutdated('the subscription has moved back, and would skip more events');
-    return this.ask(subscription, { ...plan, offsets });
+    return this.seek(principal, subscription, { ...plan, offsets });
   }
 
-  private ask({ uid, kind, filters }: Subscription, move: Move, { dryRun = false } = {}) {
+  private seek(principal: Principal, subscription: Subscription, move: Move): Promise<SeekReply> {
+    const subject = subjectOf('subscription', subscription);
+    const { operationId } = move;
+    const audit = auditEntry(principal, 'subscription.sought', subject, { operationId });
+    return this.ask(subscription, move, { dryRun: false, audit });
+  }
+
+  private ask(
+    { uid, kind, filters }: Subscription,
+    move: Move,
+    mode: Pick<SeekRequest, 'dryRun' | 'audit'>,
+  ) {
     const filterRevision = filters.at(-1)?.number ?? 0;
-    return this.kinds.ask(kind, 'seek', { subscriptionUid: uid, ...move, filterRevision, dryRun });
+    return this.kinds.ask(kind, 'seek', { subscriptionUid: uid, ...move, filterRevision, ...mode });
   }
 }
 

@@ -1,6 +1,7 @@
 import { Controller, type Type } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 import type {
+  DeadLetterDeletion,
   DeadLetterPage,
   DeadLetterRequest,
   DeliveryRequests,
@@ -59,7 +60,7 @@ export function deliveryHandlers(requests: DeliveryRequests): Type {
     }
 
     @HandlesRequest(requests.deleteDeadLetter)
-    async delete(@Payload() request: DeadLetterRequest): Promise<{ readonly deleted: true }> {
+    async delete(@Payload() request: DeadLetterDeletion): Promise<{ readonly deleted: true }> {
       await this.deleteDeadLetter.execute(request);
       return { deleted: true };
     }

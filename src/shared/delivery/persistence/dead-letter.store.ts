@@ -1,6 +1,7 @@
-import type { DataSource } from 'typeorm';
+import type { DataSource, EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
+import type { InTransaction } from '#common/database/in-transaction.js';
 import type { RecordPosition } from '#kafka/client/read-record.js';
 import type {
   AttemptFault,
@@ -87,9 +88,21 @@ export class DeadLetterStore {
    * settled remains until `sweepDone`.
    * @returns false if there is none
    */
-  async remove(subscriptionUid: string, id: string): Promise<boolean> {
+  async remove(subscriptionUid: string, id: string, onRemoved?: InTransaction): Promise<boolean> {
     if (!isRowId(id)) return false;
-    const [row] = await this.dataSource.query<{ removed: number }[]>(
+    return this.dataSource.transaction(async (manager) => {
+      const isRemoved = await this.removeRow(manager, subscriptionUid, id);
+      if (isRemoved) await onRemoved?.(manager);
+      return isRemoved;
+    });
+  }
+
+  private async removeRow(
+    manager: EntityManager,
+    subscriptionUid: string,
+    id: string,
+  ): Promise<boolean> {
+    const [row] = await manager.query<{ removed: number }[]>(
       `WITH target AS (
          SELECT e.id, ${PASSED} AS passed FROM ${WITH_POSITIONS}
          WHERE e.subscription_uid = $1 AND e.id = $2::bigint AND e.state = 'dead' FOR UPDATE OF e

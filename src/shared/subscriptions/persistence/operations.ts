@@ -1,4 +1,5 @@
 import type { DataSource, EntityManager } from 'typeorm';
+import type { InTransaction } from '#common/database/in-transaction.js';
 import type { OperationStep } from '../domain/operation.js';
 
 import { columnsOf } from '#common/database/columns-of.js';
@@ -6,7 +7,10 @@ import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
 
 /** An operation to start. The caller chooses its id. */
-export type NewOperation = Pick<OperationState, 'id' | 'subscriptionUid' | 'type'>;
+export interface NewOperation extends Pick<OperationState, 'id' | 'subscriptionUid' | 'type'> {
+  /** Does not run for a repeated id. */
+  readonly onStart?: InTransaction;
+}
 
 /** Operations on subscriptions: redrives, resends, retries, seeks and purges. */
 export class OperationStore {
@@ -46,6 +50,7 @@ export async function runOnce(
     await keepSubscriptions(manager);
     if (!(await begin(manager, operation))) return findOperation(manager, operation.id);
     await setTotal(manager, operation.id, await work(manager));
+    await operation.onStart?.(manager);
     return findOperation(manager, operation.id);
   });
 }

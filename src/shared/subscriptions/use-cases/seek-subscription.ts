@@ -6,6 +6,8 @@ import type {
   PartitionOffsets,
   SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { recording } from '#shared/audit/record-action.js';
 import { soughtPartitions } from '../domain/operation.js';
 import { KIND_ADAPTER, type KindAdapter, type Seek } from '../kind-adapter.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
@@ -17,6 +19,7 @@ export class SeekSubscription {
   constructor(
     @Inject(KIND_ADAPTER) private readonly adapter: KindAdapter,
     private readonly directory: SubscriptionDirectory,
+    private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /** @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable */
@@ -26,10 +29,14 @@ export class SeekSubscription {
   }
 
   /** Starts the operation. @throws the errors of `execute` */
-  async start(seek: Seek): Promise<StartedSeek> {
+  async start({
+    audit,
+    ...seek
+  }: Omit<Seek, 'onStart'> & Pick<SeekRequest, 'audit'>): Promise<StartedSeek> {
     const subscription = await this.directory.require(seek.subscriptionUid);
     const positions = await this.positionsOf(subscription, seek.offsets);
-    const operation = await this.adapter.seek(subscription, seek);
+    const onStart = audit && recording(this.unitOfWork, audit);
+    const operation = await this.adapter.seek(subscription, { ...seek, onStart });
     if (operation === undefined) throw new SubscriptionNotFound(subscription.id);
     return { ...operation, ...positions };
   }

@@ -23,12 +23,13 @@ export async function endJob(
   manager: EntityManager,
   uid: string,
   status: JobStatus,
-): Promise<void> {
-  await manager.query(
+): Promise<boolean> {
+  const [, ended] = await manager.query<[unknown, number]>(
     `UPDATE jobs SET status = $2, ended_at = now(), error = NULL, error_since = NULL
      WHERE uid = $1 AND status IN ('running', 'failed')`,
     [uid, status],
   );
+  return ended > 0;
 }
 
 /** Ends a locked, running job if all its slices have ended. @returns its status */

@@ -1,7 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource } from 'typeorm';
+import { DataSource, type EntityManager } from 'typeorm';
 
+import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
+import { TransportRegistry } from '#kafka/transport/transport-registry.js';
+import { recording } from '#shared/audit/record-action.js';
 import { JobCancelled, JobNotFound } from '../../domain/jobs/job.errors.js';
 import type { Job, JobProgress, JobStatus } from '../../domain/jobs/job.js';
 import type { PartitionRange } from '../../domain/jobs/slice.js';
@@ -34,15 +37,19 @@ const PROGRESS_COLUMNS = `${JOB_COLUMNS},
    FROM job_slices, jsonb_to_recordset(gaps) AS gap ("from" bigint, "to" bigint)
    WHERE job_uid = uid AND gaps <> '[]') AS gaps`;
 
-/** Stores jobs. */
+/** Stores jobs. A change and its entry of the audit log share a transaction. */
 @Injectable()
 export class JobStore {
-  constructor(@InjectDataSource('batches') private readonly dataSource: DataSource) {}
+  constructor(
+    @InjectDataSource('batches') private readonly dataSource: DataSource,
+    private readonly transports: TransportRegistry,
+  ) {}
 
   /** Stores a job with all its slices. @returns false if the id is taken */
   insert(
     job: Pick<Job, 'uid' | 'id' | 'topicId' | 'definition'>,
     slices: readonly PartitionRange[],
+    audit: AuditEntry,
   ): Promise<boolean> {
     const { uid, id, topicId, definition } = job;
     const { topic, tenant, files } = definition;
@@ -61,6 +68,7 @@ export class JobStore {
         [uid, JSON.stringify(slices.map((slice, index) => ({ ...slice, number: index + 1 })))],
       );
       await settleJob(manager, job);
+      await this.record(manager, audit);
       return true;
     });
   }
@@ -125,20 +133,21 @@ export class JobStore {
   }
 
   /** Ends a job and its leases, unless it is done or cancelled already. */
-  end(uid: string, status: 'done' | 'cancelled'): Promise<void> {
+  end(uid: string, status: 'done' | 'cancelled', audit?: AuditEntry): Promise<void> {
     return this.dataSource.transaction(async (manager) => {
-      await endJob(manager, uid, status);
+      const hasEnded = await endJob(manager, uid, status);
       await manager.query(
         `UPDATE job_slices SET status = 'pending', lease_expires_at = NULL
          WHERE job_uid = $1 AND status = 'leased'`,
         [uid],
       );
+      if (hasEnded && audit) await this.record(manager, audit);
     });
   }
 
   /** Deletes a job with its slices and its list of files. */
-  async delete(uid: string): Promise<void> {
-    await this.deleteWhere(`uid = $1`, uid);
+  async delete(uid: string, audit: AuditEntry): Promise<void> {
+    await this.deleteWhere(`uid = $1`, uid, audit);
   }
 
   /** Deletes a few jobs that ended more than `days` ago. @returns how many */
@@ -150,13 +159,19 @@ export class JobStore {
     );
   }
 
-  private deleteWhere(condition: string, value: unknown): Promise<number> {
+  /** The kit imports the module of jobs, so that one cannot inject the kit's unit of work. */
+  private record(manager: EntityManager, audit: AuditEntry): Promise<void> {
+    return recording(this.transports.find('batches')!.unitOfWork, audit)(manager);
+  }
+
+  private deleteWhere(condition: string, value: unknown, audit?: AuditEntry): Promise<number> {
     return this.dataSource.transaction(async (manager) => {
       const [deleted] = await manager.query<[{ uid: string }[]]>(
         `DELETE FROM jobs WHERE ${condition} RETURNING uid`,
         [value],
       );
       for (const { uid } of deleted) await forgetMarkers(manager, uid);
+      if (deleted.length > 0 && audit) await this.record(manager, audit);
       return deleted.length;
     });
   }

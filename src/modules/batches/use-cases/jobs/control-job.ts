@@ -1,9 +1,12 @@
 import { Injectable } from '@nestjs/common';
 
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
-import type { JobProgress } from '../../domain/jobs/job.js';
+import type { Job, JobProgress } from '../../domain/jobs/job.js';
 import { JobStore } from '../../persistence/jobs/job.store.js';
 import { ExportRunner } from '../../pipeline/exporting/export-runner.js';
+
+const jobSubject = ({ uid, id, definition }: Job) => subjectOf('job', { ...definition, uid, id });
 
 /** Changes a job as a whole. Every method throws JobNotFound. */
 @Injectable()
@@ -24,13 +27,17 @@ export class ControlJob {
   /** Ends a job permanently. A job that is done stays done. */
   async cancel(principal: Principal, id: string): Promise<JobProgress> {
     const job = await this.jobs.require(principal, id);
-    await this.jobs.end(job.uid, 'cancelled');
+    await this.jobs.end(
+      job.uid,
+      'cancelled',
+      auditEntry(principal, 'job.cancelled', jobSubject(job)),
+    );
     return this.jobs.progress(job);
   }
 
   /** Deletes a job in any status. The files of an export stay. */
   async delete(principal: Principal, id: string): Promise<void> {
-    const { uid } = await this.jobs.require(principal, id);
-    await this.jobs.delete(uid);
+    const job = await this.jobs.require(principal, id);
+    await this.jobs.delete(job.uid, auditEntry(principal, 'job.deleted', jobSubject(job)));
   }
 }

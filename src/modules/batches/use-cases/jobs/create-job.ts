@@ -9,6 +9,7 @@ import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
 import { requireChoiceOfId, requireTopic, tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { showFiles, type FilesInput } from '#shared/file-settings/domain/files-definition.js';
@@ -75,7 +76,7 @@ export class CreateJob {
     const definition = await this.design(principal, uid, input);
     // A repeat does not fix the range again: the topic may have outgrown the limit of slices.
     const isNew = (await this.jobs.find(principal, id)) === undefined;
-    const created = isNew && (await this.insert(uid, id, definition));
+    const created = isNew && (await this.insert(principal, uid, id, definition));
     const job = await this.jobs.find(principal, id);
     if (job === undefined || !isDeepStrictEqual(comparable(job.definition), comparable(definition)))
       throw new JobIdTaken(id);
@@ -83,10 +84,19 @@ export class CreateJob {
     return { job: await this.jobs.progress(job), created };
   }
 
-  private async insert(uid: string, id: string, definition: JobDefinition): Promise<boolean> {
+  private async insert(
+    principal: Principal,
+    uid: string,
+    id: string,
+    definition: JobDefinition,
+  ): Promise<boolean> {
     const { topicId, ranges } = await this.fixRange(definition);
     const slices = planSlices(ranges, definition.sliceEvents);
-    return this.jobs.insert({ uid, id, topicId, definition }, slices);
+    const subject = subjectOf('job', { ...definition, uid, id });
+    const audit = auditEntry(principal, 'job.created', subject, {
+      isExport: definition.files !== null,
+    });
+    return this.jobs.insert({ uid, id, topicId, definition }, slices, audit);
   }
 
   /** Converts `from` and `to` to offsets. */

@@ -1,0 +1,44 @@
+import type { Command } from 'commander';
+
+import type { Session } from '../session.js';
+import { examples } from '../text.js';
+import { duration } from '../values.js';
+
+interface AuditOptions {
+  readonly last?: number;
+  readonly keyId?: string;
+  readonly subject?: string;
+  readonly tenant?: string;
+}
+
+const WEEK_SECONDS = 7 * 86_400;
+
+/** Adds `millrace audit`. */
+export function addAudit(program: Command, session: () => Session): void {
+  program
+    .command('audit')
+    .summary('list who has changed something or read a secret')
+    .description('Lists the audit log, newest first. Entries about keys need the scope admin.')
+    .option('--last <duration>', 'how far to look back: 12h, 30d (default: 7d)', duration)
+    .option('--key-id <id>', 'only what this key has done')
+    .option('--subject <id>', 'only about this key, topic, subscription or job')
+    .option('--tenant <tenant>', "only about this tenant's subjects")
+    .addHelpText('after', examples('audit --subject billing', 'audit --key-id deploy --last 30d'))
+    .action((options) => list(session(), options));
+}
+
+function list(session: Session, { last = WEEK_SECONDS, ...filter }: AuditOptions) {
+  const since = new Date(Math.max(0, Date.now() - last * 1_000)).toISOString();
+  return session.list(
+    (page) =>
+      session.request('GET', '/v1/activity/audit', { query: { ...page, ...filter, since } }),
+    ({ at, actor, action, subject, details }) => ({
+      at,
+      key: actor?.keyId ?? '(operator)',
+      action,
+      subject: subject.id,
+      tenant: subject.tenant,
+      details: Object.keys(details).length > 0 ? details : null,
+    }),
+  );
+}

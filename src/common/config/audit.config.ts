@@ -1,0 +1,22 @@
+import { registerAs } from '@nestjs/config';
+import { Variables, type Environment } from './variables.js';
+
+/** The limits of the audit log. */
+export interface AuditSettings {
+  readonly retentionSeconds: number;
+  /** For each combination of a key, an action and the subject's tenant. */
+  readonly maxEntries: number;
+}
+
+/** The namespace `audit`: the `MILLRACE_AUDIT_…` variables. */
+export const auditConfig = registerAs(
+  'audit',
+  (env: Environment = process.env, overrides: Partial<AuditSettings> = {}): AuditSettings => {
+    const variables = new Variables(env);
+    return {
+      retentionSeconds: variables.integer('MILLRACE_AUDIT_SECONDS', 86_400) ?? 365 * 86_400,
+      maxEntries: variables.integer('MILLRACE_AUDIT_ENTRIES', 100) ?? 10_000,
+      ...overrides,
+    };
+  },
+);

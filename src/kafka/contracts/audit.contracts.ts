@@ -1,0 +1,74 @@
+import * as s from '#common/json/schema.js';
+import { scopes } from './access.contracts.js';
+import { defineEvent } from './contract.js';
+import * as sample from './samples.js';
+
+/** What the audit log records. docs/audit.md explains each action. */
+export const auditActions = [
+  ...(['key.created', 'key.revoked'] as const),
+  ...(['topic.created', 'topic.rejected', 'topic.changed', 'topic.deleted'] as const),
+  'schema.changed',
+  ...(['subscription.created', 'subscription.changed', 'subscription.deleted'] as const),
+  ...(['subscription.paused', 'subscription.resumed'] as const),
+  ...(['subscription.sought', 'subscription.purged', 'dead-letter.deleted'] as const),
+  ...(['secret.read', 'secret.rotated'] as const),
+  ...(['job.created', 'job.cancelled', 'job.deleted'] as const),
+] as const;
+export type AuditAction = (typeof auditActions)[number];
+
+/** The key that has acted. An id can be reused; a uid cannot. */
+export const auditActorSchema = s.object({
+  keyId: s.string("`admin` for the installation's admin key."),
+  keyUid: s.string(),
+  tenant: s.nullable(s.string()),
+});
+
+const subject = s.object({
+  type: s.choice(['key', 'topic', 'subscription', 'job']),
+  uid: s.string(),
+  id: s.string('For a topic, its name.'),
+  topic: s.nullable(s.string(), 'Null for a key.'),
+  tenant: s.nullable(s.string()),
+});
+export type AuditSubject = s.Infer<typeof subject>;
+
+/** No field takes the value of a setting, which might be a secret. */
+const details = s.object({
+  scopes: s.optional(s.array(s.choice(scopes), 'Of a new key.')),
+  expiresAt: s.optional(s.time('Of a new key.')),
+  fields: s.optional(s.array(s.string(), 'The names of changed fields.')),
+  eventType: s.optional(s.string('Of a schema.')),
+  version: s.optional(s.integer("The schema's newest version.")),
+  dataDeleted: s.optional(s.boolean('Whether the events of a topic were deleted with it.')),
+  operationId: s.optional(s.string('Of a seek or a purge.')),
+  deadLetterId: s.optional(s.string()),
+  isExport: s.optional(s.boolean('Whether a new job writes files.')),
+});
+export type AuditDetails = s.Infer<typeof details>;
+
+/** Who did what. It is complete by itself, because the key and the subject may be gone later. */
+export const auditEntrySchema = s.object({
+  id: s.string({ format: 'uuid' }),
+  at: s.time(),
+  action: s.choice(auditActions),
+  actor: auditActorSchema,
+  subject,
+  details,
+});
+export type AuditEntry = s.Infer<typeof auditEntrySchema>;
+
+/** Every module publishes it, in the transaction of the change; `activity` stores it (ADR 166). */
+export const actionRecorded = defineEvent({
+  name: 'activity.action.recorded.v1',
+  owner: 'activity',
+  description: 'A key has changed something, or has read a secret: an entry of the audit log.',
+  schema: auditEntrySchema,
+  example: {
+    id: sample.uid,
+    at: sample.at,
+    action: 'subscription.changed',
+    actor: { keyId: 'deploy', keyUid: sample.uid, tenant: null },
+    subject: { type: 'subscription', uid: sample.uid, id: 'mail', topic: 'orders', tenant: null },
+    details: { fields: ['filter'] },
+  },
+});

@@ -1,0 +1,18 @@
+import { Controller } from '@nestjs/common';
+import { Ctx, Payload } from '@nestjs/microservices';
+
+import { actionRecorded, type AuditEntry } from '#kafka/contracts/audit.contracts.js';
+import { HandlesEvent } from '#kafka/transport/server/handles.decorators.js';
+import { MessageContext } from '#kafka/transport/server/message-context.js';
+import { AuditStore } from '../persistence/audit.store.js';
+
+/** Stores the entries of the audit log that the modules publish. */
+@Controller()
+export class AuditHandlers {
+  constructor(private readonly store: AuditStore) {}
+
+  @HandlesEvent(actionRecorded, 'activity')
+  onAction(@Payload() entry: AuditEntry, @Ctx() { manager }: MessageContext): Promise<void> {
+    return this.store.add(manager, entry);
+  }
+}

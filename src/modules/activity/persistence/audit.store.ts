@@ -1,0 +1,122 @@
+import { Injectable } from '@nestjs/common';
+import { InjectDataSource } from '@nestjs/typeorm';
+import { DataSource, type EntityManager } from 'typeorm';
+
+import type { AuditAction, AuditEntry } from '#kafka/contracts/audit.contracts.js';
+import { hasScope } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+
+/** Selects entries. A missing field selects all. */
+export interface AuditFilter {
+  readonly action?: AuditAction;
+  readonly keyId?: string;
+  /** The id of the subject. */
+  readonly subject?: string;
+  /** The tenant of the subject. */
+  readonly tenant?: string;
+  readonly since?: Date;
+  readonly until?: Date;
+}
+
+/** The last entry of the previous page. */
+export interface AuditPosition {
+  readonly at: Date;
+  readonly id: string;
+}
+
+const DELETED_AT_ONCE = 10_000;
+
+/** A key sees the entries about the entities that it may see: the rules of permissions.ts. */
+const VISIBLE = `(CAST(:ownTenant AS text) IS NULL OR tenant = :ownTenant) AND CASE subject_type
+  WHEN 'key' THEN CAST(:isAdmin AS boolean)
+  WHEN 'subscription' THEN
+    (CAST(:subscriptions AS text[]) IS NULL OR subject_id = ANY (:subscriptions))
+    AND (CAST(:subscriptionTopics AS text[]) IS NULL OR topic = ANY (:subscriptionTopics))
+  ELSE CAST(:topics AS text[]) IS NULL OR topic = ANY (:topics) END`;
+
+const CONDITIONS: Readonly<Record<keyof AuditFilter, string>> = {
+  action: 'action = :action',
+  // A tenant must not find the ids of the operator's keys by trying them.
+  keyId: 'key_id = :keyId AND (CAST(:ownTenant AS text) IS NULL OR key_tenant = :ownTenant)',
+  subject: 'subject_id = :subject',
+  tenant: 'tenant = :tenant',
+  since: 'at >= :since',
+  until: 'at < :until',
+};
+
+/** The audit log in Postgres. */
+@Injectable()
+export class AuditStore {
+  constructor(@InjectDataSource('activity') private readonly dataSource: DataSource) {}
+
+  /** Stores an entry, unless it is known. */
+  async add(manager: EntityManager, entry: AuditEntry): Promise<void> {
+    const { at, id, action, actor, subject } = entry;
+    const ofActor = [actor.keyUid, actor.keyId, actor.tenant ?? ''];
+    const ofSubject = [subject.type, subject.id, subject.topic, subject.tenant ?? ''];
+    await manager.query(
+      `INSERT INTO audit_entries (at, id, action, key_uid, key_id, key_tenant,
+         subject_type, subject_id, topic, tenant, entry)
+       VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11) ON CONFLICT DO NOTHING`,
+      [new Date(at), id, action, ...ofActor, ...ofSubject, JSON.stringify(entry)],
+    );
+  }
+
+  /** The entries that a key may see, newest first. */
+  async list(
+    viewer: Principal,
+    filter: AuditFilter,
+    limit: number,
+    after?: AuditPosition,
+  ): Promise<readonly AuditEntry[]> {
+    const { tenant: ownTenant, topics, subscriptionTopics, subscriptions } = viewer;
+    const isAdmin = hasScope(viewer, 'admin');
+    const query = this.dataSource
+      .createQueryBuilder()
+      .select('entry')
+      .from('audit_entries', 'audit')
+      .where(`(${VISIBLE})`, { ownTenant, isAdmin, topics, subscriptionTopics, subscriptions })
+      .orderBy({ at: 'DESC', id: 'DESC' })
+      .limit(limit);
+    for (const [name, condition] of Object.entries(CONDITIONS)) {
+      const value = filter[name as keyof AuditFilter];
+      if (value !== undefined) query.andWhere(condition, { [name]: value });
+    }
+    if (after) query.andWhere('(at, id) < (:at, :id)', after);
+    return (await query.getRawMany<{ entry: AuditEntry }>()).map(({ entry }) => entry);
+  }
+
+  /** Deletes the entries that are older than this. @returns how many */
+  deleteOlder(seconds: number): Promise<number> {
+    return this.deleteAll(
+      `SELECT at, id FROM audit_entries 
+       WHERE at < to_timestamp(greatest(0, extract(epoch FROM now()) - $1::bigint))`,
+      seconds,
+    );
+  }
+
+  /** Keeps the newest entries of each key, action and tenant. @returns how many it has deleted */
+  deleteBeyond(maxEntries: number): Promise<number> {
+    return this.deleteAll(
+      `SELECT oldest.at, oldest.id
+       FROM (SELECT key_uid, action, tenant FROM audit_entries
+             GROUP BY key_uid, action, tenant HAVING count(*) > $1::bigint) AS crowded,
+         LATERAL (SELECT at, id FROM audit_entries e
+           WHERE (e.key_uid, e.action, e.tenant) = (crowded.key_uid, crowded.action, crowded.tenant)
+           ORDER BY at DESC, id DESC OFFSET $1::bigint) AS oldest`,
+      maxEntries,
+    );
+  }
+
+  /** Deletes in parts, so that no statement reaches its time limit. */
+  private async deleteAll(selection: string, parameter: number): Promise<number> {
+    for (let total = 0; ;) {
+      const [, deleted] = await this.dataSource.query<[unknown, number]>(
+        `DELETE FROM audit_entries WHERE (at, id) IN (${selection} LIMIT ${DELETED_AT_ONCE})`,
+        [parameter],
+      );
+      total += deleted;
+      if (deleted < DELETED_AT_ONCE) return total;
+    }
+  }
+}

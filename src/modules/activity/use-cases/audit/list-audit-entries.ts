@@ -1,0 +1,44 @@
+import { Injectable } from '@nestjs/common';
+import { isUUID } from 'class-validator';
+
+import { decodePageCursor, mapPage, pageOf, type Page } from '#common/collections/paging.js';
+import { CursorInvalid } from '#common/http/request-errors.js';
+import { parseTimestamp } from '#common/time/timestamp.js';
+import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
+import { seesTenant } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { AuditStore, type AuditFilter, type AuditPosition } from '../../persistence/audit.store.js';
+
+/** An entry as a key sees it. */
+export interface VisibleEntry extends Omit<AuditEntry, 'actor'> {
+  /** Null: a tenant sees that the operator has acted, but not with which key. */
+  readonly actor: AuditEntry['actor'] | null;
+}
+
+function positionOf(cursor: string): AuditPosition {
+  const [time, id] = decodePageCursor(cursor, 2).map(String) as [string, string];
+  const at = parseTimestamp(time);
+  if (at === undefined || !isUUID(id)) throw new CursorInvalid();
+  return { at: new Date(at), id };
+}
+
+/** Lists the entries of the audit log that a key may see, newest first. */
+@Injectable()
+export class ListAuditEntries {
+  constructor(private readonly store: AuditStore) {}
+
+  /** @throws CursorInvalid */
+  async execute(
+    viewer: Principal,
+    filter: AuditFilter,
+    limit: number,
+    cursor: string | undefined,
+  ): Promise<Page<VisibleEntry>> {
+    const after = cursor === undefined ? undefined : positionOf(cursor);
+    const entries = await this.store.list(viewer, filter, limit + 1, after);
+    const page = pageOf(entries, limit, ({ at, id }) => [at, id]);
+    return mapPage(page, (entry) =>
+      seesTenant(viewer, entry.actor.tenant) ? entry : { ...entry, actor: null },
+    );
+  }
+}

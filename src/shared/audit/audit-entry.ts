@@ -1,0 +1,39 @@
+import { newUid } from '#common/entities/ids.js';
+import { systemClock } from '#common/time/clock.js';
+import type {
+  AuditAction,
+  AuditDetails,
+  AuditEntry,
+  AuditSubject,
+} from '#kafka/contracts/audit.contracts.js';
+import type { Principal } from '../auth/principal.js';
+
+/** The entry about what a caller does now. A session or a read token acts as its key. */
+export const auditEntry = (
+  { keyId, keyUid, tenant }: Principal,
+  action: AuditAction,
+  subject: AuditSubject,
+  details: AuditDetails = {},
+): AuditEntry => ({
+  id: newUid(),
+  at: systemClock.now().toISOString(),
+  action,
+  actor: { keyId, keyUid, tenant },
+  subject,
+  details,
+});
+
+/** A subject of the audit log. It copies only these fields, because an entity may hold secrets. */
+export const subjectOf = (
+  type: AuditSubject['type'],
+  { uid, id, topic, tenant }: Omit<AuditSubject, 'type'>,
+): AuditSubject => ({ type, uid, id, topic, tenant });
+
+/** A topic as a subject. It belongs to no tenant. */
+export const topicSubject = ({
+  uid,
+  name,
+}: {
+  readonly uid: string;
+  readonly name: string;
+}): AuditSubject => subjectOf('topic', { uid, id: name, topic: name, tenant: null });

@@ -1,0 +1,142 @@
+import { getDataSourceToken } from '@nestjs/typeorm';
+import type { DataSource } from 'typeorm';
+
+import { encodePageCursor } from '#common/collections/paging.js';
+import { newUid } from '#common/entities/ids.js';
+import type { KeyState } from '#kafka/contracts/access.contracts.js';
+import {
+  actionRecorded,
+  type AuditAction,
+  type AuditEntry,
+  type AuditSubject,
+} from '#kafka/contracts/audit.contracts.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { unitOfWorkOf } from '#kafka/transport/tokens.js';
+import { AuditStore } from '#modules/activity/persistence/audit.store.js';
+import { ExpireAuditEntries } from '#modules/activity/use-cases/audit/expire-audit-entries.js';
+import { eventually } from '../../support/eventually.js';
+import type { ModuleApp } from '../../support/module-app.js';
+
+/** The limit that the application of these tests needs. */
+export const MAX_AUDIT_ENTRIES = 2;
+
+const PATH = '/v1/activity/audit';
+const ago = (seconds: number): string => new Date(Date.now() - seconds * 1_000).toISOString();
+
+/** An entry that a key of `by` has caused. Its subject's id names it in the tests. */
+const entry = (
+  id: string,
+  subject: Partial<AuditSubject> = {},
+  { by = null as string | null, action = 'secret.read' as AuditAction, at = ago(0) } = {},
+): AuditEntry => ({
+  id: newUid(),
+  at,
+  action,
+  actor: { keyId: by ?? 'ops', keyUid: by ?? 'ops', tenant: by },
+  subject: { type: 'subscription', uid: newUid(), id, topic: 'orders', tenant: by, ...subject },
+  details: {},
+});
+
+/** The tests of the audit log, for an application with `activity` and `streams`. */
+export function auditLogTests(app: () => ModuleApp): void {
+  describe('the audit log', () => {
+    const database = () => app().app.get<DataSource>(getDataSourceToken('activity'));
+    beforeEach(() => database().query('DELETE FROM audit_entries'));
+
+    async function store(...entries: readonly AuditEntry[]): Promise<void> {
+      for (const each of entries) await app().app.get(AuditStore).add(database().manager, each);
+    }
+
+    /** Reads all pages. */
+    async function read(query = '', rights?: Partial<KeyState>): Promise<AuditEntry[]> {
+      const client = rights ? app().client.as(app().createKey(rights).key) : app().client;
+      const found: AuditEntry[] = [];
+      for (let cursor: string | null = ''; cursor !== null;) {
+        const page: { data: AuditEntry[]; nextCursor: string | null } = await client.must(
+          'GET',
+          `${PATH}?limit=2${query}${cursor && `&cursor=${cursor}`}`,
+        );
+        found.push(...page.data);
+        cursor = page.nextCursor;
+      }
+      return found;
+    }
+    const ids = async (query?: string, rights?: Partial<KeyState>) =>
+      (await read(query, rights)).map(({ subject }) => subject.id).sort();
+
+    it('stores an entry once, and lists the newest first', async () => {
+      const [first, second] = [entry('a', {}, { at: ago(9) }), entry('b')];
+      await app()
+        .app.get<UnitOfWork>(unitOfWorkOf('streams'))
+        .run(async ({ publishEvent }) => {
+          for (const each of [first, first, second]) publishEvent(actionRecorded, 'same', each);
+        });
+      const stored = await eventually(read, ([newest]) => newest?.id === second.id);
+      expect(stored).toEqual([second, first]);
+    });
+
+    it('shows each key only the entries about what it may see', async () => {
+      const at = ago(0);
+      await store(
+        entry('blue', {}, { by: 'blue', at }),
+        entry('for-blue', { tenant: 'blue' }, { at }),
+        entry('red', {}, { by: 'red', at }),
+        entry('far', { topic: 'far' }, { at }),
+        entry('key', { type: 'key', topic: null, tenant: 'blue' }, { at }),
+        entry('topic', { type: 'topic' }, { at }),
+      );
+      expect(await ids()).toEqual(['blue', 'far', 'for-blue', 'key', 'red', 'topic']);
+      expect(await ids('', {})).toEqual(['blue', 'far', 'for-blue', 'red', 'topic']);
+      expect(await ids('', { tenant: 'blue' })).toEqual(['blue', 'for-blue']);
+      expect(await ids('&tenant=red', { tenant: 'blue' })).toEqual([]);
+      expect(await ids('', { topics: ['far'] })).toEqual(['far']);
+      expect(await ids('', { subscriptions: ['red', 'topic'] })).toEqual(['red']);
+    });
+
+    it("hides the operator's keys from a tenant", async () => {
+      await store(entry('for-blue', { tenant: 'blue' }));
+      expect(await read('', { tenant: 'blue' })).toMatchObject([{ actor: null }]);
+      expect(await ids('&keyId=ops', { tenant: 'blue' })).toEqual([]);
+      expect(await ids('&keyId=ops')).toEqual(['for-blue']);
+    });
+
+    it('selects by action, subject, tenant and time', async () => {
+      const at = ago(60);
+      await store(
+        entry('old', {}, { at, action: 'secret.rotated' }),
+        entry('new', { tenant: 'a' }),
+      );
+      const later = ago(30);
+      for (const query of ['action=secret.rotated', 'subject=old', `until=${later}`])
+        expect(await ids(`&${query}`)).toEqual(['old']);
+      for (const query of ['tenant=a', `since=${later}`])
+        expect(await ids(`&${query}`)).toEqual(['new']);
+    });
+
+    it.each([
+      'action=eaten',
+      'since=today',
+      'subject=%00',
+      `cursor=${encodePageCursor(['2030-01-01T00:00:00Z', 'x'])}`,
+    ])('rejects %s', async (query) => {
+      expect((await app().client.call('GET', `${PATH}?${query}`)).status).toBe(400);
+    });
+
+    it('deletes old entries, and lets a flood push out only entries like its own', async () => {
+      const early = { at: ago(3_600) };
+      await store(
+        entry('ancient', {}, { at: ago(366 * 86_400) }),
+        entry('other-action', {}, { ...early, by: 'red', action: 'subscription.purged' }),
+        entry('other-key', { tenant: 'red' }, early),
+        entry('other-tenant', {}, { ...early, by: 'blue' }),
+        entry('on-behalf', { tenant: 'blue' }, early),
+        ...[1, 2, 3, 4].map((n) => entry(`flood-${n}`, {}, { by: 'red', at: ago(10 - n) })),
+        ...[1, 2, 3].map((n) => entry(`green-${n}`, { tenant: 'green' }, { at: ago(10 - n) })),
+      );
+      await app().app.get(ExpireAuditEntries).execute();
+      expect((await ids()).join(' ')).toBe(
+        'flood-3 flood-4 green-2 green-3 on-behalf other-action other-key other-tenant',
+      );
+    });
+  });
+}

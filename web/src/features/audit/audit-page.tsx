@@ -1,0 +1,99 @@
+import { useQuery } from '@tanstack/react-query';
+import {
+  ChoiceField,
+  Empty,
+  Loaded,
+  PageHeader,
+  Pager,
+  Panel,
+  SearchField,
+  Table,
+  Time,
+  type Column,
+} from '../../components';
+import { useParam } from '../../hooks/use-param';
+import { NeedsScope } from '../session/needs-scope';
+import { auditQuery, type Entry } from './queries';
+
+const ACTIONS: Record<Entry['action'], string> = {
+  'key.created': 'Created a key',
+  'key.revoked': 'Revoked a key',
+  'topic.created': 'Created a topic',
+  'topic.rejected': 'Kafka rejected a new topic',
+  'topic.changed': 'Changed a topic',
+  'topic.deleted': 'Deleted a topic',
+  'schema.changed': 'Changed a schema',
+  'subscription.created': 'Created a subscription',
+  'subscription.changed': 'Changed a subscription',
+  'subscription.paused': 'Paused a subscription',
+  'subscription.resumed': 'Resumed a subscription',
+  'subscription.sought': 'Moved a subscription (seek)',
+  'subscription.purged': 'Purged a queue',
+  'subscription.deleted': 'Deleted a subscription',
+  'dead-letter.deleted': 'Deleted a dead letter',
+  'secret.read': 'Read a secret',
+  'secret.rotated': 'Rotated a secret',
+  'job.created': 'Created a batch job',
+  'job.cancelled': 'Cancelled a batch job',
+  'job.deleted': 'Deleted a batch job',
+};
+
+const detailsOf = ({ details }: Entry): string =>
+  Object.entries(details)
+    .map(([name, value]) => `${name}: ${[value].flat().join(', ')}`)
+    .join('; ');
+
+const COLUMNS: Column<Entry>[] = [
+  { header: 'Time', cell: ({ at }) => <Time value={at} /> },
+  {
+    header: 'Key',
+    cell: ({ actor }) => actor?.keyId ?? <span className="muted">The operator</span>,
+  },
+  { header: 'Action', cell: ({ action }) => ACTIONS[action] },
+  { header: 'Subject', cell: ({ subject }) => <strong>{subject.id}</strong> },
+  { header: 'Tenant', cell: ({ subject }) => subject.tenant },
+  { header: 'Details', cell: (entry) => <span className="muted">{detailsOf(entry)}</span> },
+];
+
+function Entries() {
+  const [action] = useParam('action');
+  const [keyId] = useParam('keyId');
+  const [subject] = useParam('subject');
+  const [cursor] = useParam('cursor');
+  const entries = useQuery(
+    auditQuery({ action: action as Entry['action'] | undefined, keyId, subject, cursor }),
+  );
+  return (
+    <Panel title="Entries" description="Newest first. You see those about what your key may see.">
+      <div className="toolbar">
+        <ChoiceField label="Action" param="action" options={ACTIONS} />
+        <SearchField label="Key" param="keyId" placeholder="Its whole id" />
+        <SearchField label="Subject" param="subject" placeholder="Its whole id" />
+      </div>
+      <Loaded query={entries} what="the audit log">
+        {({ data }) => (
+          <Table
+            label="Audit log"
+            columns={COLUMNS}
+            rows={data}
+            rowKey={({ id }) => id}
+            empty={<Empty title="There are no such entries." />}
+          />
+        )}
+      </Loaded>
+      <Pager nextCursor={entries.data?.nextCursor} />
+    </Panel>
+  );
+}
+
+/** Who has changed something or read a secret. */
+export function AuditPage() {
+  return (
+    <>
+      <PageHeader title="Audit log" description="Who has changed something, or read a secret." />
+      <NeedsScope scope="manage">
+        <Entries />
+      </NeedsScope>
+    </>
+  );
+}

@@ -1,0 +1,21 @@
+import { keepPreviousData, queryOptions } from '@tanstack/react-query';
+import { api, type Schemas } from '../../api/client';
+
+/** An entry of the audit log. */
+export type Entry = Schemas['AuditEntryView'];
+
+interface Choice {
+  action?: Entry['action'];
+  keyId?: string;
+  subject?: string;
+  cursor?: string;
+}
+
+/** One page of the audit log, newest first. */
+export const auditQuery = (choice: Choice) =>
+  queryOptions({
+    queryKey: ['audit', choice],
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/activity/audit', { query: { ...choice, limit: 50 }, signal }),
+    placeholderData: keepPreviousData,
+  });
