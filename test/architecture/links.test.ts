@@ -45,8 +45,38 @@ function brokenIn(page: string, text: string): readonly string[] {
   return [...links, ...paths].map(([found]) => `${page}: ${found}`);
 }
 
+/** A page's lists of files, each line after its heading, with paths from the root. */
+function entriesOf(page: string): readonly string[] {
+  const [, ...sections] = read(page).split(/^## /m);
+  return sections.flatMap((section) => {
+    // llmstxt.org reserves "Optional" for the pages that a reader may skip.
+    const heading = section.split('\n')[0]!.replace(/^Develop$/, 'Optional');
+    return [...section.matchAll(/^- (\[.+?\])\((.+?)\)(.*)/gm)].map(
+      ([, name, file, notes]) => `${heading}: ${name}(${join(dirname(page), file!)})${notes}`,
+    );
+  });
+}
+
+describe('llms.txt', () => {
+  it('has the format of llmstxt.org: a title, a summary, text without headings, lists of files', () => {
+    expect(read('llms.txt')).toMatch(
+      /^# Millrace\n\n> .+\n(?:(?!#).*\n)*(?:## .+\n\n(?:- \[.+\]\(\S+\): .+\n)+\n?)+$/,
+    );
+  });
+
+  it("begins with README's summary", () => {
+    const [, summary] = /^\*\*(.+)\*\*$/m.exec(read('README.md'))!;
+    expect(read('llms.txt')).toContain(`\n> ${summary}\n`);
+  });
+
+  it('lists the pages of the index, in its order and with its words', () => {
+    expect(entriesOf('llms.txt')).toEqual(entriesOf('docs/README.md'));
+    expect(entriesOf('llms.txt').join()).toContain('Deliver: [queues.md](docs/queues.md): ');
+  });
+});
+
 describe('the Markdown pages', () => {
-  const pages = pagesBelow('.');
+  const pages = [...pagesBelow('.'), 'llms.txt'];
 
   it('name only files and headings that exist', () => {
     expect(pages).toEqual(expect.arrayContaining(['README.md', 'docs/adr/README.md']));
