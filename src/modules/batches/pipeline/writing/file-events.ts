@@ -7,8 +7,10 @@ import type { SubscriptionMatcher } from '#shared/subscriptions/domain/subscript
 import type { FileEvent } from '../../domain/ports.js';
 import type { OwnedPartition } from './owned-partition.js';
 
-/** For the latency, events of so short a time count as published together. This bounds memory. */
+/** For the latency, events of so short a time count as published together, at first. */
 const SAME_TIME_MS = 100;
+/** Bounds the memory of a batch that stays open for a day. An even number. */
+const MAX_RUNS = 256;
 
 /** Neighbours in a file that were published at about one time, in Unix milliseconds. */
 interface Run {
@@ -22,7 +24,8 @@ export class FileOffsets {
   count = 0;
   /** The start and the end of each range of consecutive offsets. */
   private readonly bounds: number[] = [];
-  private readonly runs: Run[] = [];
+  private runs: Run[] = [];
+  private sameTimeMs = SAME_TIME_MS;
 
   add(events: readonly FileEvent[]): void {
     const { bounds } = this;
@@ -31,8 +34,8 @@ export class FileOffsets {
     for (const { record } of events) {
       if (bounds.at(-1) === record.offset) bounds[bounds.length - 1] = record.offset + 1;
       else bounds.push(record.offset, record.offset + 1);
-      if (run === undefined || Math.abs(record.timestamp - run.timestamp) > SAME_TIME_MS)
-        this.runs.push((run = { timestamp: record.timestamp, events: 0, bytes: 0 }));
+      if (run === undefined || Math.abs(record.timestamp - run.timestamp) > this.sameTimeMs)
+        run = this.beginRun(record.timestamp);
       run.events += 1;
       run.bytes += record.bytes;
     }
@@ -50,6 +53,24 @@ export class FileOffsets {
       const offset = this.bounds[index]!;
       yield { offset, count: this.bounds[index + 1]! - offset };
     }
+  }
+
+  private beginRun(timestamp: number): Run {
+    if (this.runs.length === MAX_RUNS) this.joinRuns();
+    const run = { timestamp, events: 0, bytes: 0 };
+    this.runs.push(run);
+    return run;
+  }
+
+  /** Joins the runs in pairs. Later runs are as long as these are on average. */
+  private joinRuns(): void {
+    const { runs } = this;
+    this.runs = Array.from({ length: MAX_RUNS / 2 }, (_, pair) => {
+      const [{ timestamp, events, bytes }, next] = [runs[2 * pair]!, runs[2 * pair + 1]!];
+      return { timestamp, events: events + next.events, bytes: bytes + next.bytes };
+    });
+    const spanMs = runs.at(-1)!.timestamp - runs[0]!.timestamp;
+    this.sameTimeMs = Math.max(2 * this.sameTimeMs, spanMs / this.runs.length);
   }
 }
 
