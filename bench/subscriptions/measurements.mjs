@@ -10,6 +10,8 @@ const SECONDS = 5;
 const DEFINITIONS = 10;
 const REPLAYS = 10;
 const REPLAYED_EVENTS = 10_000;
+const SCRAPES = 100;
+const SCRAPE_EVERY_SECONDS = 15;
 
 /** Stops Millrace, and starts it on the same data. */
 export async function start(installation) {
@@ -63,6 +65,25 @@ export async function atRest({ platform }) {
   return {
     'CPU at rest, % of a core': (application * 100) / SECONDS,
     'resident memory, MB': await residentMegabytes(platform),
+  };
+}
+
+/** One scrape after the other. Their processor time includes whatever else the process does. */
+export async function scrapes({ platform: { origin, authorization, pid } }) {
+  const scrape = async () => {
+    const response = await fetch(`${origin}/metrics`, { headers: { authorization } });
+    if (!response.ok) throw new Error(`/metrics returns ${response.status}.`);
+    return response.text();
+  };
+  const series = (await scrape()).match(/^\w/gm).length;
+  const before = await cpuSecondsOf(pid);
+  for (let count = 0; count < SCRAPES; count += 1) await scrape();
+  const seconds = ((await cpuSecondsOf(pid)) - before) / SCRAPES;
+  return {
+    'series in a scrape': series,
+    'CPU for a scrape, ms': seconds * 1000,
+    [`a scrape every ${SCRAPE_EVERY_SECONDS} s, % of a core`]:
+      (seconds * 100) / SCRAPE_EVERY_SECONDS,
   };
 }
 

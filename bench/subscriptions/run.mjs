@@ -9,7 +9,7 @@ import { Bench } from '../webhooks/bench.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { formatTable, showSpread } from '../webhooks/table.mjs';
 import { Installation } from './installation.mjs';
-import { atRest, fullSpeed, newDefinition, replay, start } from './measurements.mjs';
+import { atRest, fullSpeed, newDefinition, replay, scrapes, start } from './measurements.mjs';
 
 const SIZES = [
   { topics: 1, subscriptions: 10, onFirst: 10 },
@@ -55,7 +55,7 @@ try {
   // Warms the code up.
   for (const installation of installations) await fullSpeed(installation);
   for (let round = 0; round < Number(values.rounds); round += 1) await inTurns(fullSpeed);
-  for (const measure of [atRest, newDefinition, replay]) await inTurns(measure);
+  for (const measure of [atRest, scrapes, newDefinition, replay]) await inTurns(measure);
   say(`\n${formatTable([...figures].map(rowOf))}`);
 } finally {
   bench.stop();
