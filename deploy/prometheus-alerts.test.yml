@@ -27,13 +27,19 @@ tests:
       - series: 'millrace_health_check_age_seconds'
         values: '30x90'
       - series: 'millrace_disk_free_bytes'
-        values: '9000x90'
+        values: '9e9x90'
       - series: 'millrace_disk_reserve_bytes'
-        values: '500x90'
+        values: '5e8x90'
       - series: 'millrace_cluster_disk_free_bytes'
         values: '200x90'
-      - series: 'millrace_cluster_disk_used_bytes'
-        values: '900x90'
+      - series: 'millrace_cluster_disk_size_bytes'
+        values: '1100x90'
+      - series: 'process_start_time_seconds{job="millrace"}'
+        values: '1x9 2x9 3x70'
+      - series: 'millrace_module_running{instance="a",module="queues"}'
+        values: '1x9 stale'
+      - series: 'millrace_module_running{instance="b",module="queues"}'
+        values: '_x12 1x78'
       - series: 'millrace_cluster_partitions{state="healthy"}'
         values: '9x90'
       - series: 'millrace_cluster_partitions{state="offline"}'
@@ -70,6 +76,37 @@ tests:
           - { value: 1, labels: '{alertname="MillraceSubscriptionStalled",subscription="jobs"}' }
           - { value: 1, labels: '{alertname="MillraceSubscriptionBehind",subscription="slow"}' }
           - { value: 1, labels: '{alertname="MillraceSubscriptionDisabled",subscription="gone"}' }
+
+  - name: a restart of the only process ends no alert, and a repair does
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x90'
+      - series: 'millrace_subscription_health{subscription="mail",health="failing"}'
+        values: '1x9 stale _ 1x9 stale'
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[14m30s]) == 15)
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceSubscriptionFailing"}' }
+      - eval_time: 28m
+        expr: ALERTS
+        exp_samples: []
+
+  - name: an endpoint that works now and then
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x90'
+      - series: 'millrace_subscription_health{subscription="mail",health="failing"}'
+        values: '1x3 stale 1x3 stale 1x3 stale 1x3'
+      - series: 'millrace_subscription_health{subscription="mail",health="behind",reason="slow"}'
+        values: '_x4 1 stale _x3 1 stale _x3 1 stale'
+    promql_expr_test:
+      - eval_time: 17m
+        expr: count by (alertname, subscription) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceSubscriptionBehind",subscription="mail"}' }
 
   - name: the first dead letter, coming losses and a loss of unknown size
     interval: 1m
@@ -145,6 +182,29 @@ tests:
           - { value: 1, labels: '{alertname="MillraceHealthOutdated",instance="c"}' }
           - { value: 1, labels: '{alertname="MillraceNotReady",instance="d"}' }
 
+  - name: a process that restarts again and again, and a module that discovery has lost
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x90'
+      - series: 'process_start_time_seconds{job="millrace"}'
+        values: '1x3 2x3 3x3 4x3'
+      - series: 'millrace_module_running{job="millrace",module="streams"}'
+        values: '1x20'
+      - series: 'millrace_module_running{job="millrace",module="queues"}'
+        values: '1 stale'
+      - series: 'millrace_module_running{job="millrace-down",module="queues"}'
+        values: '1 stale'
+      - series: 'up{job="millrace-down"}'
+        values: '1 0x20'
+    promql_expr_test:
+      - eval_time: 15m
+        expr: count by (alertname, module) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceRestartsOften"}' }
+          - { value: 1, labels: '{alertname="MillraceModuleMissing",module="queues"}' }
+          - { value: 1, labels: '{alertname="MillraceDown"}' }
+
   - name: no target at all
     interval: 1m
     input_series:
@@ -162,17 +222,17 @@ tests:
       - series: 'millrace_ready{check="kafka"}'
         values: '1x90'
       - series: 'millrace_disk_free_bytes{instance="a"}'
-        values: '9000-50x30'
+        values: '9e9-5e7x30'
       - series: 'millrace_disk_reserve_bytes{instance="a"}'
-        values: '500x30'
+        values: '5e8x30'
       - series: 'millrace_disk_free_bytes{instance="b"}'
-        values: '500x30'
+        values: '500004096x30' # The broker leaves its reserve free.
       - series: 'millrace_disk_reserve_bytes{instance="b"}'
-        values: '500x30'
+        values: '5e8x30'
       - series: 'millrace_cluster_disk_free_bytes'
         values: '50x30'
-      - series: 'millrace_cluster_disk_used_bytes'
-        values: '900x30'
+      - series: 'millrace_cluster_disk_size_bytes'
+        values: '950x30'
     promql_expr_test:
       - eval_time: 20m
         expr: count by (alertname, instance) (ALERTS{alertstate="firing"})

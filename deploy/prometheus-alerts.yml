@@ -3,6 +3,9 @@
 # Every process of a kind shows all its subscriptions, so these rules take the maximum over
 # instances. `namespace` and `job` keep installations apart. A subscription of a tenant has the
 # label `tenant`: use it to route alerts about your customers' endpoints elsewhere.
+#
+# A restart or a failed scrape interrupts all series of a process. `keep_firing_for` keeps their
+# alerts from ending and coming again. It needs Prometheus 2.42.
 groups:
   - name: millrace-subscriptions
     rules:
@@ -11,6 +14,7 @@ groups:
           max by (namespace, job, subscription, kind, topic, tenant)
             (millrace_subscription_health{health="failing"})
         for: 5m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} fails.'
@@ -24,6 +28,7 @@ groups:
           max by (namespace, job, subscription, kind, topic, tenant, reason)
             (millrace_subscription_health{health="stalled"})
         for: 1m
+        keep_firing_for: 5m
         labels: { severity: critical }
         annotations:
           summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} has stalled: {{ $labels.reason }}.'
@@ -33,24 +38,31 @@ groups:
             reasons, `health.message` of GET /v1/subscriptions/{{ $labels.subscription }} says what
             to do. Delete a subscription that nobody needs.
 
+      # An endpoint that works now and then changes the health too often for the rules above.
       - alert: MillraceSubscriptionBehind
         expr: |
-          max by (namespace, job, subscription, kind, topic, tenant)
-            (millrace_subscription_health{health="behind", reason="slow"})
+          max by (namespace, job, subscription, kind, topic, tenant) (
+            millrace_subscription_health{health="behind", reason="slow"}
+            or millrace_subscription_health{health=~"failing|stalled"}
+          )
+          unless on (namespace, job, subscription)
+            ALERTS{alertname=~"MillraceSubscription(Failing|Stalled)", alertstate="firing"}
         for: 15m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} is behind.'
           description: >-
             Its events wait for more than a minute. If its backlog falls, it is catching up, for
             example after a replay. Otherwise add workers or readers, or raise a webhook's
-            `maxInFlight` and `maxPerSecond`.
+            `maxInFlight` and `maxPerSecond`. Its attempts show whether an endpoint fails now and then.
 
       - alert: MillraceSubscriptionDisabled
         expr: |
           max by (namespace, job, subscription, kind, topic, tenant, reason)
             (millrace_subscription_health{health="disabled"})
         for: 1m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} is disabled: {{ $labels.reason }}.'
@@ -66,6 +78,7 @@ groups:
             or millrace_subscription_expires_in_seconds < 600
           )
         for: 1m
+        keep_firing_for: 5m
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.subscription }} may begin to lose events in {{ $value | humanizeDuration }}.'
@@ -79,6 +92,7 @@ groups:
         expr: |
           max by (namespace, job, subscription, kind, topic, tenant)
             (millrace_subscription_lost_events)
+        keep_firing_for: 5m
         labels: { severity: critical }
         annotations:
           summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} has lost events.'
@@ -92,13 +106,14 @@ groups:
         expr: |
           max by (namespace, job, subscription, kind, topic, tenant)
             (millrace_subscription_dead_letters) > 0
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'Dead letters of {{ $labels.subscription }}: {{ $value }}.'
           description: >-
             These events get no further attempt.
             GET /v1/subscriptions/{{ $labels.subscription }}/dead-letters lists them with their last
-            error. Remove the cause, and redrive them. The alert ends when none is left.
+            error. Remove the cause, and redrive them. The alert lasts while one is left.
 
       - alert: MillraceMoreSubscriptionsInTrouble
         expr: |
@@ -108,6 +123,7 @@ groups:
               (millrace_subscription_health{health=~"failing|stalled|disabled"})
           ) > 0
         for: 5m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} more {{ $labels.kind }} subscriptions are in trouble.'
@@ -119,6 +135,7 @@ groups:
       - alert: MillraceHealthOutdated
         expr: millrace_health_check_age_seconds > 120
         for: 1m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot check its {{ $labels.kind }} subscriptions.'
@@ -131,6 +148,7 @@ groups:
       - alert: MillraceDown
         expr: up{job=~".*millrace.*"} == 0
         for: 2m
+        keep_firing_for: 5m
         labels: { severity: critical }
         annotations:
           summary: 'Prometheus cannot scrape {{ $labels.instance }}.'
@@ -138,9 +156,37 @@ groups:
             Prometheus's page of targets shows the error. After 401 or 403, give it a key with the
             scope `read` and no limits. Otherwise read the log of the process, and start it again.
 
+      # Each restart is too short for MillraceDown, and begins the times of all other alerts again.
+      - alert: MillraceRestartsOften
+        expr: changes(process_start_time_seconds{job=~".*millrace.*"}[30m]) >= 3
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has restarted {{ $value }} times in half an hour.'
+          description: >-
+            Read the end of its log before a restart. If that shows no error, the system has killed
+            it: give it more memory, or give its liveness probe more time.
+
+      # Service discovery forgets a process that is gone, so MillraceDown misses it.
+      - alert: MillraceModuleMissing
+        expr: |
+          max by (namespace, job, module) (last_over_time(millrace_module_running[1d]))
+          unless on (namespace, job, module) millrace_module_running
+          unless on (namespace, job) up == 0
+        for: 5m
+        keep_firing_for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'No process runs the module {{ $labels.module }}.'
+          description: >-
+            Its work stands still, and its alerts cannot fire. Start a process with this module, or
+            find out why Prometheus no longer discovers it. If you have removed the module on
+            purpose, silence this alert: it ends after a day.
+
       - alert: MillraceMetricsMissing
         expr: absent(millrace_ready)
         for: 5m
+        keep_firing_for: 5m
         labels: { severity: critical }
         annotations:
           summary: 'Prometheus has no metrics of Millrace.'
@@ -151,6 +197,7 @@ groups:
       - alert: MillraceKafkaUnreachable
         expr: millrace_ready{check="kafka"} == 0
         for: 1m
+        keep_firing_for: 5m
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} cannot reach Kafka.'
@@ -161,6 +208,7 @@ groups:
       - alert: MillracePostgresUnreachable
         expr: min without (check) (millrace_ready{check=~"database\\..*"}) == 0
         for: 1m
+        keep_firing_for: 5m
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} cannot reach Postgres.'
@@ -175,6 +223,7 @@ groups:
           min without (check) (millrace_ready) == 0
           unless min without (check) (millrace_ready{check=~"kafka|database\\..*"}) == 0
         for: 5m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} is not ready.'
@@ -187,6 +236,7 @@ groups:
           millrace_disk_free_bytes < 2 * millrace_disk_reserve_bytes
           or predict_linear(millrace_disk_free_bytes[1h], 4 * 3600) < millrace_disk_reserve_bytes
         for: 15m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'The disk of {{ $labels.instance }} is filling up.'
@@ -194,9 +244,11 @@ groups:
             It is nearly full, or will be within four hours at the present rate. The embedded broker
             then refuses events. Enlarge the disk, shorten a topic's retention, or delete a topic.
 
+      # The broker refuses a batch that would need the reserve, so the free space stays just above it.
       - alert: MillraceDiskFull
-        expr: millrace_disk_free_bytes <= millrace_disk_reserve_bytes
+        expr: millrace_disk_free_bytes < millrace_disk_reserve_bytes + 1e6
         for: 1m
+        keep_firing_for: 5m
         labels: { severity: critical }
         annotations:
           summary: 'The disk of {{ $labels.instance }} is full.'
@@ -207,9 +259,10 @@ groups:
       - alert: MillraceKafkaDiskLow
         expr: |
           min by (namespace, job, broker) (
-            millrace_cluster_disk_free_bytes < millrace_cluster_disk_used_bytes / 9 < 20e9
+            millrace_cluster_disk_free_bytes < millrace_cluster_disk_size_bytes / 10 < 20e9
           )
         for: 5m
+        keep_firing_for: 5m
         labels: { severity: critical }
         annotations:
           summary: 'Broker {{ $labels.broker }} has {{ $value | humanize }}B of free disk space.'
@@ -223,6 +276,7 @@ groups:
             millrace_cluster_partitions{state!="healthy"} or millrace_cluster_brokers{state!="up"}
           ) > 0
         for: 10m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'Kafka lacks a broker or replicas.'
@@ -235,6 +289,7 @@ groups:
           sum by (namespace, job, topic)
             (rate(millrace_ingest_events_total{outcome="failed"}[2m])) > 0
         for: 5m
+        keep_firing_for: 5m
         labels: { severity: critical }
         annotations:
           summary: 'Kafka does not store events of {{ $labels.topic }}.'
@@ -244,6 +299,7 @@ groups:
 
       - alert: MillraceEventsUnreadable
         expr: millrace_log_unreadable_ranges > 0
+        keep_firing_for: 5m
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} has skipped events that it cannot read.'
@@ -255,6 +311,7 @@ groups:
     rules:
       - alert: MillraceKeysExpireSoon
         expr: max by (namespace, job) (millrace_keys_expiring) > 0
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'API keys in use that expire soon: {{ $value }}.'
@@ -265,6 +322,7 @@ groups:
       - alert: MillraceOutboxStuck
         expr: max by (namespace, job, module) (millrace_outbox_oldest_age_seconds) > 60
         for: 2m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'Changes of the module {{ $labels.module }} do not reach Kafka.'
@@ -276,6 +334,7 @@ groups:
         expr: |
           sum by (namespace, job, module, contract)
             (increase(millrace_module_events_total{outcome="dead-lettered"}[1h])) > 0
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'The module {{ $labels.module }} has given up on {{ $labels.contract }}.'
@@ -288,6 +347,7 @@ groups:
         expr: |
           sum by (namespace, job, contract, reason)
             (increase(millrace_commands_unanswered_total[15m])) > 0
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'A sender of {{ $labels.contract }} got no reply: {{ $labels.reason }}.'

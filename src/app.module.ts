@@ -2,6 +2,7 @@ import { Module, type DynamicModule, type Type } from '@nestjs/common';
 import { CommonModule } from '#common/common.module.js';
 import { ConfigurationModule } from '#common/config/configuration.module.js';
 import type { AppSettings } from '#common/config/settings.js';
+import { showModules } from '#common/metrics/show-modules.js';
 import { LogModule } from '#kafka/client/log.module.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { StateTablesModule } from '#kafka/transport/state/state-tables.module.js';
@@ -36,7 +37,7 @@ export class AppModule {
     const chosen = await Promise.all(loaders.map(([, load]) => load()));
     return {
       module: AppModule,
-      providers: [DiskWatch],
+      providers: [DiskWatch, showModules(settings.modules)],
       imports: [
         ConfigurationModule.forRoot(settings),
         CommonModule,

@@ -25,6 +25,17 @@ describe('the alert rules and the dashboard', () => {
     );
   });
 
+  it('keep each alert over a restart', () => {
+    expect(rules.filter((rule) => rule.keep_firing_for !== '5m')).toEqual([]);
+  });
+
+  it('keep installations apart in each panel', () => {
+    const selectors = dashboardQueries().flatMap((query) => query.match(/\w+\{.*?\}/g)!);
+    expect(
+      selectors.filter((one) => !one.includes('{namespace=~"$namespace", job=~"$job"')),
+    ).toEqual([]);
+  });
+
   it('have a test in which each rule fires', () => {
     const tests = read('prometheus-alerts.test.yml');
     expect(rules.filter(({ alert }) => !tests.includes(`alertname="${alert}"`))).toEqual([]);

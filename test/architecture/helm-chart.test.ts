@@ -160,6 +160,7 @@ describe("the Helm chart's files", () => {
     [{ settings: {} }, 'KAFKA_BROKERS'],
     [{ secrets: { MILLRACE_ENCRYPTION_KEY: null } }, 'MILLRACE_ENCRYPTION_KEY'],
     [{ replica: 3 }, 'replica'],
+    [{ alertRules: 'deploy/prometheus-alerts.yml' }, '--set-file'],
     [{ layout: 'split', modules: { queue: {} } }, 'queue'],
     [{ modules: { queues: { replicas: 3 } } }, 'needs `layout: split`'],
     [{ terminationGracePeriodSeconds: 30 }, 'terminationGracePeriodSeconds'],
@@ -189,10 +190,13 @@ describe("the Helm chart's files", () => {
         encoding: 'utf8',
         stdio: 'pipe',
       });
-    const custom = JSON.stringify(
-      render(DOCUMENTED).filter(({ apiVersion }) => apiVersion.includes('.')),
+    const alertRules = readFileSync(join(root, 'deploy/prometheus-alerts.yml'), 'utf8');
+    const resources = render({ ...DOCUMENTED, alertRules });
+    const custom = JSON.stringify(resources.filter(({ apiVersion }) => apiVersion.includes('.')));
+    expect(validate(custom)).toBe(
+      'PrometheusRule\nScaledObject\nServiceMonitor\nTriggerAuthentication\n',
     );
-    expect(validate(custom)).toBe('ScaledObject\nServiceMonitor\nTriggerAuthentication\n');
+    expect(ofKind(resources, 'PrometheusRule')[0].spec).toEqual(parse(alertRules));
     expect(() => validate(custom.replace('"100"', '100'))).toThrow('targetValue must be string');
     expect(custom).toContain('http://millrace.shop.svc:8080/v1/queues/invoices/stats');
   });

@@ -13,18 +13,19 @@ import {
   dashboardQueries,
   isInstalled,
   Prometheus,
+  variableQueries,
   type Rule,
 } from '../support/prometheus.js';
 import { untilPasses } from '../support/until-passes.js';
 import { BrokerProcess } from './support/broker-process.js';
 import { TcpProxy } from './support/tcp-proxy.js';
 
-/** The rules of deploy/ with seconds in place of minutes. */
+/** The rules of deploy/ without their waiting times, which promtool tests. */
 const quickRules = (): readonly Rule[] =>
-  alertRules().map((rule) => ({
-    ...rule,
-    expr: rule.expr.replace('age_seconds > 120', 'age_seconds > 10'),
-    ...(rule.for && { for: '2s' }),
+  alertRules().map(({ alert, expr, labels: { severity } }) => ({
+    alert,
+    expr: expr.replace('age_seconds > 120', 'age_seconds > 6'),
+    labels: { severity },
   }));
 
 const hostOf = ({ app }: ModuleApp): string => new URL(urlOf(app)).host;
@@ -37,6 +38,7 @@ const hostOf = ({ app }: ModuleApp): string => new URL(urlOf(app)).host;
   let postgres: TcpProxy;
   let bed: TestBed;
   let first: ModuleApp;
+  let second: ModuleApp;
   let prometheus: Prometheus;
 
   async function start(...options: Parameters<typeof startModules>): Promise<ModuleApp> {
@@ -62,7 +64,10 @@ const hostOf = ({ app }: ModuleApp): string => new URL(urlOf(app)).host;
     const key = await untilPasses(() => first.client.createKey({ scopes: ['read'] }));
     prometheus = await Prometheus.start(quickRules(), key);
     stops.push(() => prometheus.stop());
-    await prometheus.scrape([hostOf(first)]);
+    // Its disk has less room than its reserve.
+    const storage = { dataDir: import.meta.dirname, reserveBytes: Number.MAX_SAFE_INTEGER };
+    second = await start(bed, ['streams'], { storage });
+    await prometheus.scrape([first, second].map(hostOf));
   });
 
   afterAll(async () => {
@@ -123,27 +128,25 @@ const hostOf = ({ app }: ModuleApp): string => new URL(urlOf(app)).host;
     };
     await untilPasses(async () => {
       expect(await prometheus.query('millrace_subscription_dead_letters == 0')).toHaveLength(1);
-      expect(await firing('severity!=""')).toEqual([]);
+      // The machine's own disk may be low.
+      expect(await firing('alertname!~".*DiskLow"')).toEqual(['DiskFull']);
     });
 
     await answer('ack');
     await answer('reject', { reason: 'No such order.' });
     const expected = await breakSubscriptions();
-    // A second instance, whose disk has less room than its reserve.
-    const storage = { dataDir: import.meta.dirname, reserveBytes: Number.MAX_SAFE_INTEGER };
-    const second = await start(bed, ['streams'], { storage });
-    await prometheus.scrape([first, second].map(hostOf));
-    await fires('DiskFull', 1);
     await untilPasses(async () => expect(await ofSubscriptions()).toEqual(expected));
     const backlogs = 'max by (subscription) (millrace_subscription_backlog_events{topic="orders"})';
-    expect(await prometheus.query(`${backlogs} >= 500`)).toHaveLength(3);
+    await untilPasses(async () =>
+      expect(await prometheus.query(`${backlogs} >= 500`)).toHaveLength(3),
+    );
 
-    for (const query of dashboardQueries()) {
+    for (const query of [...variableQueries(), ...dashboardQueries()]) {
       const filled = query.replaceAll('$__rate_interval', '5m').replaceAll(/\$\w+/g, '.*');
       await untilPasses(async () => {
         const values = (await prometheus.query(filled)).map(({ value }) => Number(value[1]));
         expect([query, values.some(Number.isFinite)]).toEqual([query, true]);
-      }, 30);
+      });
     }
 
     await postgres.goAway('is silent');
@@ -165,8 +168,9 @@ const hostOf = ({ app }: ModuleApp): string => new URL(urlOf(app)).host;
     await untilPasses(async () =>
       expect(await ofSubscriptions()).toEqual(expected.filter((one) => !one.includes('audit'))),
     );
+    const instance = hostOf(second);
     await stops.pop()!();
-    await fires('Down', 1);
+    await untilPasses(async () => expect(await firing(`instance="${instance}"`)).toEqual(['Down']));
   });
 });
 

@@ -111,6 +111,7 @@ describe('the cluster', () => {
     await untilPasses(async () => {
       const metrics = await (await fetch(url, { headers })).text();
       expect(metrics).toContain('millrace_cluster_brokers{state="up"} 1');
+      expect(metrics).toContain('millrace_module_running{module="cluster"} 1');
     });
   });
 

@@ -19,6 +19,7 @@ export interface Rule {
   readonly alert: string;
   readonly expr: string;
   readonly for?: string;
+  readonly keep_firing_for?: string;
   readonly labels: { readonly severity: string };
 }
 
@@ -29,11 +30,22 @@ export const alertRules = (): readonly Rule[] =>
     ({ rules }) => rules,
   );
 
-export function dashboardQueries(): readonly string[] {
-  type Dashboard = { panels: { targets?: { expr: string }[] }[] };
-  const { panels } = JSON.parse(read('grafana-dashboard.json')) as Dashboard;
-  return panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
-}
+const dashboard = JSON.parse(read('grafana-dashboard.json')) as {
+  panels: { targets?: { expr: string }[] }[];
+  templating: { list: { type: string; query: string }[] };
+};
+
+/** The queries of the dashboard's panels. */
+export const dashboardQueries = (): readonly string[] =>
+  dashboard.panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
+
+/** For each variable of the dashboard, a query that has data if Grafana finds a value to offer. */
+export const variableQueries = (): readonly string[] =>
+  dashboard.templating.list
+    .filter(({ type }) => type === 'query')
+    .map(({ query }) =>
+      query.replace(/^label_values\((.+), (\w+)\)$/, '$1 unless on ($2) vector(1)'),
+    );
 
 /** One series of a query's result. */
 export interface Series {
@@ -73,6 +85,7 @@ export class Prometheus {
       `--config.file=${join(folder, 'prometheus.yml')}`,
       `--storage.tsdb.path=${join(folder, 'data')}`,
       `--web.listen-address=${address}`,
+      '--scrape.discovery-reload-interval=200ms',
       '--log.level=error',
     ];
     const child = spawn('prometheus', options, { stdio: ['ignore', 'ignore', 'inherit'] });
@@ -84,7 +97,7 @@ export class Prometheus {
   /** Replaces the targets. @param targets each as host and port */
   async scrape(targets: readonly string[]): Promise<void> {
     const draft = join(this.folder, 'draft');
-    await writeFile(draft, JSON.stringify([{ targets }]));
+    await writeFile(draft, JSON.stringify([{ targets, labels: { namespace: 'shop' } }]));
     await rename(draft, join(this.folder, 'targets.json'));
   }
 

@@ -67,8 +67,11 @@ serviceMonitor:
   # An API key for /metrics.
   secret: { name: millrace, key: metrics-key }
   interval: 30s
-  # The labels by which your Prometheus selects monitors.
+  # The labels by which your Prometheus selects monitors and rules.
   labels: {}
+
+# The text of a rule file, for a PrometheusRule: --set-file alertRules=deploy/prometheus-alerts.yml
+alertRules: ''
 
 # Needs KEDA. Scales your own Deployments of workers by the backlog of their queues.
 keda:

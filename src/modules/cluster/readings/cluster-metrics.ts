@@ -15,10 +15,11 @@ type Series = readonly [label: string | number, value: number | null];
 const MAX_AGE_MS = 10_000;
 const WAIT_MS = 500;
 
-function leastFreeBytes(disks: readonly Disk[]): number | null {
-  const known = disks.flatMap(({ freeBytes }) => freeBytes ?? []);
-  return known.length === 0 ? null : Math.min(...known);
-}
+/** The disk with the least free space; undefined: none is known. */
+const fullestOf = (disks: readonly Disk[]): Disk | undefined =>
+  disks
+    .filter(({ freeBytes }) => freeBytes !== null)
+    .toSorted((one, other) => one.freeBytes! - other.freeBytes!)[0];
 
 /** The cluster's metrics. */
 @Injectable()
@@ -59,7 +60,10 @@ export class ClusterMetrics {
       [...byBroker].map(([id, disks]) => [id, sumOfKnown(disks.map((one) => one.usedBytes))]),
     );
     show('millrace_cluster_disk_free_bytes', "Least free space of a broker's disks.", (facts) =>
-      [...facts.byBroker].map(([id, disks]) => [id, leastFreeBytes(disks)]),
+      [...facts.byBroker].map(([id, disks]) => [id, fullestOf(disks)?.freeBytes ?? null]),
+    );
+    show('millrace_cluster_disk_size_bytes', 'Size of the disk with that free space.', (facts) =>
+      [...facts.byBroker].map(([id, disks]) => [id, fullestOf(disks)?.totalBytes ?? null]),
     );
   }
 
