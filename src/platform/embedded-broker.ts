@@ -5,8 +5,14 @@ import { fileURLToPath } from 'node:url';
 import type { ExternalListener } from '#common/config/kafka.config.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { CLIENT_ID } from '#kafka/client/network/connection-options.js';
-import { checkListener, listenerArguments, listenerWarning } from './external-listener.js';
-import { isPortFree } from './free-port.js';
+import {
+  checkListener,
+  listenerArguments,
+  listenerWarning,
+  logListenerFailures,
+} from './external-listener.js';
+import { listenBriefly } from './free-port.js';
+import { portFault } from './listening.js';
 import { lastLines, openLogFile } from './log-file.js';
 import { readyMessage, type Announcement } from './ready-message.js';
 import { commandLineOf, endProcess, waitUntilGone } from './running-processes.js';
@@ -63,10 +69,15 @@ const EXEC_ARGV = [
  */
 const ENVIRONMENT = { UV_THREADPOOL_SIZE: '16', MALLOC_ARENA_MAX: '2' };
 
-const portTaken = (port: number): StartRefused =>
-  new StartRefused(
-    `Port ${port} of ${HOST}, which the embedded broker needs, is taken by another program. Set MILLRACE_KAFKA_PORT to a free port, or to 0 for any free port. Or set KAFKA_BROKERS to use your own Kafka.`,
-  );
+async function checkPort(port: number): Promise<void> {
+  await listenBriefly(port, HOST).catch((error: unknown) => {
+    const fault = portFault(error);
+    if (fault === undefined) throw error;
+    throw new StartRefused(
+      `Port ${port} of ${HOST}, which the embedded broker needs, ${fault}. Set MILLRACE_KAFKA_PORT to a free port, or to 0 for any free port. Or set KAFKA_BROKERS to use your own Kafka.`,
+    );
+  });
+}
 
 /** Waits for the broker of a killed Millrace to end, and stops it if necessary. */
 async function stopOrphan(options: BrokerOptions, log: PlatformLog): Promise<void> {
@@ -96,7 +107,7 @@ function spawnBroker(
   // The application needs the broker for its drain, also if a signal goes to all processes.
   const args = ['--port', String(port), '--host', HOST, '--ignore-signals'];
   const { external, reserve } = options;
-  if (external) args.push(...listenerArguments(external));
+  if (external) args.push(...listenerArguments(external, !isFirst));
   if (reserve) args.push(`--reserve-bytes=${reserve.bytes}`);
   for (const prefix of reserve?.topicPrefixes ?? []) args.push(`--reserve-topic-prefix=${prefix}`);
   if (isFirst) args.push('--ended-client', CLIENT_ID);
@@ -163,10 +174,11 @@ async function startBroker(
   port: number,
   log: PlatformLog,
 ): Promise<{ child: ChildProcess; port: number }> {
-  if (port !== 0 && !(await isPortFree(port, HOST))) throw portTaken(port);
+  if (port !== 0) await checkPort(port);
   const output = await openLogFile(brokerLog(options));
   try {
     const child = spawnBroker(options, port, output.fd);
+    logListenerFailures(child, log);
     options.onSpawned?.();
     return { child, port: await portOf(child, options, log) };
   } finally {

@@ -1,10 +1,12 @@
 /** The embedded broker's second listener, for Kafka clients in other containers (ADR 162). */
+import type { ChildProcess } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import type { ExternalListener } from '#common/config/kafka.config.js';
 import { SettingInvalid } from '#common/config/start-refused.js';
-import { errorCode } from '#common/errors/error-code.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { listenBriefly } from './free-port.js';
+import { portFault } from './listening.js';
+import type { PlatformLog } from './supervised-process.js';
 
 const addressOf = ({ host, port }: ExternalListener): string =>
   `${host.includes(':') ? `[${host}]` : host}:${port}`;
@@ -16,19 +18,32 @@ export async function checkListener(listener: ExternalListener): Promise<void> {
   });
   await listenBriefly(listener.port, listener.host).catch((error: unknown) => {
     const fault =
-      errorCode(error) === 'EADDRINUSE'
-        ? 'is taken by another program'
-        : `is no address that Millrace can listen on: ${messageOf(error)}`;
+      portFault(error) ?? `is no address that Millrace can listen on: ${messageOf(error)}`;
     throw new SettingInvalid('MILLRACE_KAFKA_LISTEN', `${addressOf(listener)} ${fault}`);
   });
 }
 
-/** The listener on the broker's command line. */
-export const listenerArguments = (listener: ExternalListener): readonly string[] => [
+/**
+ * The listener on the broker's command line. A fault refuses Millrace's start. It must not block a
+ * restart of the broker, which all deliveries wait for.
+ */
+export const listenerArguments = (
+  listener: ExternalListener,
+  isRestart: boolean,
+): readonly string[] => [
   `--external=${addressOf(listener)}`,
   `--external-advertised=${listener.advertised}`,
   `--external-users=${listener.usersFile}`,
+  ...(isRestart ? ['--external-retry'] : []),
 ];
+
+/** Logs the listener's faults, which would otherwise be only in the broker's own log. */
+export function logListenerFailures(broker: ChildProcess, log: PlatformLog): void {
+  broker.on('message', (message) => {
+    if (typeof message === 'object' && 'listenerFailure' in message)
+      log.error(`The embedded broker's second listener: ${String(message.listenerFailure)}`);
+  });
+}
 
 /** What the log says at each start. */
 export const listenerWarning = (listener: ExternalListener): string =>

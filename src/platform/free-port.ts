@@ -1,14 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 
-/** Whether a port is free at this moment. */
-export function isPortFree(port: number, host: string): Promise<boolean> {
-  return listenBriefly(port, host).then(
-    () => true,
-    () => false,
-  );
-}
-
 /** Finds a free port of 127.0.0.1. */
 export function freePort(): Promise<number> {
   return listenBriefly(0, '127.0.0.1');

@@ -8,15 +8,25 @@ export interface ListenAddress {
   readonly port: number;
 }
 
+const PORT_FAULTS = new Map([
+  ['EADDRINUSE', 'is taken by another program'],
+  ['EACCES', 'needs privileges that this user lacks'],
+]);
+const HOST_FAULTS = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL', 'ENOTFOUND', 'EAI_AGAIN']);
+
+/** What an error of `listen` says about the port, as the end of a sentence; else undefined. */
+export const portFault = (error: unknown): string | undefined =>
+  PORT_FAULTS.get(errorCode(error) ?? '');
+
 /** Converts an error of `listen` into a StartRefused, if another setting would fix it. */
 export function listenFailure(error: unknown, { host, port }: ListenAddress): unknown {
-  const code = errorCode(error);
-  if (code === 'EADDRINUSE') {
+  const fault = portFault(error);
+  if (fault !== undefined) {
     return new StartRefused(
-      `Port ${port} of ${host} is taken by another program. Set MILLRACE_HTTP_PORT to a free port, or to 0 for any free port.`,
+      `Port ${port} of ${host} ${fault}. Set MILLRACE_HTTP_PORT to a free port, or to 0 for any free port.`,
     );
   }
-  if (code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND') {
+  if (HOST_FAULTS.has(errorCode(error) ?? '')) {
     return new StartRefused(`MILLRACE_HTTP_HOST ${host} is not an address of this machine.`);
   }
   return error;

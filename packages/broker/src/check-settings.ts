@@ -102,7 +102,8 @@ const port = wholeNumber(0, 65_535);
 const external: Check = (value, setting) => {
   const required = { host: text, port, sasl };
   const advertisedPort = wholeNumber(1, 65_535);
-  objectWith({ ...required, advertisedHost: text, advertisedPort })(value, setting);
+  const retryMs = wholeNumber(1, 2 ** 31 - 1);
+  objectWith({ ...required, advertisedHost: text, advertisedPort, retryMs })(value, setting);
   for (const [name, checkGiven] of Object.entries(required))
     checkGiven((value as Readonly<Record<string, unknown>>)[name], `${setting}.${name}`);
 };

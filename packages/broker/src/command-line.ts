@@ -14,7 +14,7 @@ export const USAGE =
   '[--fsync never|interval|always] [--partitions N] [--no-auto-create] [--ended-client ID] ' +
   '[--reserve-bytes N [--reserve-topic-prefix P]...] ' +
   '[--tls-cert FILE --tls-key FILE [--tls-client-ca FILE]] [--sasl-users FILE] ' +
-  '[--external H:N --external-users FILE [--external-advertised H:N]]\n' +
+  '[--external H:N --external-users FILE [--external-advertised H:N] [--external-retry]]\n' +
   '       millrace-broker --help | --version\n';
 
 const OPTIONS = {
@@ -35,6 +35,7 @@ const OPTIONS = {
   external: { type: 'string' },
   'external-users': { type: 'string' },
   'external-advertised': { type: 'string' },
+  'external-retry': { type: 'boolean' },
   'ignore-signals': { type: 'boolean', default: false },
   help: { type: 'boolean', short: 'h' },
   version: { type: 'boolean' },
@@ -122,18 +123,24 @@ function tlsOf(files: Partial<Record<TlsFlag, string>>): TlsSettings | undefined
   return files['tls-client-ca'] === undefined ? pair : { ...pair, clientCa: read('tls-client-ca') };
 }
 
-const EXTERNAL_FLAGS = ['external', 'external-users', 'external-advertised'] as const;
+interface ExternalFlags {
+  readonly external?: string;
+  readonly 'external-users'?: string;
+  readonly 'external-advertised'?: string;
+  readonly 'external-retry'?: boolean;
+}
+
+const EXTERNAL_RETRY_MS = 1_000;
 
 /** It offers no PLAIN, which would send passwords over the network. */
-function externalOf(
-  flags: Partial<Record<(typeof EXTERNAL_FLAGS)[number], string>>,
-): ExternalListener | undefined {
-  if (EXTERNAL_FLAGS.every((flag) => flags[flag] === undefined)) return undefined;
+function externalOf(flags: ExternalFlags): ExternalListener | undefined {
+  if (!Object.keys(flags).some((flag) => flag.startsWith('external'))) return undefined;
   const { external, 'external-users': usersFile, 'external-advertised': advertised } = flags;
   if (external === undefined || usersFile === undefined)
     throw new UnusableCommandLine('A second listener needs --external and --external-users');
   const sasl = { usersFile, mechanisms: SCRAM_MECHANISMS };
-  const listener = { ...addressOf('--external', external), sasl };
+  const retryMs = flags['external-retry'] ? EXTERNAL_RETRY_MS : undefined;
+  const listener = { ...addressOf('--external', external), sasl, retryMs };
   if (advertised === undefined) return listener;
   const { host, port } = addressOf('--external-advertised', advertised);
   return { ...listener, advertisedHost: host, advertisedPort: port };

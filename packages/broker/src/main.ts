@@ -2,7 +2,9 @@ import { readFileSync } from 'node:fs';
 import { InvalidSetting } from './check-settings.js';
 import { parseCommandLine, UnusableCommandLine, USAGE } from './command-line.js';
 import { DataDirectoryLost } from './directory-lock.js';
+import { UnusableUsersFile } from './security/security.errors.js';
 import { ConnectionFailures } from './server/connection-failures.js';
+import { ListenerUnavailable } from './server/server.js';
 import { startBroker } from './start-broker.js';
 
 const PACKAGE = new URL('../package.json', import.meta.url);
@@ -22,9 +24,7 @@ async function main(): Promise<void> {
   const connections = new ConnectionFailures(printError);
   const broker = await startBroker({
     ...options,
-    // Exit at once: more writes would damage the data of the other broker.
-    onFailure: (error) =>
-      error instanceof DataDirectoryLost ? fail(error) : printError(String(error)),
+    onFailure,
     onConnectionFailure: (error, clientHost) => connections.report(error, clientHost),
   });
   process.off('beforeExit', stuck);
@@ -47,6 +47,15 @@ async function main(): Promise<void> {
   // If the parent has ended already, sending fails, and no 'disconnect' follows.
   const sent = (error: Error | null): void => (error ? stop() : undefined);
   process.send?.({ port }, undefined, undefined, sent);
+}
+
+function onFailure(error: unknown): void {
+  // Exit at once: more writes would damage the data of the other broker.
+  if (error instanceof DataDirectoryLost) fail(error);
+  printError(String(error));
+  // Only a person can mend these, so the parent may tell one. If it has ended, the line must do.
+  if (error instanceof ListenerUnavailable || error instanceof UnusableUsersFile)
+    process.send?.({ listenerFailure: error.message }, undefined, undefined, () => undefined);
 }
 
 function ignoreSignals(): void {

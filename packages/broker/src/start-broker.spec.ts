@@ -39,6 +39,18 @@ describe('a second listener', () => {
     );
   });
 
+  it('may stay closed while its port is taken, and then leaves no attempt behind', async () => {
+    const other = await startBroker({ external: { ...address, sasl } });
+    const external = { ...other.external!, sasl };
+    const failures: string[] = [];
+    const onFailure = (error: unknown): void => void failures.push(String(error));
+    const broker = await startBroker({ external: { ...external, retryMs: 1 }, onFailure });
+    expect(broker.external).toBeUndefined();
+    await Promise.all([other.stop(), broker.stop()]);
+    expect(failures).toEqual([expect.stringMatching(/^ListenerUnavailable: .*EADDRINUSE/)]);
+    await (await startBroker({ external })).stop();
+  });
+
   it('ends, and frees the data directory, if the first one cannot listen', async () => {
     const other = await startBroker({ external: { ...address, sasl } });
     const external = { ...other.external!, sasl };

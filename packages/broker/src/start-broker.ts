@@ -17,6 +17,11 @@ export interface ExternalListener extends Address {
   /** Port that its clients connect to; by default the one to listen on. */
   readonly advertisedPort?: number;
   readonly sasl: SaslSettings;
+  /**
+   * If set, a taken address or an unusable users file does not stop the start. The broker reports
+   * it to `onFailure`, and tries this listener again at this interval.
+   */
+  readonly retryMs?: number;
 }
 
 /** The options of a new broker; all have defaults. */
@@ -40,7 +45,7 @@ export interface StartBrokerOptions extends Partial<
 export interface RunningBroker {
   readonly host: string;
   readonly port: number;
-  /** The address that clients of the second listener connect to, if there is one. */
+  /** The address that clients of the second listener connect to, if it was open at the start. */
   readonly external: Address | undefined;
   readonly dataDir: string;
   /** Rises at each start on the same data directory. */
@@ -117,7 +122,7 @@ async function listen(
   second: ListenerOptions | undefined,
 ): Promise<Pick<RunningBroker, 'host' | 'port' | 'external'>> {
   try {
-    const external = second && (await server.listen(await listenerOf(broker, second)));
+    const external = second && (await addListener(broker, server, second));
     const address = await server.listen(await listenerOf(broker, first));
     broker.lost.addEventListener('abort', () => void server.close());
     broker.lost.throwIfAborted();
@@ -128,6 +133,16 @@ async function listen(
     await broker.close().catch(broker.settings.onFailure);
     throw error;
   }
+}
+
+async function addListener(
+  broker: Broker,
+  server: Server,
+  { retryMs, ...options }: ListenerOptions,
+): Promise<Address | undefined> {
+  const prepare = () => listenerOf(broker, options);
+  if (retryMs === undefined) return server.listen(await prepare());
+  return server.listenWhenPossible(prepare, retryMs);
 }
 
 async function listenerOf(broker: Broker, options: ListenerOptions): Promise<Listener> {

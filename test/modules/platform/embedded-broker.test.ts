@@ -151,6 +151,26 @@ describe("the embedded broker's second listener", () => {
       }
     }));
 
+  it('does not block a restart with a broken users file, and opens once that is mended', () =>
+    withScratchDirectory(async (dataDir) => {
+      const [port, usersFile, log] = [await freePort(), join(dataDir, 'users'), keptLog()];
+      await writeFile(usersFile, 'ann:secret\n');
+      const external = { host, port, advertised: `${host}:${port}`, usersFile };
+      const broker = await startEmbeddedBroker({ dataDir, port: 0, external }, log);
+      try {
+        await writeFile(usersFile, 'ann secret\n');
+        process.kill(broker.pid()!, 'SIGKILL');
+        await eventually(() => log.lines.includes('The broker is running again'), Boolean);
+        expect(await brokersSeenAt(broker.address)).toEqual([broker.address]);
+        expect(log.lines).toContainEqual(expect.stringMatching(/second listener.*closed.*line 1/));
+        await writeFile(usersFile, 'ann:secret\n');
+        const ann = { mechanism: 'scram-sha-256', username: 'ann', password: 'secret' } as const;
+        await eventually(() => brokersSeenAt(external.advertised, ann).catch(() => false), Boolean);
+      } finally {
+        await broker.stop();
+      }
+    }));
+
   it('names the setting to change for a missing users file, and for a taken port', () =>
     withScratchDirectory((dataDir) =>
       withTakenPort(async (port) => {

@@ -23,11 +23,23 @@ export interface Listener extends Address {
   readonly sasl: Sasl | undefined;
 }
 
+/** A listener could not open. The broker runs without it, and tries again. */
+export class ListenerUnavailable extends Error {
+  override readonly name = 'ListenerUnavailable';
+
+  constructor(cause: unknown) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    super(`it stays closed until this is mended: ${reason}`, { cause });
+  }
+}
+
 const portOf = (server: NetServer): number => (server.address() as AddressInfo).port;
 
 /** The broker's listeners, for TCP or for TLS. They share the limits on connections and memory. */
 export class Server {
   private closing = false;
+  private retryTimer: NodeJS.Timeout | undefined;
+  private retrying: Promise<unknown> | undefined;
   private readonly servers: NetServer[] = [];
   private readonly connections: OpenConnections;
   private readonly memory: ConnectionMemory;
@@ -76,9 +88,38 @@ export class Server {
     return advertised;
   }
 
+  /**
+   * Like `listen`, but after a failure it tries again in the background. `onFailure` gets a
+   * ListenerUnavailable for each new reason. Use it for one listener at most.
+   * @returns undefined if the first attempt fails
+   */
+  async listenWhenPossible(
+    prepare: () => Promise<Listener>,
+    retryMs: number,
+    reported?: string,
+  ): Promise<Address | undefined> {
+    try {
+      return await this.listen(await prepare());
+    } catch (cause) {
+      if (this.closing) return undefined;
+      const failure = new ListenerUnavailable(cause);
+      if (failure.message !== reported) this.broker.settings.onFailure(failure);
+      this.retryTimer = setTimeout(() => {
+        this.retrying = this.listenWhenPossible(prepare, retryMs, failure.message);
+      }, retryMs);
+      return undefined;
+    }
+  }
+
   /** Stops listening and closes every connection, including those in a TLS handshake. */
   async close(): Promise<void> {
     this.closing = true;
+    clearTimeout(this.retryTimer);
+    // An attempt in progress may still open its listener.
+    await Promise.all([this.closeAll(), this.retrying?.then(() => this.closeAll())]);
+  }
+
+  private async closeAll(): Promise<void> {
     const closed = this.servers.map((server) => new Promise((resolve) => server.close(resolve)));
     this.connections.closeAll();
     await Promise.all(closed);
