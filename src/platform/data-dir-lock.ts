@@ -82,9 +82,13 @@ async function claim(draft: string, path: string): Promise<boolean> {
  * Locks a data directory for this process. The lock is a Unix socket on which the process listens,
  * because the system closes it even after `kill -9`. A file with a process id would be unreliable:
  * ids are reused, and differ between containers.
- * @throws StartRefused if another process has the lock
+ * @throws StartRefused if another process has the lock, and on Windows
  */
 export async function lockDataDir(dataDir: string): Promise<DataDirLock> {
+  if (process.platform === 'win32')
+    throw new StartRefused(
+      'The embedded Postgres and broker do not run on Windows. Use WSL or the image, or set DATABASE_URL and KAFKA_BROKERS to use your own servers.',
+    );
   const path = await socketPath(dataDir);
   const draft = `${path}.${randomUUID().slice(0, 8)}`;
   const server = await listenOn(draft);

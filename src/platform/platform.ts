@@ -3,9 +3,9 @@ import { loadInstallationKeys, removeEncryptionKey } from '#common/config/key-fi
 import type { Overrides, RequestedSettings, Settings } from '#common/config/settings.js';
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
-import { makeDurableDirectory } from '#common/files/durable-directory.js';
 import { defaultReserveOf, diskSpaceOf, inMegabytes } from '#common/health/disk-space.js';
 import { lockDataDir, type DataDirLock } from './data-dir-lock.js';
+import { dataDirFailure, makeDataDir } from './data-dir.js';
 import { requireDirectoryFormat } from './data-format.js';
 import { EncryptionKeyRefused } from './database/encryption-key.js';
 import { startEmbeddedBroker, type EmbeddedBroker } from './embedded-broker.js';
@@ -143,7 +143,7 @@ export async function startPlatform(
   const { dataDir } = requested.storage;
   const { ssl, sasl, prefix } = requested.kafka;
   try {
-    await makeDurableDirectory(dataDir, 0o700);
+    await makeDataDir(dataDir, log);
     const chosen = await withReserve(requested);
     const start = { log, onSpawned: countDown, draining: stopping };
     const { url, brokers } = await startServers(chosen, started, start);
@@ -179,6 +179,6 @@ export async function startPlatform(
     };
   } catch (error) {
     await stopAll(started);
-    throw await explained(dataDir, error);
+    throw await explained(dataDir, dataDirFailure(error, dataDir));
   }
 }

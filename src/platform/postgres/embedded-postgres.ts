@@ -24,7 +24,7 @@ import {
   type ProcessPlan,
 } from '../supervised-process.js';
 import { CLUSTER_USER, initialiseCluster } from './initialise-cluster.js';
-import { findPostgresBinaries } from './postgres-binaries.js';
+import { cannotRun, findPostgresBinaries } from './postgres-binaries.js';
 import { openForChild } from './reachable-directory.js';
 import { runnableBinaries } from './runnable-binaries.js';
 import { unprivilegedUser, type SystemUser } from './unprivileged-user.js';
@@ -103,12 +103,9 @@ async function clearLeftBehind(directory: string, log: PlatformLog): Promise<voi
  */
 const GUARD = 'read -r done || kill -s "$1" "$2"';
 
-/**
- * Stops a child process when this process ends, also after a `kill -9`. On Windows, which has no
- * shell, the next start stops the child.
- */
+/** Stops a child process when this process ends, also after a `kill -9`. */
 function endsWithUs(child: ChildProcess, signal: 'INT' | 'TERM', log: PlatformLog): void {
-  if (child.pid === undefined || process.platform === 'win32') return;
+  if (child.pid === undefined) return;
   const guard = spawn('sh', ['-c', GUARD, 'guard', signal, String(child.pid)], {
     // Detached, so that Ctrl-C does not end the guard before the child.
     detached: true,
@@ -202,7 +199,7 @@ async function onceReady(
   const failed = new AbortController();
   const stopped = new Promise<never>((_, reject) => {
     // `on`, not `once`: an error without a listener would end this process.
-    child.on('error', reject);
+    child.on('error', (error) => reject(cannotRun(server.program, error)));
     child.once('exit', () => {
       void lastLines(server.logPath, 3).then((lines) =>
         reject(new StartRefused(`Postgres did not start. See ${server.logPath}: ${lines}`)),

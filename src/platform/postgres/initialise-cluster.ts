@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { chown, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { StartRefused } from '#common/config/start-refused.js';
 import { ended } from '../supervised-process.js';
-import type { PostgresBinaries } from './postgres-binaries.js';
+import { cannotRun, type PostgresBinaries } from './postgres-binaries.js';
 import { makeOwned, openForChild } from './reachable-directory.js';
 import type { SystemUser } from './unprivileged-user.js';
 
@@ -50,6 +51,9 @@ async function runInitdb(plan: ClusterPlan, draft: string): Promise<void> {
       },
     );
     plan.onSpawned();
+    // A program that cannot run has no process id. Its error comes as an event.
+    if (child.pid === undefined)
+      throw cannotRun(plan.binaries.initdb, (await once(child, 'error'))[0]);
     const [errors] = await Promise.all([text(child.stderr!), ended(child)]);
     if (child.exitCode !== 0) throw new StartRefused(`initdb failed: ${errors.trim()}`);
   } finally {

@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { constants, existsSync } from 'node:fs';
 import {
   chmod,
   copyFile,
@@ -53,8 +53,14 @@ async function copyFiles(from: string, to: string): Promise<void> {
   for (const entry of await readdir(from, { withFileTypes: true })) {
     const paths = [join(from, entry.name), join(to, entry.name)] as const;
     if (entry.isDirectory()) await copyFiles(...paths);
-    else if (entry.isFile()) await copyFile(...paths);
+    else if (entry.isFile()) await copyReadable(...paths);
   }
+}
+
+/** The umask of the installation may have locked Postgres's user out of the original. */
+async function copyReadable(from: string, to: string): Promise<void> {
+  const [{ mode }] = await Promise.all([stat(from), copyFile(from, to)]);
+  await chmod(to, mode & constants.S_IXUSR ? 0o755 : 0o644);
 }
 
 const cannotCopy = (to: string, cause: unknown, remedy: string): StartRefused =>
@@ -69,12 +75,23 @@ async function isOwnCopy(path: string): Promise<boolean> {
   return found?.isDirectory() === true && found.uid === process.getuid?.();
 }
 
+/** Systems remove the temporary files that nobody has used for some days. */
+async function isComplete(copy: string, native: string): Promise<boolean> {
+  const list = (folder: string) => readdir(folder, { recursive: true });
+  const [copied, wanted] = await Promise.all([list(copy), list(native)]);
+  const names = new Set(copied);
+  return wanted.every((name) => names.has(name));
+}
+
 /** Of several processes that copy at once, the first one to finish provides the copy for all. */
 async function temporaryCopyOf(native: string): Promise<string> {
   const { mtimeMs, size } = await stat(join(native, 'bin/postgres'));
   const key = createHash('sha256').update(`${native} ${mtimeMs} ${size}`).digest('hex');
   const copy = join(tmpdir(), `millrace-postgres-${key.slice(0, 16)}`);
-  if (await isOwnCopy(copy)) return copy;
+  if (await isOwnCopy(copy)) {
+    if (await isComplete(copy, native)) return copy;
+    await rm(copy, { recursive: true, force: true });
+  }
   const draft = `${copy}.${randomUUID()}`;
   try {
     await copyFiles(native, draft);

@@ -22,6 +22,14 @@ const kill = (child: ChildProcess): Promise<void> =>
   });
 
 describe("a data directory's lock", () => {
+  it('is refused on Windows, with the remedy', async () => {
+    const { platform } = process;
+    Object.defineProperty(process, 'platform', { value: 'win32' });
+    const refusal = lockDataDir('.');
+    Object.defineProperty(process, 'platform', { value: platform });
+    await expect(refusal).rejects.toThrow('do not run on Windows. Use WSL');
+  });
+
   it('has one owner at a time', () =>
     withScratchDirectory(async (directory) => {
       const lock = await lockDataDir(directory);

@@ -1,6 +1,7 @@
 import { mkdir, readdir, readFile, readlink, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { initialiseCluster } from '#platform/postgres/initialise-cluster.js';
 import { runnableBinaries } from '#platform/postgres/runnable-binaries.js';
 import { withScratchDirectory } from './scratch-directory.js';
 
@@ -12,8 +13,8 @@ async function install(folder: string) {
   for (const name of ['bin', 'lib']) await mkdir(join(native, name), { recursive: true });
   const links = [{ source: 'native/lib/libpq.so.5.18', target: 'native/lib/libpq.so.5' }];
   await writeFile(join(native, 'pg-symlinks.json'), JSON.stringify(links));
-  await writeFile(join(native, 'lib/libpq.so.5.18'), 'library');
-  await writeFile(join(native, 'bin/postgres'), 'program');
+  await writeFile(join(native, 'lib/libpq.so.5.18'), 'library', { mode: 0o600 });
+  await writeFile(join(native, 'bin/postgres'), 'program', { mode: 0o700 });
   return { postgres: join(native, 'bin/postgres'), initdb: join(native, 'bin/initdb') };
 }
 
@@ -62,4 +63,35 @@ describe("Postgres's programs", () => {
         await rm(copy, { recursive: true });
       }
     }));
+
+  it('are copied again if the system has cleaned files away, and all users may read them', () =>
+    withScratchDirectory(async (folder) => {
+      const installed = await install(folder);
+      const { postgres } = await runnableBinaries(installed, stranger, folder);
+      try {
+        await rm(linkBeside(postgres));
+        await runnableBinaries(installed, stranger, folder);
+        expect((await stat(linkBeside(postgres))).mode & 0o777).toBe(0o644);
+        expect((await stat(postgres)).mode & 0o777).toBe(0o755);
+      } finally {
+        await rm(dirname(dirname(postgres)), { recursive: true });
+      }
+    }));
+
+  it.each([
+    [0o755, /initdb \(ENOENT\).*Alpine.*DATABASE_URL/],
+    [0o644, /initdb \(EACCES\).*noexec.*DATABASE_URL/],
+  ])('are named in one sentence if the system cannot run them (mode %i)', (mode, sentence) =>
+    withScratchDirectory(async (folder) => {
+      const binaries = await install(folder);
+      await writeFile(binaries.initdb, '#!/no/such/loader\n', { mode });
+      const plan = {
+        binaries,
+        user: undefined,
+        directory: join(folder, 'postgres'),
+        password: 'p',
+      };
+      await expect(initialiseCluster({ ...plan, onSpawned: () => {} })).rejects.toThrow(sentence);
+    }),
+  );
 });
