@@ -25,5 +25,14 @@ export async function getReadyToRun() {
   nodeModule.enableCompileCache?.(join(import.meta.dirname, '../node_modules/.cache/millrace'));
 }
 
+/** Ends the process if it has arguments: `npm start -- --port 9000` would ignore them. */
+export function refuseArguments() {
+  if (process.argv.length <= 2) return;
+  process.stderr.write(
+    'millrace: This command takes no options. Set the variables of docs/configuration.md, or use `npx millrace serve`.\n',
+  );
+  process.exit(2);
+}
+
 /** Path of a program in dist/ by its name: `platform/split`. */
 export const programPath = (name) => join(import.meta.dirname, '../dist', `${name}.js`);

@@ -31,6 +31,8 @@ checkNodeVersion();
 applyHeapFlags();
 // Only a checkout has the script of `npm start`, which compiles first.
 if (existsSync(new URL('start.mjs', import.meta.url))) {
+  // The options have become variables.
+  process.argv.length = 2;
   await import('./start.mjs');
 } else {
   process.setSourceMapsEnabled(true);

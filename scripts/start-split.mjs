@@ -4,8 +4,9 @@
  * on the ports after it (0: any free ports). Ctrl-C drains all processes.
  */
 import { buildInBackground } from './console-state.mjs';
-import { getReadyToRun } from './ready-to-run.mjs';
+import { getReadyToRun, refuseArguments } from './ready-to-run.mjs';
 
+refuseArguments();
 await getReadyToRun();
 await import('../dist/platform/split.js');
 await buildInBackground();

@@ -8,8 +8,9 @@ import { join } from 'node:path';
 import { bundlePath, codePath, compileBundle, runBundle } from './bundled.mjs';
 import { buildInBackground } from './console-state.mjs';
 import { optimiseEarly } from './node-version.mjs';
-import { getReadyToRun } from './ready-to-run.mjs';
+import { getReadyToRun, refuseArguments } from './ready-to-run.mjs';
 
+refuseArguments();
 await getReadyToRun();
 const path = bundlePath();
 // Before the start, because Millrace sets a flag of V8, and the code's path depends on the flags.

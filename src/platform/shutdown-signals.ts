@@ -1,3 +1,5 @@
+import { onEndOfNpmShell } from './npm-shell.js';
+
 /** What a process does at shutdown. */
 export interface ShutdownPlan {
   drain(reason: string): Promise<void>;
@@ -34,7 +36,12 @@ export function drainOnSignals(plan: ShutdownPlan): void {
   };
   process.on('SIGTERM', () => onSignal('SIGTERM'));
   process.on('SIGINT', () => onSignal('SIGINT'));
-  process.once('disconnect', () => onSignal('the end of the parent process'));
+  // The signal that has begun a drain may end the parent too. That is no second signal.
+  const onOrphaned = (): void => {
+    if (drainingSince === undefined) begin('the end of the parent process');
+  };
+  process.once('disconnect', onOrphaned);
+  onEndOfNpmShell(process.env, onOrphaned);
 }
 
 /** Logs uncaught errors and exits with 1, because the process's state may be inconsistent. */

@@ -35,9 +35,9 @@ export class Project {
   }
 
   /** Runs a script and returns its output. */
-  async run(script: string): Promise<string> {
+  async run(script: string, ...args: string[]): Promise<string> {
     const path = join(this.directory, 'scripts', `${script}.mjs`);
-    return (await run(process.execPath, [path])).stdout;
+    return (await run(process.execPath, [path, ...args])).stdout;
   }
 
   output(path: string, workspace = '.'): Promise<string> {

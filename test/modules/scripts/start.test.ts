@@ -1,4 +1,5 @@
 import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { Project } from './project.js';
 
 /** A program that prints a text, and whether it runs from the bundle. */
@@ -31,6 +32,13 @@ describe('npm start', () => {
     expect(await project.run('start')).toMatch(/three from dist$/);
     await project.run('bundle');
     expect(await project.run('start')).toBe('three from bundle');
+  });
+
+  it('refuses options, which only `millrace serve` takes', async () => {
+    await expect(project.run('start', '--port', '9000')).rejects.toThrow('takes no options');
+    // Otherwise it would go on in the background, while the folder is removed.
+    await rm(join(project.directory, 'scripts/bundle.mjs'));
+    expect(await project.run('serve', '--port', '9000')).toBe('one from dist');
   });
 
   it.each(['packages/broker', 'packages/kafka-protocol'])(
