@@ -1,32 +1,27 @@
 import { execSync, spawnSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 
-import { fileReaders, hasPython } from '../kafka/cached-tools.mjs';
+import { fileReaders, hasMicromamba, hasPython, postgres18 } from '../kafka/cached-tools.mjs';
 import { emptyInstallation } from '../support/empty-installation.js';
 import { KAFKA_PAGE, readPages, ROOT, START_SCRIPT, type Block } from './support/blocks.js';
 import { runPage } from './support/run-page.js';
 
 const PAGE_MS = 1_500_000;
 const isPythonHere = await hasPython();
-
-/** An older `pg_dump` refuses the embedded Postgres. `initdb` shows that the server is there too. */
-const hasPostgres18 = (): boolean =>
-  ['pg_dump', 'initdb'].every((program) => {
-    const { stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' });
-    return Number(/\d+/.exec(stdout ?? '')?.[0]) >= 18;
-  });
+const isMicromambaHere = await hasMicromamba();
 
 function canRun({ notes: { needs } }: Block): boolean {
   if (needs === 'python') return isPythonHere;
-  if (needs === 'postgres-18') return hasPostgres18();
+  if (needs === 'postgres-18') return isMicromambaHere;
   return needs === undefined || spawnSync('sh', ['-c', `command -v ${needs}`]).status === 0;
 }
 
 async function variablesFor(blocks: readonly Block[]): Promise<Record<string, string>> {
-  const usesPython = blocks.some(({ notes }) => notes['needs'] === 'python');
-  const python = usesPython ? [join(await fileReaders(), 'bin')] : [];
+  const uses = (program: string) => blocks.some(({ notes }) => notes['needs'] === program);
+  const python = uses('python') ? [join(await fileReaders(), 'bin')] : [];
+  const postgres = uses('postgres-18') ? [await postgres18()] : [];
   return {
-    PATH: [...python, process.env['PATH']].join(delimiter),
+    PATH: [...python, ...postgres, process.env['PATH']].join(delimiter),
     EMPTY_INSTALLATION: await emptyInstallation(),
   };
 }

@@ -220,9 +220,10 @@ onLinux('the tarball of the server, installed in an empty folder without scripts
   });
 
   it(
-    'serves from a read-only folder of npm, on Node 20',
+    'serves from a global, read-only folder of npm, on Node 20',
     async () => {
-      const install = ['npm', 'install', '--prefer-offline', '--no-audit', '--ignore-scripts'];
+      const global = ['npm', 'install', '--global', '--prefix=.'];
+      const install = [...global, '--prefer-offline', '--no-audit', '--ignore-scripts'];
       installed = await InstalledServer.install(await nodeProgram(20), [...install, server]);
       await installed.makeReadOnly();
       await expectToServe(installed, receiver);

@@ -21,5 +21,11 @@ export function npmPackages(...packages: string[]): Promise<string>;
 /** The path of a Node of this major version, on Linux. */
 export function nodeProgram(major: 20 | 24): Promise<string>;
 
+/** Whether micromamba, the installer of conda-forge's programs, is there. */
+export function hasMicromamba(): Promise<boolean>;
+
+/** The folder of the programs of Postgres 18. */
+export function postgres18(): Promise<string>;
+
 /** The path of pnpm. */
 export function pnpmProgram(): Promise<string>;

@@ -15,6 +15,7 @@ const KAFKA_PYTHON = 'kafka-python[lz4,snappy,zstd]==3.0.13';
 const DUCKDB = 'duckdb==2.0.1';
 /** Flask makes moto a server; `moto[server]` would add the libraries of all other services. */
 const MOTO_AND_DUCKDB = ['moto[s3]==5.2.7', 'flask~=3.1', 'flask-cors~=6.0', DUCKDB];
+const POSTGRES = 'postgresql=18.6';
 const NODE = { 20: '20.20.2', 24: '24.24.0' };
 const caches = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
 
@@ -29,6 +30,9 @@ export const hasPython = () => succeeds('python3', ['-c', 'import venv, ensurepi
 
 /** Whether there is a Go compiler. */
 export const hasGo = () => succeeds('go', ['version']);
+
+/** Whether micromamba, the installer of conda-forge's programs, is there. */
+export const hasMicromamba = () => succeeds('micromamba', ['--version']);
 
 /** Makes a folder of the cache once; `complete` is written last. */
 async function once(name, make) {
@@ -107,6 +111,22 @@ export async function nodeProgram(major) {
 
 /** The path of pnpm. */
 export const pnpmProgram = async () => join(await nativePackage('@pnpm/exe.', '12.30.1'), 'pnpm');
+
+/** The folder of the programs of Postgres 18. An older `pg_dump` refuses the embedded Postgres. */
+export async function postgres18() {
+  const made = await once(POSTGRES.replace('=', '-'), async (folder) => {
+    const prefix = `--prefix=${join(folder, 'env')}`;
+    await run('micromamba', [
+      'create',
+      '--quiet',
+      '--yes',
+      prefix,
+      '--channel=conda-forge',
+      POSTGRES,
+    ]);
+  });
+  return join(made, 'env/bin');
+}
 
 /** A virtual environment with kafka-python and all codecs. */
 export const kafkaPython = () => environmentWith(KAFKA_PYTHON);

@@ -18,14 +18,18 @@ export class InstalledServer {
   private user: Pick<SpawnOptions, 'uid' | 'gid'> = {};
   private stop = async (): Promise<unknown> => undefined;
 
-  private constructor(private readonly folder: string) {
+  private constructor(
+    private readonly folder: string,
+    private readonly isGlobal: boolean,
+  ) {
     this.home = join(folder, 'home');
     this.project = join(folder, 'project');
   }
 
-  /** @param install the program and the arguments that install the tarball */
+  /** @param install the program and the arguments that install the tarball, in the empty folder */
   static async install(node: string, install: readonly string[]): Promise<InstalledServer> {
-    const server = new InstalledServer(await fs.mkdtemp(join(tmpdir(), 'millrace-server-')));
+    const folder = await fs.mkdtemp(join(tmpdir(), 'millrace-server-'));
+    const server = new InstalledServer(folder, install.includes('--global'));
     await fs.chmod(server.folder, 0o755);
     for (const path of [server.home, server.project]) await fs.mkdir(path);
     // A copy, because another user may not reach the original.
@@ -73,7 +77,7 @@ export class InstalledServer {
   }
 
   private get command(): string {
-    return join(this.project, 'node_modules/.bin/millrace');
+    return join(this.project, this.isGlobal ? 'bin' : 'node_modules/.bin', 'millrace');
   }
 
   private options() {
