@@ -1,4 +1,7 @@
-import { PinoLogger, readableLine } from './pino-logger.service.js';
+import { closeSync, openSync } from 'node:fs';
+import { pino } from 'pino';
+
+import { droppingStream, PinoLogger, readableLine } from './pino-logger.service.js';
 
 function logged(write: (logger: PinoLogger) => void): Record<string, unknown>[] {
   const lines: string[] = [];
@@ -34,6 +37,24 @@ describe('the log', () => {
 
   it('omits messages below its level', () => {
     expect(logged((logger) => logger.debug('x'))).toEqual([]);
+  });
+
+  it('drops lines that it cannot write, and reports them when it can write again', () => {
+    const readOnly = openSync(import.meta.filename, 'r');
+    const failing = [1, 2].map(() => pino.destination({ dest: readOnly, sync: true }));
+    const lines: string[] = [];
+    const working = { write: (line: string) => void lines.push(line) };
+    const logger = new PinoLogger(
+      'info',
+      droppingStream(() => failing.pop() ?? working),
+    );
+    for (const message of ['a', 'b', 'c', 'd']) logger.warn(message);
+    closeSync(readOnly);
+    expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([
+      { level: 40, msg: expect.stringMatching(/^2 lines of the log could not be written: EBADF/) },
+      { msg: 'c' },
+      { msg: 'd' },
+    ]);
   });
 
   it('is readable on a terminal', () => {

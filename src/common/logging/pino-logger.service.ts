@@ -2,6 +2,7 @@ import type { LoggerService } from '@nestjs/common';
 import { pino, type DestinationStream, type Level, type LevelWithSilent, type Logger } from 'pino';
 
 import { isError } from '#common/errors/is-error.js';
+import { messageOf } from '#common/errors/message-of.js';
 
 const COLOURS: Readonly<Record<number, string>> = {
   10: '\u001B[90mtrace',
@@ -39,6 +40,37 @@ const readableStream = (out: { write(text: string): unknown }): DestinationStrea
     out.write(readableLine(json));
   },
 });
+
+/**
+ * A destination for pino that drops the lines which it cannot write, as on a full disk. pino's own
+ * throws at the caller, which ends the process. The next line that is written reports the loss.
+ * @param open called again after each failure, because pino's destination keeps all failed lines
+ */
+export function droppingStream(open: () => DestinationStream): DestinationStream {
+  let stream = open();
+  let dropped = 0;
+  let reason = '';
+  const reportLoss = (): void => {
+    const msg = `${dropped} lines of the log could not be written: ${reason}`;
+    // The disk may have taken a part of the first of them.
+    stream.write(
+      `\n${JSON.stringify({ level: pino.levels.values['warn'], time: Date.now(), msg })}\n`,
+    );
+    dropped = 0;
+  };
+  return {
+    write: (line) => {
+      try {
+        if (dropped > 0) reportLoss();
+        stream.write(line);
+      } catch (error) {
+        dropped += 1;
+        reason = messageOf(error);
+        stream = open();
+      }
+    },
+  };
+}
 
 /** Fields that are removed from logged objects. */
 const SECRETS = ['authorization', 'key', 'secret', 'password', 'headers.authorization'];
@@ -103,4 +135,6 @@ export class PinoLogger implements LoggerService {
 }
 
 const defaultStream = (): DestinationStream =>
-  process.stdout.isTTY ? readableStream(process.stdout) : pino.destination({ dest: 1, sync: true });
+  process.stdout.isTTY
+    ? readableStream(process.stdout)
+    : droppingStream(() => pino.destination({ dest: 1, sync: true }));
