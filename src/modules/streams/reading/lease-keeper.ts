@@ -206,13 +206,15 @@ export class LeaseKeeper {
 
   private async tick(): Promise<void> {
     const since = this.clock.monotonicMs();
-    const wasStale = this.proof.stale;
+    let wasStale = this.proof.stale;
     try {
       await this.beat();
       await this.askChanged();
       this.steady = true;
     } catch (error) {
       if (this.steady) this.logger.warn(`Leases cannot be checked now: ${String(error)}`);
+      // The proof may have run out while a silent database kept this tick waiting.
+      wasStale ||= this.proof.stale;
       this.rest();
     }
     if (this.steady) {
