@@ -5,3 +5,6 @@ export function startApacheKafka(): Promise<{
   restart(meanwhile: () => Promise<void>): Promise<void>;
   stop(): Promise<void>;
 }>;
+
+export const version: string;
+export const saslUser: { readonly name: string; readonly password: string };

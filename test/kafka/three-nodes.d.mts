@@ -6,10 +6,14 @@ export class ThreeNodes {
   readonly addresses: readonly string[];
   /** `saslUser` can log in here with PLAIN, and has no permissions at first. */
   readonly saslAddresses: readonly string[];
-  /** Starts the processes, but does not wait until they serve. */
-  start(): Promise<void>;
+  /**
+   * Starts the processes, but does not wait until they serve.
+   * @param advertise returns the port at which clients reach a SASL listener, such as a proxy's
+   */
+  start(advertise?: (port: number) => Promise<number>): Promise<void>;
   /** Starts a node that has ended, with its data. */
   startNode(id: number): void;
+  processOf(id: number): ChildProcess;
   signal(id: number, signal: NodeJS.Signals): void;
   /** Runs a class of Kafka's jars, at most until `stop`. */
   java(...args: string[]): ChildProcess;

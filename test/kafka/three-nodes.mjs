@@ -29,7 +29,7 @@ export class ThreeNodes {
   #directory;
   #jars;
 
-  async start() {
+  async start(advertise = async (port) => port) {
     this.#jars = await kafkaJars();
     this.#directory = await mkdtemp(join(tmpdir(), 'millrace-three-nodes-'));
     const ports = await freePorts(3 * IDS.length);
@@ -39,8 +39,9 @@ export class ThreeNodes {
       sasl: ports.pop(),
       controller: ports.pop(),
     }));
+    for (const node of nodes) node.advertised = await advertise(node.sasl);
     this.addresses = nodes.map(({ port }) => `127.0.0.1:${port}`);
-    this.saslAddresses = nodes.map(({ sasl }) => `127.0.0.1:${sasl}`);
+    this.saslAddresses = nodes.map(({ advertised }) => `127.0.0.1:${advertised}`);
     const voters = nodes.map(({ id, controller }) => `${id}@127.0.0.1:${controller}`).join();
     await Promise.all(nodes.map((node) => this.#format(node, voters)));
     for (const id of IDS) this.startNode(id);
@@ -48,6 +49,10 @@ export class ThreeNodes {
 
   startNode(id) {
     this.#nodes.set(id, this.java('kafka.Kafka', this.#configOf(id)));
+  }
+
+  processOf(id) {
+    return this.#nodes.get(id);
   }
 
   signal(id, signal) {
@@ -73,9 +78,10 @@ export class ThreeNodes {
     return join(this.#directory, `${id}.properties`);
   }
 
-  async #format({ id, ...ports }, voters) {
+  async #format({ id, advertised, ...ports }, voters) {
     const quorum = ['controller.quorum.bootstrap.servers=', `controller.quorum.voters=${voters}`];
-    const defaults = [...DEFAULTS, ...quorum, `node.id=${id}`, `broker.rack=rack-${id}`];
+    const listeners = `advertised.listeners=PLAINTEXT://127.0.0.1:${ports.port},SASL_PLAINTEXT://127.0.0.1:${advertised}`;
+    const defaults = [...DEFAULTS, ...quorum, listeners, `node.id=${id}`, `broker.rack=rack-${id}`];
     const directory = join(this.#directory, String(id));
     await writeFile(this.#configOf(id), properties({ directory, defaults, ...ports }));
     const format = [

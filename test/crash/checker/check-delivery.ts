@@ -76,3 +76,15 @@ export function checkDelivery(
     repeats: arrived.length - distinct,
   };
 }
+
+/** Like `checkDelivery` for the rows of files, which must not have a stored event twice. */
+export function checkFiles(
+  acknowledged: readonly Acknowledged[],
+  rows: readonly Arrived[],
+): readonly string[] {
+  const lastRows = new Map(rows.map((row, index) => [place(row), index]));
+  const twice = rows
+    .filter((row, index) => lastRows.get(place(row)) !== index)
+    .map((row) => `twice: ${row.key}#${row.sequence} at ${place(row)}`);
+  return [...checkDelivery(acknowledged, rows).faults, ...twice];
+}

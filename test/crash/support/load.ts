@@ -91,7 +91,8 @@ class RefusedPublish extends Error {
 
 /** Publishers that continue through crashes, with one request per key at a time. */
 export class Load {
-  private readonly acknowledged: Acknowledged[] = [];
+  /** In the order of the responses. */
+  readonly acknowledged: Acknowledged[] = [];
   private stopping = false;
   private readonly publishers: Promise<void>[];
 

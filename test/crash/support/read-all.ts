@@ -52,7 +52,8 @@ export async function readAll(target: Target, stream: string): Promise<readonly 
 
 /** Reads live through crashes. After each one it continues after the last event. */
 export class LiveReader {
-  private readonly arrived: Arrived[] = [];
+  /** In the order of arrival. */
+  readonly arrived: Arrived[] = [];
   private readonly hangUp = new AbortController();
   private readonly reading: Promise<void>;
   private lastEventId: string | undefined;

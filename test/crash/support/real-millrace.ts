@@ -67,6 +67,11 @@ export class RealMillrace {
     return this.address;
   }
 
+  /** The application's process id. */
+  get pid(): number {
+    return this.child!.pid!;
+  }
+
   /** Starts on the present data directory, and waits until Millrace listens. */
   async start(): Promise<void> {
     const child = fork(this.program, [], {

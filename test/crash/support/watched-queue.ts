@@ -27,7 +27,8 @@ export const isUndecided = (status: number): boolean => status === NO_RESPONSE |
 export class WatchedQueue {
   /** Results `ok` of acks so far. */
   finished = 0;
-  private readonly received: Received[] = [];
+  /** In the order of arrival. */
+  readonly received: Received[] = [];
   private readonly acks: Ack[] = [];
   /** Responses that no crash or outage excuses. */
   private readonly unexpected = new Set<string>();

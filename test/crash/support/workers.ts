@@ -11,17 +11,18 @@ const AGAIN_MS = 150;
 const ACKS_BETWEEN = 100;
 
 /**
- * The workers of a queue, which continue through crashes. They nack some messages and abandon
- * others the first time. With several processes, they settle with another one than they received from.
+ * The workers of a queue, which continue through crashes. Unreliable ones nack some messages and
+ * abandon others the first time. With several processes, they settle with another one than they
+ * received from.
  */
 export class Workers {
   private readonly seen = new Set<string>();
   private readonly running: Promise<void>[];
-  private state: 'unreliable' | 'reliable' | 'stopped' = 'unreliable';
 
   constructor(
     private readonly queue: WatchedQueue,
     private readonly targets: readonly Target[],
+    private state: 'unreliable' | 'reliable' | 'stopped' = 'unreliable',
   ) {
     this.running = Array.from({ length: WORKERS }, (_, index) => this.work(index));
   }

@@ -1,0 +1,82 @@
+/** Takes one deployment through the chosen faults under load, and sends run.mjs the report. */
+import { spawnSync } from 'node:child_process';
+import { availableParallelism, cpus } from 'node:os';
+
+import { messageOf } from '#common/errors/message-of.js';
+import { tabulate, toMarkdown, type Period } from '../crash/checker/chaos-table.js';
+import { version } from '../kafka/apache-kafka.mjs';
+import { Deployment } from './deployment.js';
+import { faults } from './faults.js';
+import { Traffic } from './traffic.js';
+
+const SHOWN_VIOLATIONS = 5;
+
+function refuse(sentence: string): never {
+  console.error(sentence);
+  process.exit(2);
+}
+
+function chooseFaults(given: readonly string[]): readonly string[] {
+  const known = Object.keys(faults);
+  const unknown = given.find((name) => !known.includes(name));
+  if (unknown !== undefined) refuse(`${unknown} is no fault: choose from ${known.join(', ')}.`);
+  const chosen = given.length > 0 ? given : known;
+  if (chosen.includes('full-disk') && spawnSync('prlimit', ['--version']).status !== 0)
+    refuse("The fault full-disk needs Linux's prlimit: install util-linux, or name other faults.");
+  return chosen;
+}
+
+/** Writes to the terminal, and marks the place in the instances' log. */
+function announce(step: string): void {
+  console.error(`${process.uptime().toFixed(0).padStart(4)} s  ${step}`);
+  console.log(JSON.stringify({ time: Date.now(), context: 'chaos', msg: step }));
+}
+
+const chosen = chooseFaults(process.argv.slice(2));
+announce('starting three brokers, Postgres and the first instance');
+const deployment = new Deployment();
+await deployment.start();
+const traffic = await Traffic.start(deployment);
+const periods: Period[] = [];
+const failures: string[] = [];
+// For example, a publisher that got a 500. The report is still of use.
+process.on('unhandledRejection', (error) => failures.push(messageOf(error)));
+
+async function goThrough(fault: string, cause: (typeof faults)[string]): Promise<void> {
+  const period = { fault, firstEvent: traffic.acknowledged.length, stalled: [] as string[] };
+  periods.push(period);
+  const untilFlow = async () => {
+    period.stalled.push(...(await traffic.untilFlow()));
+    if (period.stalled.length > 0) throw new Error(`No flow in ${period.stalled.join(', ')}.`);
+  };
+  try {
+    // The fault must hit the events of its own period.
+    await untilFlow();
+    announce(fault);
+    await cause(deployment, untilFlow);
+    await untilFlow();
+    await deployment.untilWhole();
+    await untilFlow();
+  } catch (error) {
+    failures.push(`${fault}: ${messageOf(error)}`);
+  }
+}
+
+// The second instance joins late, so that the first one has the queue and the stream's reader.
+await goThrough('join', () => deployment.addInstance());
+for (const fault of chosen) if (failures.length === 0) await goThrough(fault, faults[fault]!);
+
+announce('waiting for the last events');
+const observed = await traffic.finish();
+for (const { kind, violations } of observed.filter((each) => each.violations.length > 0)) {
+  const shown = violations.slice(0, SHOWN_VIOLATIONS).join('\n  ');
+  failures.push(`${kind} has ${violations.length} violations:\n  ${shown}`);
+}
+const report = [
+  `Apache Kafka ${version}, Node ${process.versions.node}, ${availableParallelism()} cores (${cpus()[0]?.model}), ${process.uptime().toFixed(0)} s`,
+  toMarkdown(tabulate(traffic.acknowledged, periods, observed)),
+  failures.length > 0
+    ? `FAILED\n${failures.join('\n')}`
+    : `All four kinds delivered all ${traffic.acknowledged.length} acknowledged events in the order of their keys.`,
+];
+process.send!(report.join('\n\n'), () => process.exit(failures.length > 0 ? 1 : 0));
