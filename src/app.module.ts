@@ -2,6 +2,7 @@ import { Module, type DynamicModule, type Type } from '@nestjs/common';
 import { CommonModule } from '#common/common.module.js';
 import { ConfigurationModule } from '#common/config/configuration.module.js';
 import type { AppSettings } from '#common/config/settings.js';
+import { tracingConfig } from '#common/config/tracing.config.js';
 import { showModules } from '#common/metrics/show-modules.js';
 import { LogModule } from '#kafka/client/log.module.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
@@ -26,6 +27,18 @@ const domainModules: Readonly<Record<ModuleName, () => Promise<Type>>> = {
   cluster: async () => (await import('#modules/cluster/cluster.module.js')).ClusterModule,
 };
 
+/** Loads OpenTelemetry's SDK only in processes that have a collector. */
+async function tracingModules({
+  env = {},
+  tracing,
+  modules,
+}: AppSettings): Promise<DynamicModule[]> {
+  const settings = tracingConfig(env, tracing).export;
+  if (settings === undefined) return [];
+  const { TracingModule } = await import('#shared/tracing/tracing.module.js');
+  return [TracingModule.forRoot(settings, modules)];
+}
+
 /** The root module: the libraries that every process needs, and the selected domain modules. */
 @Module({})
 export class AppModule {
@@ -41,6 +54,7 @@ export class AppModule {
       imports: [
         ConfigurationModule.forRoot(settings),
         CommonModule,
+        ...(await tracingModules(settings)),
         DocumentsModule,
         AuthModule,
         LogModule,

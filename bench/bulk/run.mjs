@@ -1,14 +1,14 @@
 /**
  * `npm run bench -- bulk [path …] [--against <commit>] [--rounds 3] [--events 200000] [--minutes 10]`:
  * processor time and memory of the application where events travel together. Linux only.
+ * `--traces 0.01` compares tracing at this ratio with none.
  */
-import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { mixed } from '../cost/loads.mjs';
 import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
-import { checkOut } from '../support/former-build.mjs';
+import { comparison } from '../support/comparison.mjs';
 import { residentMegabytes, watchMemory } from '../support/meters.mjs';
 import { median } from '../support/statistics.mjs';
 import { Bench } from '../webhooks/bench.mjs';
@@ -27,6 +27,7 @@ const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: {
     against: { type: 'string' },
+    traces: { type: 'string' },
     rounds: { type: 'string', default: '3' },
     events: { type: 'string', default: '200000' },
     minutes: { type: 'string', default: '10' },
@@ -47,8 +48,8 @@ function note(title, aim, column, value) {
 }
 
 /** Starts a build and stores its events. */
-async function prepare(column, root, bench) {
-  const platform = await Platform.create({ root });
+async function prepare(column, options, bench) {
+  const platform = await Platform.create(options);
   const backlog = { platform, bench, name: 'backlog', count: Number(values.events) };
   builds.push({ column, platform, backlog });
   await platform.call('PUT', `/v1/topics/${backlog.name}`, { partitions: PARTITIONS });
@@ -96,20 +97,23 @@ function tableRow([title, { aim, present, former, floor }]) {
     present: showSpread(present),
     floor: floor ? showSpread(floor) : '',
     ...(former && {
-      [values.against]: showSpread(former),
+      [compared.title]: showSpread(former),
       ratio: showSpread(ratios),
-      aim: aim === undefined ? '' : `${aim}: ${median(ratios) <= aim ? 'met' : 'MISSED'}`,
+      aim:
+        aim === undefined || values.traces
+          ? ''
+          : `${aim}: ${median(ratios) <= aim ? 'met' : 'MISSED'}`,
     }),
   };
 }
 
 await getReadyToRun();
-const former = values.against === undefined ? undefined : await checkOut(values.against);
+const compared = await comparison(values);
 const bench = new Bench(undefined, 1);
 const builds = [];
 try {
-  await prepare('present', join(import.meta.dirname, '../..'), bench);
-  if (former) await prepare('former', former.folder, bench);
+  await prepare('present', compared.present, bench);
+  if (compared.former) await prepare('former', compared.former, bench);
   for (const name of names.filter((each) => each !== MIXED))
     await afresh(builds, () => measurePath(paths[name]));
   if (names.includes(MIXED))
@@ -120,5 +124,5 @@ try {
 } finally {
   bench.stop();
   for (const { platform } of builds) await platform.remove();
-  await former?.remove();
+  await compared.remove();
 }

@@ -3,16 +3,15 @@
  * what Millrace costs at moderate load and at rest: processor time and memory. Loads are rates
  * (`300`), rates beside idle topics (`300/200`), `rest`, `rest/200` and `memory`. With `--against`,
  * the build of that commit is measured in turns with the present one. `--rate` sets the events/s of
- * `memory`.
+ * `memory`. `--traces 0.01` compares tracing at this ratio with none.
  */
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
 import { median } from '../support/statistics.mjs';
 import { Bench } from '../webhooks/bench.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { formatTable } from '../webhooks/table.mjs';
-import { checkOut } from '../support/former-build.mjs';
+import { comparison } from '../support/comparison.mjs';
 import { addIdleTopics, atRest, mixed, paced } from './loads.mjs';
 
 const DEFAULT_LOADS =
@@ -22,6 +21,7 @@ const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: {
     against: { type: 'string' },
+    traces: { type: 'string' },
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '10' },
     rate: { type: 'string', default: '20' },
@@ -47,8 +47,8 @@ function measure(bench, load) {
 }
 
 /** Measures the loads in one fresh Millrace. Idle topics only ever become more. */
-async function measureBuild(root, loads, note) {
-  const platform = await Platform.create({ root });
+async function measureBuild(options, loads, note) {
+  const platform = await Platform.create(options);
   const bench = new Bench(platform, 1);
   try {
     await bench.start();
@@ -76,7 +76,7 @@ function rowsOf(figures) {
   return [...figures].map(([name, { present, former }]) => ({
     'load / figure': name,
     present: show(present),
-    ...(former && { [values.against]: show(former) }),
+    ...(former && { [compared.title]: show(former) }),
     ...(former && { ratio: (median(present) / median(former)).toFixed(2) }),
   }));
 }
@@ -85,15 +85,15 @@ await getReadyToRun();
 const loads = (positionals.length === 0 ? DEFAULT_LOADS : positionals)
   .map(parseLoad)
   .toSorted((one, other) => one.idle - other.idle);
-const former = values.against === undefined ? undefined : await checkOut(values.against);
-const builds = [['present', join(import.meta.dirname, '../..')]];
-if (former) builds.push(['former', former.folder]);
+const compared = await comparison(values);
+const builds = [['present', compared.present]];
+if (compared.former) builds.push(['former', compared.former]);
 /** By load and figure: the values of each build. */
 const figures = new Map();
 try {
   for (let round = 1; round <= Number(values.rounds); round += 1) {
-    for (const [build, root] of builds) {
-      await measureBuild(root, loads, (load, measured) => {
+    for (const [build, options] of builds) {
+      await measureBuild(options, loads, (load, measured) => {
         for (const [figure, value] of Object.entries(measured)) {
           const name = `${load}: ${figure}`;
           const row = figures.get(name) ?? {};
@@ -107,5 +107,5 @@ try {
   }
   process.stdout.write(`\n${formatTable(rowsOf(figures))}\n`);
 } finally {
-  await former?.remove();
+  await compared.remove();
 }

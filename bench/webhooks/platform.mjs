@@ -40,8 +40,9 @@ export class Platform {
   /**
    * @param without variables of the environment that it does not get
    * @param root folder of the checkout to run
+   * @param variables further ones for its environment
    */
-  static async create({ without = [], root = ROOT } = {}) {
+  static async create({ without = [], root = ROOT, variables } = {}) {
     const platform = new Platform();
     platform.root = root;
     bundle(root);
@@ -60,6 +61,7 @@ export class Platform {
       MILLRACE_ENCRYPTION_KEY: '0'.repeat(64),
       MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
       MILLRACE_LOG_LEVEL: process.env.BENCH_LOG_LEVEL ?? 'error',
+      ...variables,
     };
     try {
       await platform.start();

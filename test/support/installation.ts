@@ -26,6 +26,8 @@ export interface InstallationOptions {
   readonly allowOrigins?: string;
   /** The address of a Kafka other than the shared one. */
   readonly kafka?: string;
+  /** Further variables for each process. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** A running Millrace as its users see it: HTTP addresses and the admin key. */
@@ -99,7 +101,7 @@ async function stopProcess({ child }: Process): Promise<void> {
  */
 export async function startInstallation(
   layout: Layout,
-  { webhookAllowCidrs = '127.0.0.0/8', allowOrigins = '', kafka }: InstallationOptions = {},
+  { webhookAllowCidrs = '127.0.0.0/8', allowOrigins = '', kafka, env }: InstallationOptions = {},
 ): Promise<StartedInstallation> {
   const name = newDatabaseName();
   const dataDir = await mkdtemp(join(tmpdir(), 'millrace-test-'));
@@ -126,6 +128,7 @@ export async function startInstallation(
         MILLRACE_WEBHOOK_ALLOW_CIDRS: webhookAllowCidrs,
         MILLRACE_FILES_ALLOW_CIDRS: '127.0.0.0/8',
         MILLRACE_LOG_LEVEL: process.env['MILLRACE_TEST_LOG_LEVEL'] ?? 'fatal',
+        ...env,
       }),
     ),
   );

@@ -6,6 +6,7 @@ export { Millrace, type MillraceOptions } from './millrace.js';
 export type { components, paths } from './openapi.generated.js';
 export { PublishError } from './publisher.js';
 export type { Method, PathOf, RequestOptions, ResponseOf } from './request.js';
+export type { StreamHandler } from './subscribe.js';
 export type { PartitionRange, StoredMessage, TailOptions } from './tail.js';
 export type { WatchOptions } from './watch.js';
 export {

@@ -10,7 +10,7 @@ import {
   type RequestOptions,
   type ResponseOf,
 } from './request.js';
-import { subscribe } from './subscribe.js';
+import { handleEach, subscribe, type StreamHandler } from './subscribe.js';
 import { tail, tailBytes, tailLines, type StoredMessage, type TailOptions } from './tail.js';
 import { watch, type WatchOptions } from './watch.js';
 import type { WorkHandler, WorkOptions } from './work/handler.js';
@@ -82,11 +82,23 @@ export class Millrace {
    * loop asks for the next one. After `break` or an error, the event in hand is delivered again.
    * @throws MillraceError that a retry cannot cure
    */
+  subscribe<Data = unknown>(id: string, options?: ReadOptions): AsyncGenerator<Message<Data>, void>;
+  /**
+   * Like the loop, but runs the handler in each event's trace. Resolves when the signal aborts.
+   * @throws the handler's error, whose event is delivered again; MillraceError like the loop
+   */
   subscribe<Data = unknown>(
     id: string,
+    handler: StreamHandler<Data>,
+    options?: ReadOptions,
+  ): Promise<void>;
+  subscribe<Data>(
+    id: string,
+    second: ReadOptions | StreamHandler<Data> = {},
     options: ReadOptions = {},
-  ): AsyncGenerator<Message<Data>, void> {
-    return subscribe(this.connection, id, known(options, ...READ));
+  ): AsyncGenerator<Message<Data>, void> | Promise<void> {
+    if (typeof second === 'function') return handleEach(this.subscribe<Data>(id, options), second);
+    return subscribe(this.connection, id, known(second, ...READ));
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 121c2dced4c147e066f6bd4a3c9af585c2263f807ec011d94f3ad63574e2fd61
+ * Source: 957ff11b986978eebda4cae4e9492b41abe8ca111d7b8435ea06c4404af8cb00
  */
 export interface paths {
     "/livez": {
@@ -1740,6 +1740,11 @@ export interface components {
              * @enum {string|null}
              */
             payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
+            /**
+             * @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.
+             * @default null
+             */
+            traceHeaders?: boolean | null;
             retry?: components["schemas"]["RetryBody"] | null;
             /** @description Sends many events in one request, whatever `payload` says. Null: one by one. */
             batch?: components["schemas"]["WebhookBatchBody"] | null;
@@ -1938,6 +1943,11 @@ export interface components {
              * @enum {string|null}
              */
             payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
+            /**
+             * @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.
+             * @default null
+             */
+            traceHeaders?: boolean | null;
             retry?: components["schemas"]["RetryBody"] | null;
             /** @description Sends many events in one request, whatever `payload` says. Null: one by one. */
             batch?: components["schemas"]["WebhookBatchBody"] | null;
@@ -2416,6 +2426,8 @@ export interface components {
             timeoutSeconds: number;
             /** @enum {string} */
             payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
+            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+            traceHeaders: boolean | null;
             retry: components["schemas"]["RetryView"];
             /** @description Null: one by one. */
             batch: components["schemas"]["WebhookBatchView"] | null;
@@ -4335,6 +4347,7 @@ export interface operations {
                      *             "maxInFlight": null,
                      *             "maxPerSecond": null,
                      *             "payload": "standard",
+                     *             "traceHeaders": null,
                      *             "batch": null,
                      *             "headers": {}
                      *           },
@@ -4452,6 +4465,7 @@ export interface operations {
                      *         "maxInFlight": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
+                     *         "traceHeaders": null,
                      *         "batch": null,
                      *         "headers": {}
                      *       },
@@ -4512,6 +4526,7 @@ export interface operations {
                      *         "maxInFlight": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
+                     *         "traceHeaders": null,
                      *         "batch": null,
                      *         "headers": {}
                      *       },
@@ -4595,6 +4610,7 @@ export interface operations {
                      *         "maxInFlight": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
+                     *         "traceHeaders": null,
                      *         "batch": null,
                      *         "headers": {}
                      *       },
@@ -4710,6 +4726,7 @@ export interface operations {
                      *         "maxInFlight": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
+                     *         "traceHeaders": null,
                      *         "batch": null,
                      *         "headers": {}
                      *       },
@@ -4771,6 +4788,7 @@ export interface operations {
                      *         "maxInFlight": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
+                     *         "traceHeaders": null,
                      *         "batch": null,
                      *         "headers": {}
                      *       },
@@ -4905,6 +4923,7 @@ export interface operations {
                      *         "maxInFlight": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
+                     *         "traceHeaders": null,
                      *         "batch": null,
                      *         "headers": {}
                      *       },
@@ -4988,6 +5007,7 @@ export interface operations {
                      *         "maxInFlight": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
+                     *         "traceHeaders": null,
                      *         "batch": null,
                      *         "headers": {}
                      *       },
@@ -5071,6 +5091,7 @@ export interface operations {
                      *         "maxInFlight": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
+                     *         "traceHeaders": null,
                      *         "batch": null,
                      *         "headers": {}
                      *       },
@@ -5154,6 +5175,7 @@ export interface operations {
                      *         "maxInFlight": null,
                      *         "maxPerSecond": null,
                      *         "payload": "standard",
+                     *         "traceHeaders": null,
                      *         "batch": null,
                      *         "headers": {}
                      *       },

@@ -52,6 +52,15 @@ describe('subscribe', () => {
     expect(jest.getTimerCount()).toBe(0);
   });
 
+  it('calls a handler in turn, and rejects with its error without committing that event', async () => {
+    const { millrace, log } = setUp([events('abc')]);
+    const handling = millrace.subscribe('s', async ({ event }) => {
+      if (event.id === 'b') throw new Error('failed');
+    });
+    await expect(handling).rejects.toThrow('failed');
+    expect(log).toEqual(['open', 'commit a', 'close']);
+  });
+
   it('commits before it closes when the signal aborts a quiet stream', async () => {
     const { millrace, log } = setUp([events('ab')]);
     const stop = new AbortController();

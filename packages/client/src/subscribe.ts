@@ -4,6 +4,18 @@ import { obey, type Line, type ReadOptions } from './control.js';
 import type { Message } from './events.js';
 import { linesOf, readLines } from './lines.js';
 import { onAbort } from './signals.js';
+import { inTraceOf } from './trace.js';
+
+/** Handles one event of a stream. The next one waits for its result. */
+export type StreamHandler<Data = unknown> = (message: Message<Data>) => unknown;
+
+/** Calls the handler for each message, in the trace of its event. */
+export async function handleEach<Data>(
+  messages: AsyncIterable<Message<Data>>,
+  handler: StreamHandler<Data>,
+): Promise<void> {
+  for await (const message of messages) await inTraceOf(message, () => handler(message));
+}
 
 /** See `Millrace.subscribe`. */
 export async function* subscribe<Data>(

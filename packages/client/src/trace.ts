@@ -1,28 +1,49 @@
-/** Gives each event the trace of the call that made it, although calls share requests (ADR 130). */
-import type { NewEvent } from './events.js';
+/** Carries traces from the call that publishes an event to its handlers (ADR 130 and 172). */
+import type { Message, NewEvent } from './events.js';
 
 type Carrier = Record<string, string>;
 
 /** The part of OpenTelemetry's global registry that all versions 1.x of its API share. */
 interface Registry {
-  readonly context?: { active(): unknown };
-  readonly propagation?: { inject(context: unknown, carrier: Carrier, by: typeof setter): void };
+  readonly context?: {
+    active(): unknown;
+    with<Result>(context: unknown, work: () => Result): Result;
+  };
+  readonly propagation?: {
+    inject(context: unknown, carrier: Carrier, by: typeof setter): void;
+    extract(context: unknown, carrier: Carrier, by: typeof getter): unknown;
+  };
 }
 
 const REGISTRY = Symbol.for('opentelemetry.js.api.1');
 
 const setter = { set: (carrier: Carrier, name: string, value: string) => (carrier[name] = value) };
 
+const getter = { keys: Object.keys, get: (carrier: Carrier, name: string) => carrier[name] };
+
+const registryOf = (): Registry => (globalThis as { [REGISTRY]?: Registry })[REGISTRY] ?? {};
+
 /** Adds the caller's W3C trace context, if OpenTelemetry has one and the event has none. */
 export function withCallersTrace(event: NewEvent): NewEvent {
-  const registry = (globalThis as { [REGISTRY]?: Registry })[REGISTRY];
-  if (!registry?.context || event.extensions?.['traceparent']) return event;
+  const registry = registryOf();
+  if (!registry.context || event.extensions?.['traceparent']) return event;
   const carrier: Carrier = {};
   registry.propagation?.inject(registry.context.active(), carrier, setter);
   const { traceparent, tracestate } = carrier;
   if (!traceparent) return event;
   const trace = { traceparent, ...(tracestate ? { tracestate } : {}) };
   return { ...event, extensions: { ...event.extensions, ...trace } };
+}
+
+/** Runs a handler in its event's trace, if the event has one and the application has OpenTelemetry. */
+export function inTraceOf<Result>({ event }: Message, handle: () => Result): Result {
+  const { context, propagation } = registryOf();
+  if (!context || !propagation) return handle();
+  const { traceparent, tracestate } = event;
+  if (typeof traceparent !== 'string') return handle();
+  // Only these two: other attributes must not pass for baggage, or for another format's headers.
+  const carrier = { traceparent, ...(typeof tracestate === 'string' && { tracestate }) };
+  return context.with(propagation.extract(context.active(), carrier, getter), handle);
 }
 
 /**

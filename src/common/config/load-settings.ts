@@ -10,6 +10,7 @@ import { notificationsConfig } from './notifications.config.js';
 import type { RequestedSettings } from './settings.js';
 import { SettingInvalid } from './start-refused.js';
 import { storageConfig } from './storage.config.js';
+import { tracingConfig } from './tracing.config.js';
 import { Variables, type Environment } from './variables.js';
 import { webhooksConfig } from './webhooks.config.js';
 
@@ -123,7 +124,9 @@ export function loadSettings(
     log: logConfig(env),
     notifications: notificationsConfig(env),
     storage: storageConfig(env),
+    tracing: tracingConfig(env),
     webhooks: webhooksConfig(env),
   };
-  return { settings, warnings: warnOfUnknownVariables(env, knownVariables) };
+  const unknown = warnOfUnknownVariables(env, knownVariables);
+  return { settings, warnings: [...unknown, ...settings.tracing.warnings] };
 }

@@ -9,6 +9,7 @@ import { keysConfig, type KeySettings } from './keys.config.js';
 import { logConfig } from './log.config.js';
 import { notificationsConfig } from './notifications.config.js';
 import { storageConfig } from './storage.config.js';
+import { tracingConfig } from './tracing.config.js';
 import type { Environment } from './variables.js';
 import { webhooksConfig } from './webhooks.config.js';
 
@@ -27,6 +28,7 @@ export const namespaces = {
   log: logConfig,
   notifications: notificationsConfig,
   storage: storageConfig,
+  tracing: tracingConfig,
   webhooks: webhooksConfig,
 };
 

@@ -17,6 +17,9 @@ const TRACESTATE = /^[\x21-\x7e](?:[\x20-\x7e]{0,16382}[\x21-\x7e])?$/;
 const matches = (value: unknown, rule: RegExp): value is string =>
   typeof value === 'string' && rule.test(value);
 
+/** Whether a text is a valid `traceparent`. */
+export const isTraceparent = (text: string): boolean => TRACEPARENT.test(text);
+
 /**
  * The extensions that an event gets from the trace of the carrying message; undefined: none. An
  * event's own trace wins, because the extension describes the event's origin. An invalid context is

@@ -160,6 +160,7 @@ export const subscriptionExample: SubscriptionView = {
     maxInFlight: null,
     maxPerSecond: null,
     payload: 'standard',
+    traceHeaders: null,
     batch: null,
     headers: {},
   },

@@ -73,6 +73,10 @@ export const webhookFields = {
   ),
   timeoutSeconds: s.integer(webhookLimits.timeoutSeconds),
   payload: s.choice(webhookPayloads),
+  traceHeaders: s.nullable(
+    s.boolean(),
+    "Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's.",
+  ),
 };
 
 /** The settings that responses show as they are stored. */
@@ -93,6 +97,8 @@ export type EncryptedSecret = s.Infer<typeof secretSchema>;
 /** The delivery settings of a webhook subscription. */
 export const webhookSettingsSchema = s.object({
   ...openWebhookFields,
+  // Settings that were stored before this field existed lack it.
+  traceHeaders: s.optional(webhookFields.traceHeaders),
   encryptedHeaders: s.nullable(
     s.string(),
     'Extra request headers as a JSON object, encrypted like the secrets; null: none.',

@@ -87,6 +87,7 @@ export class ModuleTransport {
         unanswered: new UnansweredRequests(metrics),
         signer,
         dataSource,
+        calls: core.calls,
       }),
       startSending: () => this.start(),
       closeAll: parts.closeAll,

@@ -1,7 +1,8 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Inject, Injectable, Optional } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { keysConfig } from '#common/config/keys.config.js';
+import { CallTracer } from '#common/tracing/call-tracer.js';
 import { MESSAGE_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
 import { InternalTopics } from './connection/internal-topics.js';
@@ -26,6 +27,7 @@ export class TransportCore {
     @Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>,
     @Inject(MESSAGE_LOG) readonly log: EventLog,
     readonly metrics: TransportMetrics,
+    @Optional() readonly calls?: CallTracer,
   ) {
     this.cluster = kafka;
     this.sender = new RecordSender(log.publisher);

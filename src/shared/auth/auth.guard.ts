@@ -1,8 +1,9 @@
-import { Injectable, type CanActivate, type ExecutionContext } from '@nestjs/common';
+import { Injectable, Optional, type CanActivate, type ExecutionContext } from '@nestjs/common';
 import { Reflector } from '@nestjs/core';
 import type { FastifyReply } from 'fastify';
 
 import { ROUTE_ACCESS, type RouteAccess } from '#common/http/route-access.js';
+import { CallTracer } from '#common/tracing/call-tracer.js';
 import type { Scope } from '#kafka/contracts/access.contracts.js';
 import { principalOfCall, rememberPrincipal } from './current-principal.decorator.js';
 import { KeyUses } from './key-uses.js';
@@ -40,6 +41,7 @@ export class AuthGuard implements CanActivate {
     private readonly tokens: ReadTokens,
     private readonly requests: RequestVerifier,
     private readonly uses: KeyUses,
+    @Optional() private readonly calls?: CallTracer,
   ) {}
 
   /** @throws TokenInvalid, ScopeMissing, KeyLimited, and the errors of `RequestVerifier.verify` */
@@ -81,6 +83,7 @@ export class AuthGuard implements CanActivate {
     const principal = principalOfCall(call) ?? (await verify());
     rememberPrincipal(call, principal);
     this.uses.note(principal.keyUid);
+    this.calls?.admit(principal.tenant);
     const hasOther = access.orScope !== undefined && hasScope(principal, access.orScope as Scope);
     if (access.scope !== null && !hasOther) requireScope(principal, access.scope as Scope);
     if (access.unlimited) requireUnlimited(principal);

@@ -101,6 +101,7 @@ describe('the definition of a webhook', () => {
         jitter: 0.1,
       },
       payload: 'standard',
+      traceHeaders: null,
       headers: { authorization: '[hidden]' },
     });
     expect((await call('GET', id)).body['webhook']).toEqual(webhook);
@@ -119,6 +120,7 @@ describe('the definition of a webhook', () => {
       payload: 'cloudevents-structured',
       batch: null,
       headers: { 'x-a': 'b' },
+      traceHeaders: false,
     };
     expect((await created(said)).webhook).toEqual({ ...said, headers: { 'x-a': '[hidden]' } });
   });

@@ -297,6 +297,12 @@ export const fileSchema: object = {
                   null
                 ]
               },
+              "traceHeaders": {
+                "type": [
+                  "boolean",
+                  "null"
+                ]
+              },
               "retry": {
                 "type": [
                   "object",

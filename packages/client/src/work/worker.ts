@@ -1,6 +1,7 @@
 import type { Connection } from '../connection.js';
 import { logError, MillraceError, requireThat, warn } from '../errors.js';
 import { nextTurn, onAbort } from '../signals.js';
+import { inTraceOf } from '../trace.js';
 import { Alarm } from './alarm.js';
 import { settlementFor } from './failure.js';
 import type { QueueMessage, QueueStall, WorkHandler, WorkOptions } from './handler.js';
@@ -185,7 +186,7 @@ export class Worker<Data> {
       },
     };
     try {
-      const work = Promise.resolve(this.#handler(message, context));
+      const work = Promise.resolve(inTraceOf(message, () => this.#handler(message, context)));
       work.then(() => this.#finish(job, { verb: 'ack' }), failed);
     } catch (error) {
       failed(error);

@@ -424,6 +424,8 @@ export interface components {
                             readonly timeoutSeconds?: number | null;
                             /** @enum {string|null} */
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
+                            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+                            readonly traceHeaders?: boolean | null;
                             readonly retry?: {
                                 /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
                                 readonly scheduleSeconds?: readonly number[] | null;
@@ -559,6 +561,8 @@ export interface components {
                         readonly timeoutSeconds: number;
                         /** @enum {string} */
                         readonly payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
+                        /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+                        readonly traceHeaders: boolean | null;
                         /** RetryView */
                         readonly retry: {
                             /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
@@ -787,6 +791,8 @@ export interface components {
                             readonly timeoutSeconds: number;
                             /** @enum {string} */
                             readonly payload: "standard" | "cloudevents-binary" | "cloudevents-structured";
+                            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+                            readonly traceHeaders: boolean | null;
                             /** RetryView */
                             readonly retry: {
                                 /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
@@ -980,6 +986,8 @@ export interface components {
                             readonly timeoutSeconds?: number | null;
                             /** @enum {string|null} */
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
+                            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+                            readonly traceHeaders?: boolean | null;
                             readonly retry?: {
                                 /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
                                 readonly scheduleSeconds?: readonly number[] | null;
@@ -1147,6 +1155,8 @@ export interface components {
                             readonly timeoutSeconds?: number | null;
                             /** @enum {string|null} */
                             readonly payload?: "standard" | "cloudevents-binary" | "cloudevents-structured" | null;
+                            /** @description Whether requests have the headers `traceparent` and `tracestate`. Null: yes, unless the subscription is a tenant's. */
+                            readonly traceHeaders?: boolean | null;
                             readonly retry?: {
                                 /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
                                 readonly scheduleSeconds?: readonly number[] | null;

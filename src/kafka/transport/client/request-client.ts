@@ -1,4 +1,5 @@
 import { newUid } from '#common/entities/ids.js';
+import { errorCode } from '#common/errors/error-code.js';
 import type { HealthState } from '#common/health/health-registry.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
@@ -12,6 +13,7 @@ import { RemoteError, RequestTimedOut, TransportUnavailable } from '../transport
 import { assertFits } from '../wire/contract-schemas.js';
 import { headerNames, recordHeaders, textHeaders } from '../wire/headers.js';
 import { signedRequestParts } from '../wire/message-signer.js';
+import { spanAttributes } from '../wire/span-attributes.js';
 import { parseErrorOnWire } from '../wire/wire-error.js';
 
 interface Expected {
@@ -120,6 +122,10 @@ export class RequestClient {
       this.core.metrics.timeRequest(this.module, contract.name, outcome, seconds);
     };
     const correlationId = newUid();
+    const span = this.core.calls?.startRequest(
+      `send ${contract.name}`,
+      spanAttributes('send', contract.name),
+    );
     const deadline = Date.now() + timeoutMs;
     const timedOut = () => new RequestTimedOut(contract.name, timeoutMs);
     const reply = this.replies.expect(correlationId, deadline, timedOut);
@@ -127,14 +133,23 @@ export class RequestClient {
       // Whichever is first: the reply can arrive before Kafka acknowledges the request.
       const answer = await Promise.race([
         reply,
-        this.send(contract, payload, correlationId, deadline, authorization).then(() => reply),
+        this.send(
+          contract,
+          payload,
+          correlationId,
+          deadline,
+          authorization,
+          span?.traceparent,
+        ).then(() => reply),
       ]);
       ended('answered');
+      span?.end();
       return answer as Reply;
     } catch (thrown) {
       // The other side's "too late" and our own timeout mean the same.
       const error = isTooLate(thrown) ? timedOut() : thrown;
       ended(outcomeOf(error));
+      span?.end(errorCode(error) ?? '_OTHER');
       throw error;
     } finally {
       this.replies.forget(correlationId);
@@ -147,6 +162,7 @@ export class RequestClient {
     correlationId: string,
     deadline: number,
     authorization: string | undefined,
+    traceparent: string | undefined,
   ): Promise<void> {
     const headers: Record<string, string> = {
       [headerNames.correlationId]: correlationId,
@@ -154,6 +170,7 @@ export class RequestClient {
       [headerNames.deadline]: String(deadline),
     };
     if (authorization !== undefined) headers[headerNames.authorization] = authorization;
+    if (traceparent !== undefined) headers[headerNames.traceparent] = traceparent;
     await this.replies.listener.listening();
     await writeRequest(this.core, contract, payload, headers);
   }

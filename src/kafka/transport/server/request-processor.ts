@@ -4,6 +4,7 @@ import type { DataSource } from 'typeorm';
 
 import { within } from '#common/async/wait.js';
 import { messageOf } from '#common/errors/message-of.js';
+import type { CallTracer } from '#common/tracing/call-tracer.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import { enterInInbox, positionIdOf } from '../inbox/inbox.js';
 import {
@@ -17,6 +18,7 @@ import {
 import { assertFits, payloadOf } from '../wire/contract-schemas.js';
 import { headerNames } from '../wire/headers.js';
 import { signedRequestParts, type MessageSigner } from '../wire/message-signer.js';
+import { spanAttributes } from '../wire/span-attributes.js';
 import { toErrorOnWire } from '../wire/wire-error.js';
 import type { ConsumedRecord } from './consumed-record.js';
 import { invokeHandler } from './invoke-handler.js';
@@ -66,6 +68,8 @@ export interface RequestProcessorParts {
   readonly signer: MessageSigner;
   /** The module's database, with its inbox. */
   readonly dataSource: DataSource;
+  /** Undefined: the process exports no spans. */
+  readonly calls: CallTracer | undefined;
 }
 
 /**
@@ -97,7 +101,7 @@ export class RequestProcessor {
     const outcome =
       address !== undefined && address.correlationId === undefined
         ? refuse(new ReplyAddressInvalid(`The header ${headerNames.correlationId} is missing.`))
-        : await this.outcomeOf(route, record, isSigned);
+        : await this.tracedOutcomeOf(route, record, isSigned);
     if ('error' in outcome) this.report(contract.name, outcome.error, address === undefined);
     if (address === undefined || ('result' in outcome && outcome.result === NO_REPLY)) return;
     // A "too late" error may be late as well. Other replies are useless after the deadline.
@@ -109,6 +113,25 @@ export class RequestProcessor {
       const text = `was handled, but its reply could not be sent to ${address.topic}: ${String(error)}`;
       unanswered.note(contract.name, 'not-sent', text);
     }
+  }
+
+  /** A request begins no trace: most come from timers, or move events that have their own spans. */
+  private tracedOutcomeOf(
+    route: RequestRoute,
+    record: ConsumedRecord,
+    isOwn: boolean,
+  ): Promise<ReplyContent> {
+    const { calls } = this.parts;
+    const { headers: parent } = record;
+    const handle = () => this.outcomeOf(route, record, isOwn);
+    if (calls === undefined || parent[headerNames.traceparent] === undefined) return handle();
+    // A module sends the header only with a sampled span.
+    if (!isOwn && !calls.samples(parent)) return handle();
+    const { name } = route.contract;
+    const attributes = spanAttributes('process', name);
+    return calls.serve({ name: `process ${name}`, parent, attributes, isOwn }, handle, (end) => ({
+      errorCode: 'error' in end ? toErrorOnWire(end.error).code : undefined,
+    }));
   }
 
   private async outcomeOf(

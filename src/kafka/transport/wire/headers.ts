@@ -39,6 +39,8 @@ export const headerNames = {
   contract: 'millrace-contract',
   /** `Bearer mr_…`, for public commands. */
   authorization: 'authorization',
+  /** W3C Trace Context: the span that has sent a request. */
+  traceparent: 'traceparent',
   /** HMAC of a module's request, a report or an authenticated state record. */
   signature: 'millrace-signature',
   /** Unique id of an event. The inbox drops duplicates. */

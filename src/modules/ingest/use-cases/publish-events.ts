@@ -1,11 +1,11 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Inject, Injectable, Optional } from '@nestjs/common';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import type { Quota } from '#common/quota/quota.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { EVENT_LOG, type EventLog, type OutgoingRecord } from '#kafka/client/event-log.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogOverloaded } from '#kafka/client/log.errors.js';
 import { isCompacted } from '#kafka/client/read/topic-info.js';
 import {
@@ -19,6 +19,7 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { EventTracer } from '#shared/tracing/event-tracer.js';
 import { acceptAll, type AcceptedEvent, type Admission } from '../domain/accept-event.js';
 import {
   isRejectedWithoutKey,
@@ -29,6 +30,7 @@ import {
 } from '../domain/stored-events.js';
 import { CompiledSchemas } from '../publishing/compiled-schemas.js';
 import { PublishMetrics } from '../publishing/publish-metrics.js';
+import { PublishSpans } from '../publishing/publish-spans.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 import { CountTenantEvents } from './count-tenant-events.js';
 
@@ -68,6 +70,7 @@ export class PublishEvents {
     private readonly tenants: CountTenantEvents,
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
     quotas: Quotas,
+    @Optional() private readonly tracer?: EventTracer,
   ) {
     this.buffer = quotas.of('publish_bytes');
     this.topics = topics.indexBy(({ name }) => name);
@@ -88,10 +91,11 @@ export class PublishEvents {
     if (topic === undefined) throw new TopicNotFound(name);
     if (topic.enforceSchemas) await this.schemas.awaitSchemasOf(topic.uid, typesOf(events));
     const accepted = acceptAll(events, batch, this.admission(topic, principal));
-    const records = accepted.map(({ record }) => record);
-    const outcomes = await (principal.tenant === null
-      ? this.log.publisher.publish(name, records)
-      : this.publishInShare(principal, name, records, bytesOf(accepted)));
+    const outcomes = await (this.tracer === undefined
+      ? this.store(principal, name, accepted)
+      : new PublishSpans(this.tracer, name, principal.tenant === null).around(accepted, (traced) =>
+          this.store(principal, name, traced),
+        ));
     const failures = failuresIn(outcomes);
     const stored =
       failures === 0 ? accepted : accepted.filter((_, at) => !(outcomes[at] instanceof Error));
@@ -106,13 +110,10 @@ export class PublishEvents {
   }
 
   /** A partition that Kafka cannot write fills the buffer. One tenant must not fill all of it. */
-  private publishInShare(
-    principal: Principal,
-    topic: string,
-    records: readonly OutgoingRecord[],
-    bytes: number,
-  ) {
-    const release = this.buffer.take(holderOf(principal), bytes);
+  private store(principal: Principal, topic: string, accepted: readonly AcceptedEvent[]) {
+    const records = accepted.map(({ record }) => record);
+    if (principal.tenant === null) return this.log.publisher.publish(topic, records);
+    const release = this.buffer.take(holderOf(principal), bytesOf(accepted));
     if (release === undefined)
       throw new LogOverloaded('Too many of your events wait for Kafka. Try again later.');
     return this.log.publisher.publish(topic, records).finally(release);

@@ -19,6 +19,7 @@ import {
 import { ResultsNotSaved } from '../domain/queues.errors.js';
 import type { Receipts } from '../domain/receipt.js';
 import type { QueueOwner } from './queue-owner.js';
+import type { QueueSpans } from './queue-spans.js';
 
 const WATCH_MS = 2_000;
 
@@ -28,6 +29,7 @@ export class LocalOwner implements QueueOwner {
     private readonly subscriber: PullSubscriber,
     private readonly receipts: Receipts,
     private readonly counter: Counter<'verb'>,
+    private readonly spans?: QueueSpans,
   ) {}
 
   async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
@@ -38,6 +40,7 @@ export class LocalOwner implements QueueOwner {
     const { surplus, count } = messages;
     if (surplus.length > 0) await this.subscriber.settle(surplus, { verb: 'release' });
     this.counter.inc({ verb: 'receive' }, count);
+    this.spans?.received(this.subscriber.state, runs, count);
     return messages;
   }
 
@@ -50,7 +53,9 @@ export class LocalOwner implements QueueOwner {
     leases: readonly LeasedOffsets[],
     settlement: Settlement,
   ): Promise<readonly SettleResult[]> {
-    const results = await this.subscriber.settle(leases, settlement);
+    const settling = this.subscriber.settle(leases, settlement);
+    this.spans?.settling(this.subscriber.state, leases, settlement, settling);
+    const results = await settling;
     this.counter.inc(
       { verb: settlement.verb },
       results.filter((result) => result === 'done').length,

@@ -1,4 +1,4 @@
-import { Injectable, Logger, type OnModuleDestroy } from '@nestjs/common';
+import { Injectable, Logger, Optional, type OnModuleDestroy } from '@nestjs/common';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Counter } from 'prom-client';
 
@@ -10,10 +10,12 @@ import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { RemoteError } from '#kafka/transport/transport.errors.js';
 import { PullDelivery } from '#shared/delivery/pull-delivery.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { EventTracer } from '#shared/tracing/event-tracer.js';
 import { OwnerUnavailable } from '../domain/queues.errors.js';
 import { Receipts } from '../domain/receipt.js';
 import { LocalOwner } from './local-owner.js';
 import type { QueueOwner } from './queue-owner.js';
+import { QueueSpans } from './queue-spans.js';
 import { RemoteOwner } from './remote-owner.js';
 
 const VERBS = ['receive', 'ack', 'nack', 'release', 'extend', 'reject'];
@@ -31,6 +33,7 @@ export class QueueOwners implements OnModuleDestroy {
   private readonly remotes = new Map<string, RemoteOwner>();
   private readonly searched = new Set<string>();
   private readonly counter: Counter<'verb'>;
+  private readonly spans: QueueSpans | undefined;
   private ending = false;
 
   constructor(
@@ -39,7 +42,9 @@ export class QueueOwners implements OnModuleDestroy {
     private readonly receipts: Receipts,
     subscriptions: SubscriptionDirectory,
     registry: MetricsRegistry,
+    @Optional() tracer?: EventTracer,
   ) {
+    this.spans = tracer && new QueueSpans(tracer);
     subscriptions.onChange((uid, state) => state === undefined && this.remotes.delete(uid));
     this.counter = new Counter({
       name: 'millrace_queue_messages_total',
@@ -62,7 +67,7 @@ export class QueueOwners implements OnModuleDestroy {
   /** This process, if it owns the queue. */
   local(queueUid: string): LocalOwner | undefined {
     const subscriber = this.delivery.find(queueUid);
-    return subscriber && new LocalOwner(subscriber, this.receipts, this.counter);
+    return subscriber && new LocalOwner(subscriber, this.receipts, this.counter, this.spans);
   }
 
   /**

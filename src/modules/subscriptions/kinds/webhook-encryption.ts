@@ -36,6 +36,7 @@ export class WebhookEncryption {
     const headers = encryptedHeaders === null ? '{}' : this.cipher.decrypt(encryptedHeaders, uid);
     return {
       ...open,
+      traceHeaders: open.traceHeaders ?? null,
       headers: JSON.parse(headers) as WebhookDefinition['headers'],
     };
   }

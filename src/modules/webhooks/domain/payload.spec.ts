@@ -46,6 +46,7 @@ describe('the payload of Standard Webhooks', () => {
     expect(payloadOf('standard', outgoing(event({ time, data })))).toEqual({
       contentType: 'application/json',
       headers: [],
+      trace: [],
       body: Buffer.from(`{"type":"order.placed","timestamp":"${time}","data":{ "n":1.0 }}`),
     });
   });
@@ -91,7 +92,9 @@ describe('the payload of Standard Webhooks', () => {
 });
 
 /** Parses a payload as a receiver of CloudEvents does. */
-const receive = ({ contentType, headers, body }: ReturnType<typeof payloadOf>): CloudEvent => {
+const receive = (payload: ReturnType<typeof payloadOf>): CloudEvent => {
+  const { contentType, body } = payload;
+  const headers = [...payload.headers, ...payload.trace];
   const pairs = headers.flatMap((name, index) =>
     index % 2 === 0 ? [[name, headers[index + 1]] as const] : [],
   );
@@ -140,7 +143,7 @@ describe('any payload', () => {
     fc.assert(
       fc.property(anyEvent, (sent) => {
         const payload = payloadOf(kind, outgoing(sent));
-        for (const text of [payload.contentType ?? '', ...payload.headers])
+        for (const text of [payload.contentType ?? '', ...payload.headers, ...payload.trace])
           expect(text).toMatch(/^[\t\x20-\x7e]*$/);
         expect(payloadOf(kind, outgoing(sent))).toEqual(payload);
       }),

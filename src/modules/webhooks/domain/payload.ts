@@ -14,6 +14,8 @@ export interface Payload {
   readonly contentType?: string;
   /** Further headers, names and values in turn. */
   readonly headers: readonly string[];
+  /** The headers of the event's trace, which a subscription may hold back. `traceparent` is first. */
+  readonly trace: readonly string[];
   readonly body: Buffer;
 }
 
@@ -48,7 +50,8 @@ function standard({ event, timestamp }: OutgoingEvent): Payload {
   }
   writeData(out, event);
   out.ascii('}');
-  return { contentType: 'application/json', headers: traceHeadersOf(event), body: out.take() };
+  const trace = traceHeadersOf(event);
+  return { contentType: 'application/json', headers: none, trace, body: out.take() };
 }
 
 /** A media type as a header value, without parameters that are not ASCII. */
@@ -59,29 +62,30 @@ const asHeader = (mediaType: string): string =>
 function binary({ event }: OutgoingEvent): Payload {
   const message = toHttpBinary(event);
   const headers: string[] = [];
+  const trace = [...traceHeadersOf(event)];
   let contentType: string | undefined;
   for (const name of Object.keys(message.headers)) {
     const value = message.headers[name] ?? '';
     if (name === 'content-type') contentType = asHeader(value);
+    else if (name === 'ce-traceparent' || name === 'ce-tracestate') trace.push(name, value);
     else headers.push(name, value);
   }
-  headers.push(...traceHeadersOf(event));
-  return { contentType, headers, body: message.body };
+  return { contentType, headers, trace, body: message.body };
 }
 
 /** CloudEvents HTTP binding, structured mode: the event in JSON format. */
 function structured({ event }: OutgoingEvent): Payload {
   const out = new JsonWriter();
   writeEvent(out, event);
-  const headers = traceHeadersOf(event);
-  return { contentType: 'application/cloudevents+json', headers, body: out.take() };
+  const trace = traceHeadersOf(event);
+  return { contentType: 'application/cloudevents+json', headers: none, trace, body: out.take() };
 }
 
 /** One element of a batch. */
 function batchItem({ event, messageId }: OutgoingEvent): Payload {
   const out = new JsonWriter();
   writeEvent(out, event, { messageId });
-  return { headers: none, body: out.take() };
+  return { headers: none, trace: none, body: out.take() };
 }
 
 /** Each one sees only the event, so its result cannot carry anything of a subscription. */
@@ -100,8 +104,10 @@ type Format = keyof typeof formats;
  */
 const MOST_KEPT_BYTES = 4_096;
 
-const bytesOf = ({ headers, body }: Payload): number =>
-  headers.reduce((bytes, text) => bytes + text.length, body.length);
+const addLength = (bytes: number, text: string): number => bytes + text.length;
+
+const bytesOf = ({ headers, trace, body }: Payload): number =>
+  trace.reduce(addLength, headers.reduce(addLength, body.length));
 
 /** The body and headers for an event: the same at every attempt, and for every subscription. */
 export function payloadOf(format: Format, outgoing: OutgoingEvent): Payload {
@@ -112,6 +118,12 @@ export function payloadOf(format: Format, outgoing: OutgoingEvent): Payload {
   if (bytesOf(payload) <= MOST_KEPT_BYTES) kept[format] = payload;
   return payload;
 }
+
+/** The trace headers of an attempt. @param traceparent of the attempt's span, if it has one */
+export const traceOfAttempt = ({ trace }: Payload, traceparent?: string): readonly string[] =>
+  traceparent === undefined
+    ? trace
+    : ['traceparent', traceparent, ...trace.slice(trace[0] === 'traceparent' ? 2 : 0)];
 
 /** A body has this many bytes more than the sizes of its items: the opening bracket. */
 export const batchFrameBytes = 1;
@@ -129,7 +141,8 @@ export function batchPayloadOf(items: readonly OutgoingEvent[]): Payload {
     out.raw(payloadOf('batchItem', item).body);
   }
   out.ascii(']');
-  return { contentType: 'application/cloudevents-batch+json', headers: none, body: out.take() };
+  const contentType = 'application/cloudevents-batch+json';
+  return { contentType, headers: none, trace: none, body: out.take() };
 }
 
 /** The `webhook-id` of a batch. It is a hash of the body, so it never names two bodies. */

@@ -56,15 +56,17 @@ export class SingleConnections {
 
 function sendOver(socket: Socket, { attempt, origin, path, method, headers, body }: Post): void {
   const { host } = new URL(origin);
-  const length = String(body.length);
   const sent = request({
     createConnection: () => socket,
     path,
     method,
-    headers: ['host', host, 'connection', 'close', ...headers, 'content-length', length],
+    headers: { host, connection: 'close' },
     maxHeaderSize: responseHeaderBytes,
     insecureHTTPParser: true,
   });
+  // Not as a list in the options: OpenTelemetry's instrumentation would name them "0", "1", …
+  for (let at = 0; at < headers.length; at += 2) sent.appendHeader(headers[at]!, headers[at + 1]!);
+  sent.setHeader('content-length', body.length);
   const controller = { abort: (reason: Error) => void sent.destroy(reason) };
   const start = ({ statusCode = 0, headers: given }: Partial<Interim>): void =>
     attempt.onResponseStart(controller, statusCode, given ?? {});

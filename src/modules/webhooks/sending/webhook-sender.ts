@@ -5,11 +5,13 @@ import type { AddressGuard } from '#common/net/address-guard.js';
 import { ExpiringSet } from '#common/net/expiring-set.js';
 import { guardedConnector } from '#common/net/guarded-connector.js';
 import { systemClock, type Clock } from '#common/time/clock.js';
+import { withoutInjectedTracing } from '#common/tracing/injected-sdk.js';
 import { withoutTexts } from '../domain/hidden-values.js';
 import {
   batchIdOf,
   batchPayloadOf,
   payloadOf,
+  traceOfAttempt,
   type OutgoingEvent,
   type Payload,
 } from '../domain/payload.js';
@@ -57,6 +59,8 @@ export interface WebhookRequest {
   readonly event: OutgoingEvent;
   /** Further headers of this request only, names and values in turn. */
   readonly headers?: readonly string[];
+  /** Of the attempt's span. Without one, the receiver gets that of the event. */
+  readonly traceparent?: string | undefined;
 }
 
 /** Events for a target, in one request. */
@@ -119,7 +123,7 @@ export class WebhookSender {
         },
         abandoned: reject,
         // Signed again, because the timestamp must be the time of sending.
-        repeat: () => this.single.send(this.postOf(request, attempt)),
+        repeat: () => withoutInjectedTracing(() => this.single.send(this.postOf(request, attempt))),
         preferSingle: () => this.singleOrigins.add(target.origin),
       };
       const batchEvents = 'items' in request ? request.items.length : 0;
@@ -170,7 +174,7 @@ export class WebhookSender {
     // A connection becomes free only after the turn of the event loop in which its response ended.
     // Sending at once would open a second connection.
     setImmediate(() => {
-      if (!post.attempt.ended) connections.send(post);
+      if (!post.attempt.ended) withoutInjectedTracing(() => connections.send(post));
     });
   }
 
@@ -187,8 +191,9 @@ export class WebhookSender {
       sign(target.secrets, id, timestamp, payload.body),
     ];
     if (payload.contentType !== undefined) headers.push('content-type', payload.contentType);
-    const more = ('items' in request ? undefined : request.headers) ?? [];
+    if ('items' in request) return headers.concat(target.headers);
+    const trace = target.traceHeaders ? traceOfAttempt(payload, request.traceparent) : [];
     // No spread: a foreign record may have more headers than a call can have arguments.
-    return headers.concat(target.headers, payload.headers, more);
+    return headers.concat(target.headers, payload.headers, trace, request.headers ?? []);
   }
 }

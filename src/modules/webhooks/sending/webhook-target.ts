@@ -13,6 +13,8 @@ export interface WebhookTargetSettings {
   readonly payload: WebhookPayload;
   /** Headers that the subscription defines. */
   readonly headers: Readonly<Record<string, string>>;
+  /** Whether the receiver gets the headers of an event's trace. */
+  readonly traceHeaders: boolean;
   /** Newest first. Each one signs. */
   readonly secrets: readonly [KeyObject, ...KeyObject[]];
   /** For the whole attempt, from the connection to the end of the response. */
@@ -29,6 +31,7 @@ export interface WebhookTarget {
   readonly headers: readonly string[];
   /** Texts of those headers that no result may contain. */
   readonly confidential: readonly string[];
+  readonly traceHeaders: boolean;
   readonly secrets: readonly KeyObject[];
   readonly timeoutMs: number;
   /** Set if nothing can be sent there, with the reason. */
@@ -49,10 +52,11 @@ const defaultHeaders = { 'user-agent': userAgent, accept: '*/*', 'accept-encodin
  * events become dead letters with the reason.
  */
 export function prepareTarget(settings: WebhookTargetSettings): WebhookTarget {
-  const { payload, secrets, timeoutSeconds } = settings;
+  const { payload, traceHeaders, secrets } = settings;
+  const timeoutMs = settings.timeoutSeconds * 1_000;
   const headers = Object.entries({ ...defaultHeaders, ...settings.headers }).flat();
   const confidential = confidentialTexts(settings.headers);
-  const target = { payload, headers, confidential, secrets, timeoutMs: timeoutSeconds * 1_000 };
+  const target = { payload, headers, confidential, traceHeaders, secrets, timeoutMs };
   const url = URL.canParse(settings.url) ? new URL(settings.url) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol)) {
     return { ...target, origin: '', path: '', refusal: UNUSABLE };

@@ -1,4 +1,4 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Inject, Injectable, Optional } from '@nestjs/common';
 import type { KeyObject } from 'node:crypto';
 import { Cipher } from '#common/encryption/cipher.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
@@ -24,11 +24,13 @@ import type {
   PushPolicy,
 } from '#shared/delivery/engine/ports.js';
 import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
+import { EventTracer } from '#shared/tracing/event-tracer.js';
 import { causeOf, resultOfOnly } from '../domain/batch-response.js';
 import { passedHeaders } from '../domain/passed-headers.js';
 import { batchFrameBytes, batchItemBytes } from '../domain/payload.js';
 import type { AttemptResult } from '../domain/response.js';
 import { parseSecret } from '../domain/signature.js';
+import { AttemptSpans } from './attempt-spans.js';
 import { WebhookSender } from './webhook-sender.js';
 import { prepareTarget, type WebhookTarget } from './webhook-target.js';
 
@@ -76,12 +78,15 @@ export class WebhookTargets implements DeliveryTargets {
     private readonly cipher: Cipher,
     @Inject(CLOCK) private readonly clock: Clock,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
+    @Optional() private readonly tracer?: EventTracer,
   ) {}
 
   prepare(subscription: SubscriptionState): PreparedWebhook {
-    const { sender, cipher, clock, topics } = this;
+    const { sender, cipher, clock, topics, tracer } = this;
+    const webhook = asWebhook(subscription);
+    const spans = tracer && new AttemptSpans(tracer, webhook);
     const retentionSeconds = () => topics.get(subscription.topicUid)?.retentionSeconds;
-    return new PreparedWebhook(asWebhook(subscription), sender, cipher, clock, retentionSeconds);
+    return new PreparedWebhook(webhook, sender, cipher, clock, retentionSeconds, spans);
   }
 
   policyOf(subscription: SubscriptionState): PushPolicy {
@@ -112,6 +117,7 @@ class PreparedWebhook implements DeliveryTarget {
     cipher: Cipher,
     private readonly clock: Clock,
     private readonly retentionSeconds: () => number | undefined,
+    private readonly spans: AttemptSpans | undefined,
   ) {
     const { uid, settings, recordHeaders } = subscription;
     this.policy = policyOf(settings);
@@ -139,9 +145,18 @@ class PreparedWebhook implements DeliveryTarget {
   /** Makes one attempt, whatever the subscription's status. */
   deliver(deliverable: DeliverableEvent, signal: AbortSignal): Promise<AttemptResult> {
     if (this.batches !== undefined) return this.sendBatch([deliverable], signal).then(resultOfOnly);
+    if (this.spans === undefined) return this.send(deliverable, signal);
+    return this.spans.around([deliverable], (parent) => this.send(deliverable, signal, parent));
+  }
+
+  private send(
+    event: DeliverableEvent,
+    signal: AbortSignal,
+    traceparent?: string,
+  ): Promise<AttemptResult> {
     if (this.broken !== undefined) return failureOf(this.broken);
-    const headers = passedHeaders(headersNamed(deliverable, this.recordHeaders));
-    return this.sender.send({ target: this.target(), event: deliverable, headers }, signal);
+    const headers = passedHeaders(headersNamed(event, this.recordHeaders));
+    return this.sender.send({ target: this.target(), event, headers, traceparent }, signal);
   }
 
   private batchTarget({ maxEvents, maxBytes, maxSeconds }: WebhookBatch): BatchTarget {
@@ -164,8 +179,11 @@ class PreparedWebhook implements DeliveryTarget {
     items: readonly DeliverableEvent[],
     signal: AbortSignal,
   ): Promise<AttemptResult> {
-    if (this.broken !== undefined) return failureOf(this.broken);
-    return this.sender.send({ target: this.target(), items }, signal);
+    const send = (): Promise<AttemptResult> =>
+      this.broken === undefined
+        ? this.sender.send({ target: this.target(), items }, signal)
+        : failureOf(this.broken);
+    return this.spans === undefined ? send() : this.spans.around(items, send);
   }
 
   /** Prepares the target again after a former secret has expired. */
@@ -175,12 +193,14 @@ class PreparedWebhook implements DeliveryTarget {
     const valid = this.secrets.filter(({ until }) => until > now);
     const [newest, ...others] = valid.length > 0 ? valid : this.secrets;
     if (newest === undefined) throw new TypeError('A webhook has at least one secret.');
-    const { url, payload, timeoutSeconds } = this.subscription.settings;
+    const { settings, tenant } = this.subscription;
+    const { url, payload, timeoutSeconds } = settings;
     const target = prepareTarget({
       url,
       payload,
       timeoutSeconds,
       headers: this.headers,
+      traceHeaders: settings.traceHeaders ?? tenant === null,
       secrets: [newest.key, ...others.map(({ key }) => key)],
     });
     this.prepared = { target, until: Math.min(...valid.map(({ until }) => until)) };

@@ -1,8 +1,11 @@
+import { context, propagation, trace } from '@opentelemetry/api';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
 import pDefer from 'p-defer';
 import { plainEvent } from '#common/events/cloud-event.js';
 import { EventData } from '#common/events/event-data.js';
 import { parseSecret } from '#modules/webhooks/domain/signature.js';
+import { useApplicationTracing } from '../../../support/application-tracing.js';
 import { verifySignature } from '../../../support/receiver.js';
 import { event, newSecret, outgoing, secret, SendingHarness, targetAt } from './sending-harness.js';
 
@@ -150,5 +153,39 @@ describe('a webhook request', () => {
     released.resolve();
     expect((await Promise.all(slow)).every(({ outcome }) => outcome === 'delivered')).toBe(true);
     expect(harness.receiver.connections).toBe(81);
+  });
+});
+
+describe('beside an injected SDK', () => {
+  useApplicationTracing();
+  const traceparent = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';
+
+  /** Does what OpenTelemetry's instrumentation of undici does: it appends its own span. */
+  const instrument = (message: unknown): void => {
+    const { request } = message as { request: { addHeader(name: string, value: string): void } };
+    const own = { traceId: '1'.repeat(32), spanId: '1'.repeat(16), traceFlags: 1 };
+    propagation.inject(trace.setSpanContext(context.active(), own), request, {
+      set: (carrier, name, value) => carrier.addHeader(name, value),
+    });
+  };
+
+  it("a request has only the event's traceparent, or none", async () => {
+    const { receiver, sender } = await SendingHarness.start();
+    subscribe('undici:request:create', instrument);
+    try {
+      const traced = outgoing({ ...plainEvent(event), extensions: { traceparent } });
+      for (const traceHeaders of [true, false])
+        await sender.send({ target: targetAt(receiver.url, { traceHeaders }), event: traced });
+      await fetch(receiver.url, { method: 'POST' });
+      expect(receiver.requests.map(({ headers }) => headers['traceparent'])).toEqual([
+        traceparent,
+        undefined,
+        expect.stringContaining('1111'),
+      ]);
+    } finally {
+      unsubscribe('undici:request:create', instrument);
+      await sender.close();
+      await receiver.close();
+    }
   });
 });

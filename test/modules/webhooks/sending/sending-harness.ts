@@ -45,6 +45,7 @@ export const targetAt = (
   prepareTarget({
     url,
     payload: 'standard',
+    traceHeaders: true,
     headers: {},
     secrets: [key],
     timeoutSeconds: 50,

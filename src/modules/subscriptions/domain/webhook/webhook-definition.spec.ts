@@ -18,6 +18,7 @@ describe("a webhook's definition", () => {
         jitter: 0.1,
       },
       payload: 'standard',
+      traceHeaders: null,
       headers: {},
     };
     expect(designWebhook({ url })).toEqual(complete);
@@ -34,6 +35,7 @@ describe("a webhook's definition", () => {
       timeoutSeconds: 60,
       retry: { scheduleSeconds: [0, 604_800], jitter: 0 },
       payload: 'cloudevents-binary',
+      traceHeaders: false,
       batch: null,
       headers: { 'x-a': 'b' },
     } as const;

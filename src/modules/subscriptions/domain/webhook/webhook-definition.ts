@@ -30,6 +30,7 @@ export const webhookDefaults = {
   scheduleSeconds: [5, 300, 1_800, 7_200, 18_000, 36_000, 50_400, 72_000, 86_400],
   jitter: 0.1,
   payload: 'standard',
+  traceHeaders: null,
 } as const satisfies Record<string, unknown>;
 
 function requireSchedule(pauses: readonly number[]): readonly number[] {
@@ -64,6 +65,7 @@ export function designWebhook(input: WebhookInput | null): WebhookDefinition {
       jitter: input.retry?.jitter ?? defaults.jitter,
     },
     payload: input.payload ?? defaults.payload,
+    traceHeaders: input.traceHeaders ?? defaults.traceHeaders,
     batch: designWebhookBatch(input.batch ?? null, ordering),
     headers: requireHeaders(input.headers ?? {}),
   };

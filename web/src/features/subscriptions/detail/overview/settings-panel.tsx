@@ -10,7 +10,7 @@ const pauses = (seconds: number[]) => seconds.map(formatSeconds).join(', ');
 const limits = ({ maxEvents, maxBytes, maxSeconds }: Schemas['WebhookBatchView']) =>
   `${plural(maxEvents, 'event')}, ${formatBytes(maxBytes)} or ${formatSeconds(maxSeconds)}`;
 
-const webhookFacts = (webhook: Schemas['WebhookView']) => ({
+const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) => ({
   URL: <code>{webhook.url}</code>,
   Payload: webhook.payload,
   Order: ORDER[webhook.ordering],
@@ -19,6 +19,7 @@ const webhookFacts = (webhook: Schemas['WebhookView']) => ({
   'Concurrent requests': webhook.maxInFlight ?? 'Automatic',
   'Requests per second': webhook.maxPerSecond ?? 'No limit',
   'A batch closes at': webhook.batch && limits(webhook.batch),
+  'Trace context': !webhook.batch && ((webhook.traceHeaders ?? !tenant) ? 'Sent' : 'Held back'),
   // Their values may be credentials.
   Headers: Object.keys(webhook.headers).join(', ') || null,
 });
@@ -54,11 +55,12 @@ function startOf(start: Subscription['start']) {
 
 /** The subscription's definition. */
 export function SettingsPanel() {
-  const { webhook, queue, batch, filter, start, recordHeaders, createdAt } = useSubscription();
+  const { webhook, queue, batch, filter, start, recordHeaders, createdAt, tenant } =
+    useSubscription();
   return (
     <Panel title="Settings">
       <div className="setting-list">
-        {webhook && <Facts facts={webhookFacts(webhook)} />}
+        {webhook && <Facts facts={webhookFacts(webhook, tenant)} />}
         {queue && <Facts facts={queueFacts(queue)} />}
         {batch && <Facts facts={batchFacts(batch)} />}
         <Facts

@@ -61,6 +61,14 @@ export const WEBHOOK: readonly Group[] = [
         when: (texts) => !batched(texts),
       },
       {
+        path: 'webhook.traceHeaders',
+        label: 'Trace context',
+        hint: 'By default, only a subscription without a tenant sends it.',
+        type: 'boolean',
+        choices: { true: 'Sent', false: 'Held back' },
+        when: (texts) => !batched(texts),
+      },
+      {
         path: 'webhook.secret',
         label: 'Signing secret',
         hint: 'Empty: Millrace generates one.',
