@@ -1,7 +1,8 @@
 import { unique } from '../../packages/broker/test/conformance/support/names.js';
 import { eventually } from '../support/eventually.js';
+import { untilPartitions } from './support/broker.js';
 import type { JavaClient, JavaProducer } from './support/java-clients.js';
-import { newTopic, untilListed, type ConfigEntry } from './support/java-topics.js';
+import { newTopic, type ConfigEntry } from './support/java-topics.js';
 import { Java } from './support/java.js';
 
 let java: Java;
@@ -34,7 +35,8 @@ describe('Java Admin client: topics', () => {
       value: '1048588',
       source: 'DEFAULT_CONFIG',
     });
-    await untilListed(admin, topic);
+    await untilPartitions(topic, 3);
+    expect(await admin.call('listTopics')).toContain(topic);
     const described = await admin.call<Record<string, unknown>>('describeTopics', {
       topics: [topic],
     });

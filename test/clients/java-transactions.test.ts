@@ -160,12 +160,8 @@ describe('Java transactions', () => {
 
   it('are aborted when their time is over, and their producer is fenced', async () => {
     const topic = await newTopic(admin);
-    const config = {
-      'transaction.timeout.ms': 1_000,
-      'delivery.timeout.ms': 1_000,
-      'request.timeout.ms': 900,
-      'linger.ms': 0,
-    };
+    // The record must reach the broker in that time, also on a busy machine.
+    const config = { 'transaction.timeout.ms': 4_000, 'linger.ms': 0 };
     const slow = await transactional(java, unique('transactional'), config);
     await slow.call('begin');
     await slow.sendValues(topic, 'too slow');

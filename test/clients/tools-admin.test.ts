@@ -1,6 +1,6 @@
 import { unique } from '../../packages/broker/test/conformance/support/names.js';
 import { eventually } from '../support/eventually.js';
-import { brokerAddress } from './support/broker.js';
+import { brokerAddress, untilPartitions } from './support/broker.js';
 import type { JavaClient } from './support/java-clients.js';
 import { newTopic } from './support/java-topics.js';
 import { Java } from './support/java.js';
@@ -32,8 +32,10 @@ describe('kafka-topics', () => {
     expect(await tools.print('kafka-topics', ['--create', ...name, ...more])).toBe(
       `Created topic ${topic}.\n`,
     );
+    await untilPartitions(topic, 2);
     expect(lines(await tools.print('kafka-topics', ['--list']))).toContain(topic);
     await tools.print('kafka-topics', ['--alter', ...name, '--partitions', '3']);
+    await untilPartitions(topic, 3);
     const described = lines(await tools.print('kafka-topics', ['--describe', ...name]));
     expect(described[0]).toMatch(
       /TopicId: [\w-]{22}\tPartitionCount: 3\tReplicationFactor: 1\tConfigs: .*retention\.ms=1000/,

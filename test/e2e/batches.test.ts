@@ -13,6 +13,7 @@ import { labelsIn, rowsOf } from '../support/file-rows.js';
 import { ForeignProgram } from '../support/foreign-program.js';
 import { labels } from '../support/labelled-receiver.js';
 import { s3Error, S3StandIn } from '../support/s3-stand-in.js';
+import { untilMatches } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
 import { finished } from './support/operations.js';
 import { publishLabels } from './support/webhooks.js';
@@ -180,6 +181,10 @@ async function recreateWithOnePartition(client: MillraceClient, topic: string) {
       () => admin.createTopics({ topics: [{ topic, numPartitions: 1 }], waitForLeaders: false }),
       Boolean,
     );
+    // The controller answers before the broker knows.
+    await untilMatches(() => admin.fetchTopicMetadata({ topics: [topic] }), {
+      topics: [{ partitions: [{ partitionId: 0 }] }],
+    });
   } finally {
     await admin.disconnect();
   }

@@ -2,7 +2,7 @@ import { Kafka, logLevel } from 'kafkajs';
 
 import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
 import { uniqueName, type MillraceClient, type Published } from '../support/client.js';
-import { createKafkaTopic } from '../support/create-kafka-topic.js';
+import { createKafkaTopic, topicsAreKnown } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
 import { ForeignProgram } from '../support/foreign-program.js';
 import { Receiver } from '../support/receiver.js';
@@ -25,6 +25,7 @@ describe('topics', () => {
     expect(again.body).toMatchObject({ name, partitions: 3, managed: true });
     const admin = inKafka(millrace());
     await admin.connect();
+    await topicsAreKnown(admin, [name]);
     const { topics } = await admin.fetchTopicMetadata({ topics: [name] });
     await admin.disconnect();
     expect(topics[0]?.partitions).toHaveLength(3);

@@ -1,5 +1,6 @@
 import { unique } from '../../../packages/broker/test/conformance/support/names.js';
 import { eventually } from '../../support/eventually.js';
+import { untilPartitions } from './broker.js';
 import type { JavaClient, JavaConsumer } from './java-clients.js';
 
 export interface TopicOptions {
@@ -7,19 +8,11 @@ export interface TopicOptions {
   readonly configs?: Readonly<Record<string, string>>;
 }
 
-/** Waits until the broker knows a new topic. The controller answers a creation before that. */
-export async function untilListed(admin: JavaClient, topic: string): Promise<void> {
-  await eventually(
-    () => admin.call<readonly string[]>('listTopics'),
-    (topics) => topics.includes(topic),
-  );
-}
-
 /** Creates a topic of the caller's own with the Admin client, and waits for the broker. */
 export async function newTopic(admin: JavaClient, options: TopicOptions = {}): Promise<string> {
   const topic = unique('topic');
   await admin.call('createTopics', { topic, partitions: 1, replicas: 1, ...options });
-  await untilListed(admin, topic);
+  await untilPartitions(topic, options.partitions ?? 1);
   return topic;
 }
 

@@ -1,4 +1,5 @@
 import { unique } from '../../../packages/broker/test/conformance/support/names.js';
+import { untilTransactionsEnd } from './broker.js';
 import type { JavaProducer } from './java-clients.js';
 import { readToEnd } from './java-topics.js';
 import { Java, type JavaConfig } from './java.js';
@@ -20,6 +21,7 @@ export async function read(
   topic: string,
   level: 'read_committed' | 'read_uncommitted',
 ): Promise<readonly (string | null)[]> {
+  if (level === 'read_committed') await untilTransactionsEnd(topic);
   const consumer = await readToEnd(await java.consumer({ 'isolation.level': level }), topic);
   await consumer.close();
   return consumer.values;

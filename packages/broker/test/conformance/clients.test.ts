@@ -15,7 +15,9 @@ let kafka: Kafka;
 
 beforeAll(async () => {
   broker = await brokerUnderTest();
-  kafka = new Kafka({ brokers: broker.brokers, logLevel: logLevel.NOTHING });
+  // A busy Apache Kafka can take longer than five retries to learn of a topic that a write makes.
+  const retry = { retries: 30, maxRetryTime: 2_000 };
+  kafka = new Kafka({ brokers: broker.brokers, logLevel: logLevel.NOTHING, retry });
 });
 afterAll(() => broker.stop());
 

@@ -93,14 +93,20 @@ async function isServed(client: RawClient, name: string, partitions: number): Pr
   return topics[0]!.partitions.every(({ errorCode }) => errorCode === 0);
 }
 
+/** Waits until the broker serves each partition. Kafka's controller answers a change before that. */
+export async function untilServed(
+  client: RawClient,
+  name: string,
+  partitions: number,
+): Promise<void> {
+  await eventually(() => isServed(client, name, partitions), Boolean);
+}
+
 /** Creates a topic and waits until its partitions can be written and read. */
 export async function createTopic(client: RawClient, topic: NewTopic = {}): Promise<string> {
   const created = await tryCreateTopic(client, topic);
   if (created.errorCode !== 0) throw new Error(`${created.errorCode} ${created.errorMessage}`);
-  await eventually(
-    () => isServed(client, created.name, topic.partitions ?? 1),
-    (served) => served,
-  );
+  await untilServed(client, created.name, topic.partitions ?? 1);
   return created.name;
 }
 
