@@ -1,4 +1,5 @@
 /** Jest projects, one per kind of test, and the commands that run them. See CONTRIBUTING.md. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { aliases, swcOptions } from './test/support/jest/sources.mjs';
 
 // Every Millrace that a test starts inherits this, and so ignores a developer's `.env`.
@@ -51,13 +52,19 @@ const PACKAGING = [
 /** E2e files about HTTP and clients. They ask nothing of Kafka that other files do not ask. */
 const ABOVE_KAFKA = ['access-limits', 'command-line', 'openapi', 'webhook-requests'];
 /** Together they make modules exchange states, events and requests, and wait for each other. */
-const BETWEEN_MODULES = ['kafka-commands', 'read-your-writes.long', 'subscriptions'];
+const BETWEEN_MODULES = ['kafka-commands', 'read-your-writes.long'];
 /** Files that need all routes in one process, or start their own installation. */
 const ONE_PROCESS = ['access-limits', 'openapi', '*.long'];
 /** Files about programs that call the routes which other files test in both layouts. */
 const CALLERS = ['client', 'command-line'];
 /** Files about what one module sends. `webhooks` covers how its settings and events reach it. */
 const INSIDE_A_MODULE = ['webhook-requests', 'webhook-retries'];
+const GROUPS = new URL('test/e2e/groups/', import.meta.url);
+/** The e2e files that a group imports, and runs on one installation. */
+const IN_A_GROUP = readdirSync(GROUPS).flatMap((name) =>
+  readFileSync(new URL(name, GROUPS), 'utf8').match(/(?<=^import '\.\.\/)[\w-]+/gm),
+);
+const FILES_AND_GROUPS = ['test/e2e/*.test.ts', 'test/e2e/groups/*.test.ts'];
 
 /** The projects of `npm test`, of `npm run test:all`, and of the passes of `npm run test:kafka`. */
 export const suites = {
@@ -66,7 +73,7 @@ export const suites = {
   all: ['unit', 'broker', 'packaging', 'split', 'split-rest', 'crash', 'long'],
   // The second part of `npm run test:all`. A file of these keeps about a third of a core busy.
   waiting: ['modules', 'conformance'],
-  kafka: ['e2e', 'split', 'conformance', 'clients'],
+  kafka: ['e2e-grouped', 'split', 'conformance', 'clients'],
   ownKafka: ['clients', 'generators', 'three-nodes'],
 };
 
@@ -87,6 +94,10 @@ export default {
       ...withServers,
       ...without(...ABOVE_KAFKA, '*.long'),
     }),
+    project('e2e-grouped', FILES_AND_GROUPS, {
+      ...withServers,
+      ...without(...ABOVE_KAFKA, '*.long', ...IN_A_GROUP),
+    }),
     project(
       'e2e-rest',
       [
@@ -105,9 +116,9 @@ export default {
     project('conformance', ['packages/broker/test/conformance/**/*.test.ts'], without('*.long')),
     project('modules', ['test/modules/**/*.test.ts'], withServers),
     project('split', [`test/e2e/{${BETWEEN_MODULES}}.test.ts`], withProcessPerModule),
-    project('split-rest', ['test/e2e/*.test.ts'], {
+    project('split-rest', FILES_AND_GROUPS, {
       ...withProcessPerModule,
-      ...without(...BETWEEN_MODULES, ...ONE_PROCESS, ...CALLERS, ...INSIDE_A_MODULE),
+      ...without(...BETWEEN_MODULES, ...ONE_PROCESS, ...CALLERS, ...INSIDE_A_MODULE, ...IN_A_GROUP),
     }),
     project('crash', ['test/crash/**/*.test.ts'], without('kill', '*.long')),
     project('long', ['test/**/*.long.test.ts', 'packages/*/test/**/*.long.test.ts'], withServers),

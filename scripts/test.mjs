@@ -20,6 +20,12 @@ const build = [join(root, 'scripts/build.mjs')];
 const bundle = [join(root, 'scripts/bundle.mjs')];
 const packages = [join(root, 'scripts/packages.mjs'), '--build'];
 const webConsole = [join(root, 'scripts/console.mjs')];
+/** The checks end before most of V8's optimising pays: see docs/adr/0177. */
+const CHECK_FLAGS = [
+  '--max-semi-space-size=64',
+  '--min-semi-space-size=64',
+  ...(process.version.startsWith('v20.') ? ['--interrupt-budget=500000'] : []),
+];
 const checks = [
   ['typecheck', [bin('typescript/bin/tsc'), '-p', 'tsconfig.json']],
   ['typecheck web', [bin('typescript/bin/tsc'), '-p', 'web/tsconfig.json']],
@@ -36,10 +42,9 @@ const environment = {
   ...(isAll ? { MILLRACE_TEST_ALL_CASES: '1' } : {}),
 };
 
-/** `.ci/run` sets this variable. Then the projects that `npm run test:all` repeats run only there. */
-const quick = process.env.TEST_ALL_FOLLOWS
-  ? suites.quick.filter((project) => !suites.all.includes(project))
-  : suites.quick;
+/** `.ci/run` names the projects whose files a later suite runs too. */
+const repeated = process.env.PROJECTS_RUN_LATER?.split(' ') ?? [];
+const quick = suites.quick.filter((project) => !repeated.includes(project));
 
 /** Jest's arguments for each of its runs. A file that the user names runs once, in one process. */
 function jestRuns() {
@@ -51,7 +56,7 @@ function jestRuns() {
       ['--maxWorkers=5', '--selectProjects', ...suites.waiting],
     ];
   if (given.includes('--selectProjects')) return [given];
-  return [[...given, '--ignoreProjects', 'split', 'split-rest']];
+  return [[...given, '--ignoreProjects', 'e2e-grouped', 'split', 'split-rest']];
 }
 
 /** Runs a Node program. @returns whether it succeeded, and its output if `stdio` is `pipe` */
@@ -68,12 +73,14 @@ async function run(args, stdio = 'inherit') {
   return { succeeded: status === 0, output };
 }
 
-/** Runs the checks one after the other, while the tests wait for servers and leave time for them. */
-async function runChecks() {
-  const results = [];
-  for (const [name, args] of checks) results.push({ name, ...(await run(args, 'pipe')) });
-  return results;
-}
+/** Runs the checks beside the tests. One after the other, they would outlast them on one core. */
+const runChecks = () =>
+  Promise.all(
+    checks.map(async ([name, args]) => ({
+      name,
+      ...(await run([...CHECK_FLAGS, ...args], 'pipe')),
+    })),
+  );
 
 const total = { passed: 0, failed: 0 };
 

@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { recordsArrive } from './support/arriving-records.js';
+import { describeOnce } from './support/describe-once.js';
 import { producerProgram } from './support/producer-program.js';
 
 const source = join(import.meta.dirname, 'producers');
 
-describe('what franz-go writes', () => {
+describeOnce('what franz-go writes', () => {
   let folder: string;
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'millrace-producer-'));

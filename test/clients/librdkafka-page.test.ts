@@ -1,10 +1,9 @@
 import { KAFKA_PAGE, readPages } from '../docs/support/blocks.js';
 import { runPage } from '../docs/support/run-page.js';
+import { describeOnce } from './support/describe-once.js';
 import { madeReady } from './support/made-ready.js';
 
 const PAGE_MS = 600_000;
-/** The page starts its own broker, so the run on Apache Kafka would only repeat this test. */
-const describeOnce = process.env.KAFKA_CONFORMANCE_BROKERS ? describe.skip : describe;
 
 describeOnce(KAFKA_PAGE, () => {
   it(

@@ -1,8 +1,9 @@
 import { CODECS, recordsArrive } from './support/arriving-records.js';
+import { describeOnce } from './support/describe-once.js';
 import { librdkafka } from './support/librdkafka.js';
 import { RdProducer } from './support/rd-producer.js';
 
-describe('what librdkafka writes', () => {
+describeOnce('what librdkafka writes', () => {
   /** What this build can pack with. */
   const codecs = CODECS.filter(
     (codec) => codec === 'none' || librdkafka().features.includes(codec),

@@ -1,9 +1,7 @@
 import { dirname } from 'node:path';
 import { ALL_WELL, DEMO_TIMEOUT_MS, startShopDemo } from '../support/shop-demo.js';
+import { describeOnce } from './support/describe-once.js';
 import { madeReady } from './support/made-ready.js';
-
-/** The demo brings its own broker, so the run on Apache Kafka would only repeat this test. */
-const describeOnce = process.env.KAFKA_CONFORMANCE_BROKERS ? describe.skip : describe;
 
 describeOnce('the shop demo', () => {
   let demo: ReturnType<typeof startShopDemo> | undefined;

@@ -71,7 +71,7 @@ describe('batch jobs', () => {
     // A worker claims again after any error. If the job never ends, the last error is reported.
     const attempt = () =>
       job
-        .work(10)
+        .work(50)
         .then(async () => (await job.get()).status)
         .catch(String);
     const worker = () => eventually(attempt, (status) => status === 'done', 500);

@@ -331,10 +331,9 @@ if (layout === 'together')
   describe('@millrace/nest/kafka', () => {
     testThePackage();
   });
-const isOnApacheKafka = ['KAFKA_CONFORMANCE_BROKERS', 'MILLRACE_TEST_KAFKA_BROKERS'].some(
-  (name) => process.env[name],
-);
-if (layout === 'together' && !isOnApacheKafka)
+/** There Millrace has a password, which the test's own broker does not know. */
+const isOnGuardedKafka = process.env['MILLRACE_TEST_KAFKA_BROKERS'] !== undefined;
+if (layout === 'together' && !isOnGuardedKafka)
   describe('commands on a broker that creates no topics', () => {
     testWithoutAutomaticTopics();
   });

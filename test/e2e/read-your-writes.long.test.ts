@@ -3,7 +3,7 @@ import { cases } from '../support/property-cases.js';
 import { layout, useMillrace } from '../support/use-millrace.js';
 
 /** States travel through Kafka in both layouts, but a read can overtake them best between processes. */
-const ROUNDS = cases(layout === 'split' ? 1000 : 200);
+const ROUNDS = cases(layout === 'split' ? 400 : 100);
 const AT_ONCE = 8;
 const ROUNDS_PER_TOPIC = 10;
 

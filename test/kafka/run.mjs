@@ -154,5 +154,5 @@ console.log('The foreign clients on the embedded broker, and three nodes of Apac
 const onEmbeddedBroker = await runTests(suites.ownKafka, clients, {
   KAFKA_CONFORMANCE_BROKERS: '',
 });
-const onUnusualKafka = await runOnUnusualKafka(['e2e'], WITH_EVERY_TOPIC);
+const onUnusualKafka = await runOnUnusualKafka(['e2e-grouped'], WITH_EVERY_TOPIC);
 process.exitCode = onApacheKafka || onEmbeddedBroker || onUnusualKafka || 0;

@@ -1,7 +1,10 @@
 /** Runs the built Millrace: from the bundle, which starts much sooner, if it is up to date. */
 import { existsSync } from 'node:fs';
 import { bundlePath, compileBundle, runBundle } from '../../scripts/bundled.mjs';
+import { optimiseLate } from './optimise-late.cjs';
 
 const path = bundlePath();
-if (path !== undefined && existsSync(path)) await runBundle(compileBundle(path), path).start();
+const script = path !== undefined && existsSync(path) ? compileBundle(path) : undefined;
+optimiseLate();
+if (script) await runBundle(script, path).start();
 else await import('../../dist/main.js');

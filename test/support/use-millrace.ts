@@ -7,19 +7,23 @@ declare const millraceLayout: Layout | undefined;
 /** The layout in which this file runs. */
 export const layout: Layout = typeof millraceLayout === 'undefined' ? 'together' : millraceLayout;
 
+let isUsed = false;
+let client: MillraceClient;
+
 /**
  * Gives a test file its own installation, which starts before the first test and drains after the
- * last one.
+ * last one. The test files that it imports share that installation. Call it at the top of the file.
  * @returns a function that returns its client; call it inside tests and hooks
  */
 export function useMillrace(): () => MillraceClient {
-  let installation: Installation | undefined;
-  let client: MillraceClient;
-
-  beforeAll(async () => {
-    installation = await startInstallation(layout);
-    client = new MillraceClient(installation);
-  });
-  afterAll(() => installation?.stop());
+  if (!isUsed) {
+    let installation: Installation | undefined;
+    beforeAll(async () => {
+      installation = await startInstallation(layout);
+      client = new MillraceClient(installation);
+    });
+    afterAll(() => installation?.stop());
+  }
+  isUsed = true;
   return () => client;
 }

@@ -13,6 +13,8 @@ export interface LoadPlan {
   readonly batch?: number;
   /** Pause between a response and the next request of a key; default none. */
   readonly pauseMs?: number;
+  /** Publishers wait while this holds for the number of acknowledged events; default never. */
+  readonly isAhead?: (count: number) => boolean;
   /** Length to which each event's data is padded; default none. */
   readonly bytes?: number;
 }
@@ -31,6 +33,7 @@ interface Sent {
 /** Failing requests of many publishers would take the core that a restart needs. */
 const FIRST_RETRY_MS = 20;
 const LONGEST_RETRY_MS = 400;
+const AHEAD_MS = 200;
 
 const pause = (ms: number): Promise<void> =>
   new Promise((resolve) => {
@@ -127,6 +130,7 @@ export class Load {
         this.acknowledged.push({ messageId, key, sequence, partition, offset, sends });
       });
       if (this.plan.pauseMs !== undefined) await pause(this.plan.pauseMs);
+      while (!this.stopping && this.plan.isAhead?.(this.count)) await pause(AHEAD_MS);
     }
   }
 }

@@ -13,6 +13,9 @@ export interface Plant {
   readonly becomes: string;
 }
 
+const OPTIMISE_LATE = join(import.meta.dirname, '../../support/optimise-late.cjs');
+const START = `require(${JSON.stringify(OPTIMISE_LATE)}).optimiseLate();\nexports.start();\n`;
+
 /** The bundler writes this comment before the code of each file. */
 const BEFORE_FILE = /^(?=\/\/ \S+$)/m;
 
@@ -44,7 +47,7 @@ export class PlantedCopy {
     const code = plant === undefined ? bundle : withPlant(bundle, plant);
     // Beside the bundle, because it finds the broker and other files from there.
     const program = join(dirname(path), `planted-${randomUUID()}.cjs`);
-    await writeFile(program, `${code}\nexports.start();\n`);
+    await writeFile(program, `${code}\n${START}`);
     return new PlantedCopy(program);
   }
 

@@ -9,6 +9,8 @@ import { isUndecided, WatchedQueue, type Leased } from './watched-queue.js';
 const WORKERS = 4;
 const AGAIN_MS = 150;
 const ACKS_BETWEEN = 100;
+/** Without a bound, a slow restart leaves a backlog that makes the next one slower still. */
+const LARGEST_BACKLOG = 300;
 
 /**
  * The workers of a queue, which continue through crashes. Unreliable ones nack some messages and
@@ -125,7 +127,9 @@ export async function faultsOfQueues(
     await WatchedQueue.create(millrace, topic, { ordering: 'none' }),
   ];
   const teams = queues.map((queue) => new Workers(queue, targets));
-  const load = new Load(millrace, { topic, keys: 24, batch: 2, pauseMs: 400 });
+  const isAhead = (count: number) =>
+    queues.some(({ finished }) => count - finished > LARGEST_BACKLOG);
+  const load = new Load(millrace, { topic, keys: 24, batch: 2, pauseMs: 400, isAhead });
   const flow = () => Promise.all(teams.map((team) => team.flow()));
   try {
     await flow();

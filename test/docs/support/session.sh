@@ -90,13 +90,14 @@ pick() {
     typeof part === 'string' ? part : JSON.stringify(part)"
 }
 
-run_start_script() { cd "$CHECKOUT" && $START_SCRIPT; }
+# It needs less processor time than `npm start`, which the pages that show that command run.
+run_bundle() { cd "$CHECKOUT" && exec node "$DOCS/../support/run-millrace.mjs"; }
 
-# start_millrace [TOPIC…]: runs the script of `npm start` as `millrace`, and creates the topics.
+# start_millrace [TOPIC…]: runs the bundle as `millrace`, and creates the topics.
 start_millrace() {
   [ -z "$EMPTY_INSTALLATION" ] || [ -e "$CHECKOUT/.millrace" ] ||
     cp -a "$EMPTY_INSTALLATION" "$CHECKOUT/.millrace"
-  background millrace run_start_script
+  background millrace run_bundle
   until grep -q 'listens on' "$SESSION/millrace.log"; do
     is_running millrace
     sleep 0.2

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { eventually } from '../../support/eventually.js';
-import { ROOT, START_SCRIPT } from './blocks.js';
+import { ROOT } from './blocks.js';
 
 const LINKED = ['docs', 'examples', 'node_modules', 'packages', 'scripts', 'tarballs'];
 const OWN_SETTING = /^(?:MILLRACE_|KAFKA_|DATABASE_URL$|NODE_OPTIONS$|NODE_ENV$|npm_.*prefix$)/;
@@ -30,7 +30,7 @@ export class Session {
     const folders = { SESSION: this.folder, CHECKOUT: checkout, DOCS: join(ROOT, 'test/docs') };
     this.shell = spawn('bash', {
       cwd: checkout,
-      env: { ...Object.fromEntries(inherited), ...folders, START_SCRIPT, ...variables },
+      env: { ...Object.fromEntries(inherited), ...folders, ...variables },
       stdio: ['pipe', 'ignore', 'ignore'],
       detached: true,
     });

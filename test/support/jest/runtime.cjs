@@ -2,6 +2,9 @@
 const { register } = require('node:module');
 const { pathToFileURL } = require('node:url');
 const { default: SandboxRuntime } = require('jest-runtime');
+const { optimiseLate } = require('../optimise-late.cjs');
+
+optimiseLate();
 
 let filesRun = 0;
 

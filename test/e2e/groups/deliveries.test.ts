@@ -1,0 +1,6 @@
+/** More e2e files on one installation: see publishing-and-reading.test.ts. */
+import '../activity.test.js';
+import '../subscriptions.test.js';
+import '../webhooks.test.js';
+import '../webhook-dead-letters.test.js';
+import '../batches.test.js';
