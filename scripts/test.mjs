@@ -42,9 +42,10 @@ const environment = {
   ...(isAll ? { MILLRACE_TEST_ALL_CASES: '1' } : {}),
 };
 
-/** `.ci/run` names the projects whose files a later suite runs too. */
-const repeated = process.env.PROJECTS_RUN_LATER?.split(' ') ?? [];
-const quick = suites.quick.filter((project) => !repeated.includes(project));
+/** `.ci/run` sets this variable. Then the projects that `npm run test:all` repeats run only there. */
+const quick = process.env.TEST_ALL_FOLLOWS
+  ? suites.quick.filter((project) => !suites.all.includes(project))
+  : suites.quick;
 
 /** Jest's arguments for each of its runs. A file that the user names runs once, in one process. */
 function jestRuns() {
