@@ -7,7 +7,7 @@ const failureFor = (code: string): unknown =>
 describe('a failure to listen', () => {
   it.each([
     ['EADDRINUSE', 'Port 80 of here is taken by another program. Set MILLRACE_HTTP_PORT'],
-    ['EACCES', 'Port 80 of here needs privileges that this user lacks. Set MILLRACE_HTTP_PORT'],
+    ['EACCES', 'Port 80 of here is only for privileged users. Set MILLRACE_HTTP_PORT'],
     ['EAI_AGAIN', 'MILLRACE_HTTP_HOST here is not an address'],
   ])('with %s names the setting to change', (code, sentence) => {
     expect(failureFor(code)).toBeInstanceOf(StartRefused);

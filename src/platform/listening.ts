@@ -10,7 +10,7 @@ export interface ListenAddress {
 
 const PORT_FAULTS = new Map([
   ['EADDRINUSE', 'is taken by another program'],
-  ['EACCES', 'needs privileges that this user lacks'],
+  ['EACCES', 'is only for privileged users'],
 ]);
 const HOST_FAULTS = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL', 'ENOTFOUND', 'EAI_AGAIN']);
 
