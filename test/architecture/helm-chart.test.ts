@@ -116,6 +116,19 @@ describe("the Helm chart's files", () => {
     expect(stopped.map(({ metadata }) => metadata.name)).toEqual(['millrace-access']);
   });
 
+  it('lets a pod collect files in the spool, but not write keys beside it', () => {
+    const { dataDir } = settingsOf(REQUIRED)[0]!.settings.storage;
+    const [{ volumeMounts, securityContext }] = podsOf(render(REQUIRED))[0].spec.containers;
+    const ofImage = /^VOLUME (.+)/m.exec(readFileSync(join(root, 'Dockerfile'), 'utf8'))![1];
+    expect(volumeMounts).toEqual([
+      { name: 'spool', mountPath: join(dataDir, 'spool') },
+      { name: 'tmp', mountPath: '/tmp' },
+    ]);
+    expect(securityContext.readOnlyRootFilesystem).toBe(true);
+    // A runtime makes the image's volume writable.
+    expect(dataDir).not.toBe(ofImage);
+  });
+
   it('leaves time to drain, and probes only paths that need no key', () => {
     const { drainLimitSeconds, probes } = readProjectFacts(root);
     const least = read('values.schema.json').properties.terminationGracePeriodSeconds.minimum;

@@ -105,7 +105,7 @@ spec:
 
 {{/* A container's environment. Takes `component`, `settings` and `secrets`. */}}
 {{- define "millrace.environment" -}}
-{{- $fixed := dict "MILLRACE_MODULES" .component "MILLRACE_HTTP_HOST" "0.0.0.0" "MILLRACE_HTTP_PORT" "8080" "MILLRACE_DATA_DIR" "/var/lib/millrace" -}}
+{{- $fixed := dict "MILLRACE_MODULES" .component "MILLRACE_HTTP_HOST" "0.0.0.0" "MILLRACE_HTTP_PORT" "8080" "MILLRACE_DATA_DIR" "/data" -}}
 {{- range $name := keys .settings .secrets }}
 {{- if hasKey $fixed $name }}{{ fail (printf "The chart sets %s itself. Remove it." $name) }}{{ end }}
 {{- end }}

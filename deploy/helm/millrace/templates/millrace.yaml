@@ -25,12 +25,13 @@
             periodSeconds: 5
             timeoutSeconds: 5
           volumeMounts:
-            # Read-only: with an empty key in a Secret, a pod fails instead of generating its own.
-            - { name: data, mountPath: /var/lib/millrace, readOnly: true }
+            # The rest of /data stays read-only: with an empty key in a Secret, a pod fails instead
+            # of generating its own.
+            - { name: spool, mountPath: /data/spool }
             - { name: tmp, mountPath: /tmp }
             {{- with $.Values.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
-        - { name: data, emptyDir: {} }
+        - { name: spool, emptyDir: {} }
         - { name: tmp, emptyDir: {} }
         {{- with $.Values.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
 {{ include "millrace.serviceAndBudget" (dict "root" $ "component" $component "name" (include "millrace.componentName" $part) "port" $.Values.service.port) }}
