@@ -4,7 +4,7 @@ import { Variables, type Environment } from './variables.js';
 /** The limits of the audit log. */
 export interface AuditSettings {
   readonly retentionSeconds: number;
-  /** For each combination of a key, an action and the subject's tenant. */
+  /** Of the whole log. An entry takes about 1 kB. */
   readonly maxEntries: number;
 }
 
@@ -15,7 +15,7 @@ export const auditConfig = registerAs(
     const variables = new Variables(env);
     return {
       retentionSeconds: variables.integer('MILLRACE_AUDIT_SECONDS', 86_400) ?? 365 * 86_400,
-      maxEntries: variables.integer('MILLRACE_AUDIT_ENTRIES', 100) ?? 10_000,
+      maxEntries: variables.integer('MILLRACE_AUDIT_ENTRIES', 100) ?? 250_000,
       ...overrides,
     };
   },

@@ -16,7 +16,7 @@ describe('settings', () => {
       log: { level: 'info' },
       kafka: { ssl: false, prefix: 'millrace.', embeddedPort: 9092 },
       attempts: { enabled: true, retentionSeconds: 604_800, maxBytes: 2_000_000_000 },
-      audit: { retentionSeconds: 31_536_000, maxEntries: 10_000 },
+      audit: { retentionSeconds: 31_536_000, maxEntries: 250_000 },
       webhooks: { allowCidrs: [] },
       files: { dir: undefined, allowCidrs: [] },
     });

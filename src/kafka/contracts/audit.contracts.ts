@@ -11,8 +11,10 @@ export const auditActions = [
   ...(['subscription.created', 'subscription.changed', 'subscription.deleted'] as const),
   ...(['subscription.paused', 'subscription.resumed'] as const),
   ...(['subscription.sought', 'subscription.purged', 'dead-letter.deleted'] as const),
+  ...(['subscription.redriven', 'subscription.resent', 'subscription.retried'] as const),
+  'subscription.flushed',
   ...(['secret.read', 'secret.rotated'] as const),
-  ...(['job.created', 'job.cancelled', 'job.deleted'] as const),
+  ...(['job.created', 'job.retried', 'job.cancelled', 'job.deleted'] as const),
 ] as const;
 export type AuditAction = (typeof auditActions)[number];
 
@@ -40,7 +42,7 @@ const details = s.object({
   eventType: s.optional(s.string('Of a schema.')),
   version: s.optional(s.integer("The schema's newest version.")),
   dataDeleted: s.optional(s.boolean('Whether the events of a topic were deleted with it.')),
-  operationId: s.optional(s.string('Of a seek or a purge.')),
+  operationId: s.optional(s.string('Of the operation that the action has started.')),
   deadLetterId: s.optional(s.string()),
   isExport: s.optional(s.boolean('Whether a new job writes files.')),
 });
@@ -62,6 +64,7 @@ export const actionRecorded = defineEvent({
   name: 'activity.action.recorded.v1',
   owner: 'activity',
   description: 'A key has changed something, or has read a secret: an entry of the audit log.',
+  authenticated: true,
   schema: auditEntrySchema,
   example: {
     id: sample.uid,

@@ -30,6 +30,8 @@ export interface StateContract<State> extends ContractBase {
 export interface EventContract<Payload> extends ContractBase {
   readonly kind: 'event';
   readonly schema: JsonSchema;
+  /** Whether records need an HMAC with the installation's key. Others become dead letters. */
+  readonly authenticated?: true;
   /** For /asyncapi.json. */
   readonly example?: Payload;
   /** Type carrier only; never set. */

@@ -47,7 +47,7 @@ const deadLetterDeletion = s.closed({ ...deadLetterRequest.properties, audit });
 export type DeadLetterDeletion = s.Infer<typeof deadLetterDeletion>;
 
 /** Starts an operation. The caller chooses its id, so repeating the request starts nothing. */
-export const operationRequest = aboutSubscription({ operationId: s.string() });
+export const operationRequest = aboutSubscription({ operationId: s.string(), audit });
 export type OperationRequest = s.Infer<typeof operationRequest>;
 
 /** Selects dead letters: those in `ids`, those that pass `filter`, or all (both null). */
@@ -83,7 +83,6 @@ const seekRequest = s.closed({
   leaderEpochs: s.optional(leaderEpochsSchema),
   filterRevision: s.annotated(naturalNumber, "Number of the subscription's newest filter."),
   dryRun: s.boolean('Whether to return the positions without moving anything.'),
-  audit,
 });
 export type SeekRequest = s.Infer<typeof seekRequest>;
 

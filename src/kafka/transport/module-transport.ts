@@ -75,6 +75,7 @@ export class ModuleTransport {
       unitOfWork: this.unitOfWork,
       deadLetters: writer,
       dataSource,
+      signer: core.signer,
       count: (contract, outcome) => metrics.countEvent(module, contract, outcome),
     });
     this.server = new ModuleServer({

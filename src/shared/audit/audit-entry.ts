@@ -29,6 +29,15 @@ export const subjectOf = (
   { uid, id, topic, tenant }: Omit<AuditSubject, 'type'>,
 ): AuditSubject => ({ type, uid, id, topic, tenant });
 
+/** The entry about the start of an operation on a subscription. */
+export const operationEntry = (
+  principal: Principal,
+  action: AuditAction,
+  subscription: Omit<AuditSubject, 'type'>,
+  operationId: string,
+): AuditEntry =>
+  auditEntry(principal, action, subjectOf('subscription', subscription), { operationId });
+
 /** A topic as a subject. It belongs to no tenant. */
 export const topicSubject = ({
   uid,

@@ -81,6 +81,29 @@ export function describeAuditLog(millrace: () => MillraceClient): void {
       ]);
     });
 
+    it('records who sends events again, but no dry run and no repeated confirmation', async () => {
+      const { client, entries } = await actor();
+      const topic = await millrace().createTopic({ partitions: 1 });
+      const id = await millrace().createQueue(topic);
+      await millrace().publish(topic, { n: 1 });
+      const post = (verb: string, json: object) =>
+        client.must<{ id: string; confirmation: string }>(
+          'POST',
+          `/v1/subscriptions/${id}/${verb}`,
+          { json },
+        );
+      const { confirmation } = await post('dead-letters/redrive', { dryRun: true });
+      for (const _ of [1, 2]) await post('dead-letters/redrive', { confirmation });
+      await post('dead-letters/redrive', {});
+      await post('retry-now', {});
+      const resend = await post('resend', { events: [{ partition: 0, offset: 0 }] });
+      const found = await entries(4);
+      expect(actionsOf(found)).toEqual(
+        ['redriven', 'redriven', 'retried', 'resent'].map((verb) => `subscription.${verb}`),
+      );
+      expect(found[3]).toMatchObject({ subject: { id }, details: { operationId: resend.id } });
+    });
+
     it('records topics, schemas, jobs and keys, also over Kafka', async () => {
       const { key, client, entries } = await actor();
       const topic = await client.createTopic({ partitions: 1 });

@@ -130,6 +130,10 @@ describe('API keys', () => {
     expect(await statusElsewhere(second.key)).toBe(200);
   });
 
+  it('cannot pose as the admin key', async () => {
+    await expect(create({ id: 'admin' })).rejects.toThrow('ACCESS.KEY_EXISTS');
+  });
+
   it('are created once by concurrent requests with the same id', async () => {
     const json = { id: uniqueName('key'), scopes: ['publish'] };
     const answers = await Promise.all(

@@ -14,11 +14,12 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
 import { AuditStore } from '#modules/activity/persistence/audit.store.js';
 import { ExpireAuditEntries } from '#modules/activity/use-cases/audit/expire-audit-entries.js';
+import { recordAction } from '#shared/audit/record-action.js';
 import { eventually } from '../../support/eventually.js';
 import type { ModuleApp } from '../../support/module-app.js';
 
 /** The limit that the application of these tests needs. */
-export const MAX_AUDIT_ENTRIES = 2;
+export const MAX_AUDIT_ENTRIES = 8;
 
 const PATH = '/v1/activity/audit';
 const ago = (seconds: number): string => new Date(Date.now() - seconds * 1_000).toISOString();
@@ -75,6 +76,18 @@ export function auditLogTests(app: () => ModuleApp): void {
       expect(stored).toEqual([second, first]);
     });
 
+    it("makes an unsigned entry a dead letter", async () => {
+      const unsigned = { ...actionRecorded, authenticated: undefined };
+      await app()
+        .app.get<UnitOfWork>(unitOfWorkOf('streams'))
+        .run(async ({ publishEvent }) => publishEvent(unsigned, 'key', entry('forged')));
+      const letters = () =>
+        app().client.must<{ data: object[] }>('GET', '/v1/transport/activity/dead-letters');
+      const { data } = await eventually(letters, (page) => page.data.length > 0);
+      expect(JSON.stringify(data)).toContain('TRANSPORT.NOT_AUTHENTIC');
+      expect(await ids()).toEqual([]);
+    });
+
     it('shows each key only the entries about what it may see', async () => {
       const at = ago(0);
       await store(
@@ -122,21 +135,23 @@ export function auditLogTests(app: () => ModuleApp): void {
       expect((await app().client.call('GET', `${PATH}?${query}`)).status).toBe(400);
     });
 
-    it('deletes old entries, and lets a flood push out only entries like its own', async () => {
+    it('deletes old entries, and soon those of a flood', async () => {
       const early = { at: ago(3_600) };
       await store(
         entry('ancient', {}, { at: ago(366 * 86_400) }),
         entry('other-action', {}, { ...early, by: 'red', action: 'subscription.purged' }),
         entry('other-key', { tenant: 'red' }, early),
         entry('other-tenant', {}, { ...early, by: 'blue' }),
-        entry('on-behalf', { tenant: 'blue' }, early),
-        ...[1, 2, 3, 4].map((n) => entry(`flood-${n}`, {}, { by: 'red', at: ago(10 - n) })),
-        ...[1, 2, 3].map((n) => entry(`green-${n}`, { tenant: 'green' }, { at: ago(10 - n) })),
       );
+      await app()
+        .app.get<UnitOfWork>(unitOfWorkOf('streams'))
+        .run(async (tx) => {
+          for (let n = 1; n <= 9; n += 1)
+            recordAction(tx, entry(`${n}`, { uid: 'same' }, { by: 'red', at: ago(60 - n) }));
+        });
+      await eventually(ids, (found) => found.includes('9') && !found.includes('1'));
       await app().app.get(ExpireAuditEntries).execute();
-      expect((await ids()).join(' ')).toBe(
-        'flood-3 flood-4 green-2 green-3 on-behalf other-action other-key other-tenant',
-      );
+      expect((await ids()).join(' ')).toBe('5 6 7 8 9 other-action other-key other-tenant');
     });
   });
 }

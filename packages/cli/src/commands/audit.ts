@@ -1,3 +1,4 @@
+import type { components } from '@millrace/client';
 import type { Command } from 'commander';
 
 import type { Session } from '../session.js';
@@ -6,6 +7,7 @@ import { duration } from '../values.js';
 
 interface AuditOptions {
   readonly last?: number;
+  readonly action?: components['schemas']['AuditEntryView']['action'];
   readonly keyId?: string;
   readonly subject?: string;
   readonly tenant?: string;
@@ -20,6 +22,7 @@ export function addAudit(program: Command, session: () => Session): void {
     .summary('list who has changed something or read a secret')
     .description('Lists the audit log, newest first. Entries about keys need the scope admin.')
     .option('--last <duration>', 'how far to look back: 12h, 30d (default: 7d)', duration)
+    .option('--action <action>', 'only this action, such as secret.read')
     .option('--key-id <id>', 'only what this key has done')
     .option('--subject <id>', 'only about this key, topic, subscription or job')
     .option('--tenant <tenant>', "only about this tenant's subjects")

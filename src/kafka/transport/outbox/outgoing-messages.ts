@@ -37,6 +37,10 @@ export const signedStateParts = (
   value: string | null,
 ) => ['state', contract.name, uid, version, value] as const;
 
+/** The signed parts of a domain event. */
+export const signedEventParts = (contract: { readonly name: string }, value: string | null) =>
+  ['event', contract.name, value] as const;
+
 /** Creates the records of state topics and domain events. */
 export class OutgoingMessages {
   constructor(
@@ -69,11 +73,10 @@ export class OutgoingMessages {
   /** A domain event with a new message id. @throws ContractViolated, OutboxRecordTooLarge */
   event<Payload>(contract: EventContract<Payload>, key: string, payload: Payload): OutgoingMessage {
     assertFits(contract.name, contract.schema, payload);
-    return bounded({
-      topic: this.names.of(contract),
-      key,
-      value: JSON.stringify(payload),
-      headers: { [headerNames.messageId]: newUid() },
-    });
+    const value = JSON.stringify(payload);
+    const headers: Record<string, string> = { [headerNames.messageId]: newUid() };
+    if (contract.authenticated)
+      headers[headerNames.signature] = this.signer.sign(signedEventParts(contract, value));
+    return bounded({ topic: this.names.of(contract), key, value, headers });
   }
 }

@@ -8,9 +8,12 @@ import type { DeadLetterWriter } from '../dead-letters/dead-letter-writer.js';
 import { AttemptCount } from '../inbox/attempt-count.js';
 import { enterInInbox, messageIdOf } from '../inbox/inbox.js';
 import type { EventOutcome } from '../metrics/transport-metrics.js';
+import { signedEventParts } from '../outbox/outgoing-messages.js';
 import type { UnitOfWork } from '../outbox/unit-of-work.js';
-import { HandlerTimedOut, MessageUnreadable } from '../transport.errors.js';
+import { HandlerTimedOut, MessageNotAuthentic, MessageUnreadable } from '../transport.errors.js';
 import { assertFits, parseValue } from '../wire/contract-schemas.js';
+import { headerNames } from '../wire/headers.js';
+import type { MessageSigner } from '../wire/message-signer.js';
 import type { ConsumedRecord, Handling } from './consumed-record.js';
 import { afterFailure } from './handler-retries.js';
 import { invokeHandler } from './invoke-handler.js';
@@ -30,6 +33,7 @@ export interface ProcessorParts {
   readonly unitOfWork: UnitOfWork;
   readonly deadLetters: DeadLetterWriter;
   readonly dataSource: DataSource;
+  readonly signer: MessageSigner;
   /** Called after every attempt. */
   readonly count: (contract: string, outcome: EventOutcome) => void;
 }
@@ -99,6 +103,7 @@ export class EventProcessor {
     attempt: number,
     inTheSameTransaction?: (context: MessageContext) => Promise<void>,
   ): Promise<void> {
+    if (contract.authenticated) this.requireSignature(contract, record);
     const payload = parseValue(contract.name, record.value);
     assertFits(contract.name, contract.schema, payload);
     await this.parts.unitOfWork.runWithoutWaiting(async (transaction) => {
@@ -115,5 +120,11 @@ export class EventProcessor {
       }
       await inTheSameTransaction?.(context);
     });
+  }
+
+  private requireSignature(contract: EventContract<unknown>, record: ConsumedRecord): void {
+    const parts = signedEventParts(contract, record.value?.toString('utf8') ?? null);
+    if (!this.parts.signer.isValid(parts, record.headers[headerNames.signature]))
+      throw new MessageNotAuthentic(`Only Millrace's modules can send ${contract.name}.`);
   }
 }

@@ -1,6 +1,6 @@
 import { backOffMs } from '#common/async/back-off.js';
 import { translateDatabaseError, DatabaseUnavailable } from '#common/database/database.errors.js';
-import { ContractViolated } from '../transport.errors.js';
+import { ContractViolated, MessageNotAuthentic } from '../transport.errors.js';
 
 /** Pauses between the attempts of an event, in ms. After the last attempt it is a dead letter. */
 export const EVENT_RETRIES_MS: readonly number[] = [100, 500, 2_000, 5_000];
@@ -15,7 +15,7 @@ export type NextStep =
 
 /**
  * Decides what to do after a failed attempt. A retry cannot help if the message does not fit its
- * contract. While the database is unavailable, no attempt is used up: otherwise an outage would
+ * contract, or is forged. While the database is unavailable, no attempt is used up: otherwise an outage would
  * make every event a dead letter.
  * @param attempt from 1
  * @param outages failures in a row because of the database, from 1
@@ -26,7 +26,7 @@ export function afterFailure(
   outages: number,
   schedule: readonly number[] = EVENT_RETRIES_MS,
 ): NextStep {
-  if (error instanceof ContractViolated) return { kind: 'dead-letter' };
+  if (error instanceof ContractViolated || error instanceof MessageNotAuthentic) return { kind: 'dead-letter' };
   if (translateDatabaseError(error) instanceof DatabaseUnavailable) {
     return { kind: 'retry', waitMs: backOffMs(outages), countsAsAttempt: false };
   }

@@ -3,7 +3,8 @@ import { Inject, Injectable } from '@nestjs/common';
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { hashOf, newApiKey } from '#shared/auth/api-key.js';
-import type { Principal } from '#shared/auth/principal.js';
+import { ADMIN, type Principal } from '#shared/auth/principal.js';
+import { KeyExists } from '../domain/access.errors.js';
 import type { ApiKeyRecord } from '../domain/api-key-record.js';
 import { checkedExpiry } from '../domain/key-expiry.js';
 import { checkedRights, type KeyRights } from '../domain/key-rights.js';
@@ -33,6 +34,8 @@ export class CreateKey {
 
   /** @throws KeyRightsInvalid, KeyExpiryInvalid, KeyOutlivesCreator, KeyExists */
   async execute(creator: Principal, { id, expiresAt, ...rights }: KeyInput): Promise<CreatedKey> {
+    // The audit log would show such a key as the installation's own.
+    if (id === ADMIN.keyId) throw new KeyExists(id);
     const now = this.clock.now();
     const key = newApiKey();
     const uid = newUid();

@@ -5,14 +5,16 @@ import { actionRecorded, type AuditEntry } from '#kafka/contracts/audit.contract
 import { HandlesEvent } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { AuditStore } from '../persistence/audit.store.js';
+import { ExpireAuditEntries } from '../use-cases/audit/expire-audit-entries.js';
 
 /** Stores the entries of the audit log that the modules publish. */
 @Controller()
 export class AuditHandlers {
-  constructor(private readonly store: AuditStore) {}
+  constructor(private readonly store: AuditStore, private readonly expiry: ExpireAuditEntries) {}
 
   @HandlesEvent(actionRecorded, 'activity')
   onAction(@Payload() entry: AuditEntry, @Ctx() { manager }: MessageContext): Promise<void> {
+    this.expiry.noteEntry();
     return this.store.add(manager, entry);
   }
 }

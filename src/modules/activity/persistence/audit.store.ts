@@ -2,9 +2,11 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { columnsOf } from '#common/database/columns-of.js';
 import type { AuditAction, AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import { hasScope } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import type { CrowdedGroup, EntryGroup } from '../domain/audit/fair-shares.js';
 
 /** Selects entries. A missing field selects all. */
 export interface AuditFilter {
@@ -89,31 +91,42 @@ export class AuditStore {
   /** Deletes the entries that are older than this. @returns how many */
   deleteOlder(seconds: number): Promise<number> {
     return this.deleteAll(
-      `SELECT at, id FROM audit_entries 
+      `SELECT at, id FROM audit_entries
        WHERE at < to_timestamp(greatest(0, extract(epoch FROM now()) - $1::bigint))`,
-      seconds,
+      [seconds],
     );
   }
 
-  /** Keeps the newest entries of each key, action and tenant. @returns how many it has deleted */
-  deleteBeyond(maxEntries: number): Promise<number> {
+  /** Counts the entries of each group. @returns nothing if the log has at most `capacity` */
+  groupsBeyond(capacity: number): Promise<readonly EntryGroup[]> {
+    return this.dataSource.query(
+      `SELECT key_uid AS "keyUid", action, tenant, min(key_id) AS "keyId",
+         min(key_tenant) AS "keyTenant", count(*)::int AS count
+       FROM audit_entries WHERE (SELECT count(*) FROM audit_entries) > $1::bigint
+       GROUP BY key_uid, action, tenant`,
+      [capacity],
+    );
+  }
+
+  /** Keeps the newest entries of each group. @returns how many it has deleted */
+  shrink(groups: readonly CrowdedGroup[]): Promise<number> {
     return this.deleteAll(
       `SELECT oldest.at, oldest.id
-       FROM (SELECT key_uid, action, tenant FROM audit_entries
-             GROUP BY key_uid, action, tenant HAVING count(*) > $1::bigint) AS crowded,
+       FROM unnest($1::text[], $2::text[], $3::text[], $4::int[])
+           AS crowded (key_uid, action, tenant, share),
          LATERAL (SELECT at, id FROM audit_entries e
            WHERE (e.key_uid, e.action, e.tenant) = (crowded.key_uid, crowded.action, crowded.tenant)
-           ORDER BY at DESC, id DESC OFFSET $1::bigint) AS oldest`,
-      maxEntries,
+           ORDER BY at DESC, id DESC OFFSET crowded.share) AS oldest`,
+      columnsOf(groups, 'keyUid', 'action', 'tenant', 'share'),
     );
   }
 
   /** Deletes in parts, so that no statement reaches its time limit. */
-  private async deleteAll(selection: string, parameter: number): Promise<number> {
-    for (let total = 0; ;) {
+  private async deleteAll(selection: string, parameters: unknown[]): Promise<number> {
+    for (let total = 0; ; ) {
       const [, deleted] = await this.dataSource.query<[unknown, number]>(
         `DELETE FROM audit_entries WHERE (at, id) IN (${selection} LIMIT ${DELETED_AT_ONCE})`,
-        [parameter],
+        parameters,
       );
       total += deleted;
       if (deleted < DELETED_AT_ONCE) return total;

@@ -2,7 +2,7 @@ import type { DataSource } from 'typeorm';
 import type { Seek } from '#shared/subscriptions/kind-adapter.js';
 
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import { runOnce, stepOperations } from '#shared/subscriptions/persistence/operations.js';
+import { runOnce, stepOperations, type NewOperation } from '#shared/subscriptions/persistence/operations.js';
 import { movedTo } from '../domain/progress.js';
 import type { BatchSubscription } from '../pipeline/writing/writer-ports.js';
 import { ensurePartitions, findSubscription, progressOf } from './subscription-rows.js';
@@ -52,20 +52,15 @@ export class RequestStore {
 
   flush(
     subscription: BatchSubscription,
-    operationId: string,
+    operation: NewOperation,
     partitions: readonly number[],
   ): Promise<OperationState | undefined> {
-    const operation = {
-      id: operationId,
-      subscriptionUid: subscription.uid,
-      type: 'flush',
-    } as const;
     return runOnce(this.dataSource, operation, async (manager) => {
       await ensurePartitions(manager, subscription, partitions);
       await manager.query(
         `UPDATE partitions SET flushes = array_append(flushes, $3)
          WHERE subscription_uid = $1 AND partition = ANY ($2)`,
-        [subscription.uid, partitions, operationId],
+        [subscription.uid, partitions, operation.id],
       );
       return partitions.length;
     });

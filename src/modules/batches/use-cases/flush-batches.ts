@@ -3,6 +3,8 @@ import { Inject, Injectable } from '@nestjs/common';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { OperationRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import { FlushRefused } from '../domain/writer.errors.js';
@@ -17,15 +19,18 @@ export class FlushBatches {
     private readonly directory: SubscriptionDirectory<'batch'>,
     private readonly requests: RequestStore,
     private readonly writing: WritingProcess,
+    private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /** @throws SubscriptionNotFound, FlushRefused, LogUnavailable, DatabaseUnavailable */
-  async execute({ subscriptionUid, operationId }: OperationRequest): Promise<OperationState> {
+  async execute(request: OperationRequest): Promise<OperationState> {
+    const { subscriptionUid } = request;
     const subscription = await this.directory.require(subscriptionUid);
     if (subscription.status !== 'active') throw new FlushRefused(subscription.status);
     const topic = await this.log.admin.describeTopic(subscription.topic);
     const partitions = topic?.partitions.map(({ partition }) => partition) ?? [];
-    const operation = await this.requests.flush(subscription, operationId, partitions);
+    const flush = requestedOperation('flush', request, this.unitOfWork);
+    const operation = await this.requests.flush(subscription, flush, partitions);
     if (operation === undefined) throw new SubscriptionNotFound(subscriptionUid);
     this.writing.wake();
     return operation;

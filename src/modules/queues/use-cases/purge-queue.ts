@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { StartedSeek } from '#kafka/contracts/delivery-shapes.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { operationEntry } from '#shared/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
@@ -29,7 +29,6 @@ export class PurgeQueue {
     const description = await this.log.admin.describeTopic(topic);
     if (description === undefined) throw new SubscriptionBroken(id, null);
     const operationId = newOperationId('queue');
-    const subject = subjectOf('subscription', queue);
     return this.seek.start({
       type: 'purge',
       operationId,
@@ -38,7 +37,7 @@ export class PurgeQueue {
       offsets: Object.fromEntries(await this.log.admin.offsets(topic, 'latest')),
       leaderEpochs: await leaderEpochsOf(this.log, topic),
       filterRevision: filters.at(-1)?.number ?? 0,
-      audit: auditEntry(principal, 'subscription.purged', subject, { operationId }),
+      audit: operationEntry(principal, 'subscription.purged', queue, operationId),
     });
   }
 }

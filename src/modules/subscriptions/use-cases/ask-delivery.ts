@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import { operationEntry } from '#shared/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import {
@@ -11,8 +12,14 @@ import {
 } from '../kinds/delivery-kinds.js';
 import { GetSubscription } from './get-subscription.js';
 
-/** Requests that start an operation. */
-type Operation = 'redrive' | 'resend' | 'retry' | 'flush';
+/** The requests that start an operation, with their actions in the audit log. */
+const ACTIONS = {
+  redrive: 'subscription.redriven',
+  resend: 'subscription.resent',
+  retry: 'subscription.retried',
+  flush: 'subscription.flushed',
+} as const;
+type Operation = keyof typeof ACTIONS;
 
 /** Sends requests to the module of a subscription's kind if the caller may see the subscription. */
 @Injectable()
@@ -39,11 +46,13 @@ export class AskDelivery {
     principal: Principal,
     id: string,
     name: Name,
-    more: Omit<RequestOf<Name>, 'subscriptionUid' | 'operationId'>,
+    more: Omit<RequestOf<Name>, 'subscriptionUid' | 'operationId' | 'audit'>,
   ): Promise<OperationState> {
-    const { uid, kind } = await this.getSubscription.execute(principal, id);
+    const subscription = await this.getSubscription.execute(principal, id);
+    const { uid, kind } = subscription;
     const operationId = newOperationId(kind);
-    const request = { ...more, subscriptionUid: uid, operationId } as unknown as RequestOf<Name>;
-    return this.kinds.ask(kind, name, request);
+    const audit = operationEntry(principal, ACTIONS[name], subscription, operationId);
+    const request = { ...more, subscriptionUid: uid, operationId, audit };
+    return this.kinds.ask(kind, name, request as unknown as RequestOf<Name>);
   }
 }

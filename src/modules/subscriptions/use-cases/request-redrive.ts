@@ -4,6 +4,7 @@ import { compileFilter } from '#common/events/filter/compile-filter.js';
 import type { RedriveRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState, RedriveCount } from '#kafka/contracts/delivery-shapes.js';
 import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
+import { operationEntry } from '#shared/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { ConfirmationOutdated, RedriveChoiceInvalid } from '../domain/subscription.errors.js';
@@ -44,7 +45,7 @@ export class RequestRedrive {
   ): Promise<OperationState | (RedriveCount & Confirmable)> {
     if (confirmation !== undefined) {
       requireAlone(choice);
-      return this.confirm(await this.getSubscription.execute(principal, id), confirmation);
+      return this.confirm(principal, id, confirmation);
     }
     const { ids = null, filter = null, dryRun } = choice;
     if (ids !== null && filter !== null) throw new RedriveChoiceInvalid();
@@ -64,9 +65,12 @@ export class RequestRedrive {
     return { total, ...this.confirmations.issue('redrive', uid, plan) };
   }
 
-  private async confirm({ uid, kind }: Subscription, confirmation: string) {
+  private async confirm(principal: Principal, id: string, confirmation: string) {
+    const subscription = await this.getSubscription.execute(principal, id);
+    const { uid, kind } = subscription;
     const plan = this.confirmations.open('redrive', uid, confirmation);
-    const request = { subscriptionUid: uid, ...plan };
+    const audit = operationEntry(principal, 'subscription.redriven', subscription, plan.operationId);
+    const request = { subscriptionUid: uid, ...plan, audit };
     const { operation } = await this.kinds.ask(kind, 'confirmRedrive', request);
     if (operation === null) throw new ConfirmationOutdated('newer dry runs have replaced it');
     return operation;

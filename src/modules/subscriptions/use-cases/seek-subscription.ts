@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { SeekReply, SoughtPartition } from '#kafka/contracts/delivery-shapes.js';
 import type { PartitionOffsets } from '#kafka/contracts/subscriptions.contracts.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { operationEntry } from '#shared/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
@@ -109,9 +109,7 @@ export class SeekSubscription {
   }
 
   private seek(principal: Principal, subscription: Subscription, move: Move): Promise<SeekReply> {
-    const subject = subjectOf('subscription', subscription);
-    const { operationId } = move;
-    const audit = auditEntry(principal, 'subscription.sought', subject, { operationId });
+    const audit = operationEntry(principal, 'subscription.sought', subscription, move.operationId);
     return this.ask(subscription, move, { dryRun: false, audit });
   }
 

@@ -1,5 +1,6 @@
 import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
 import { recordAt } from '#kafka/client/testing/log-record.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import type { DeliveryProcess } from '../delivery-process.js';
 import type { RedriveStore } from '../persistence/redrive.store.js';
@@ -41,7 +42,7 @@ function setUp() {
   const directory = { require: async () => ({ topic: 't', tenant: null }) };
   const resend = new ResendEvents(log, directory as unknown as SubscriptionDirectory, redrives, {
     carryOut: (_uid: string, state: unknown) => state,
-  } as unknown as DeliveryProcess);
+  } as unknown as DeliveryProcess, {} as UnitOfWork);
   const execute = (offsets: readonly number[]) =>
     resend.execute({
       subscriptionUid: 'uid',

@@ -10,6 +10,8 @@ import { findRecord } from '#kafka/client/read-record.js';
 import type { ResendRequest } from '#kafka/contracts/delivery-requests.js';
 import type { ChosenEvent, OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { storedOrderKey } from '../core/order-key.js';
 import { DeliveryProcess } from '../delivery-process.js';
@@ -31,13 +33,15 @@ export class ResendEvents {
     private readonly directory: SubscriptionDirectory,
     private readonly redrives: RedriveStore,
     private readonly delivery: DeliveryProcess,
+    private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /** @throws EventNotFound, ChosenEventsTooLarge, SubscriptionNotFound, LogUnavailable, DatabaseUnavailable */
-  async execute({ subscriptionUid, operationId, events }: ResendRequest): Promise<OperationState> {
+  async execute(request: ResendRequest): Promise<OperationState> {
+    const { subscriptionUid, events } = request;
     const subscription = await this.directory.require(subscriptionUid);
     const records = await this.read(subscription, events);
-    const operation = { id: operationId, subscriptionUid, type: 'resend' } as const;
+    const operation = requestedOperation('resend', request, this.unitOfWork);
     const state = await this.redrives.resend(operation, records);
     return this.delivery.carryOut(subscriptionUid, state);
   }

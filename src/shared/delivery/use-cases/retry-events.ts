@@ -1,6 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import type { RetryRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { DeliveryProcess } from '../delivery-process.js';
 import { RequestedRetryStore } from '../persistence/requested-retries.js';
@@ -14,14 +16,15 @@ export class RetryEvents {
     private readonly waiting: WaitingStore,
     private readonly retries: RequestedRetryStore,
     private readonly delivery: DeliveryProcess,
+    private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /** @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable */
   async execute(request: RetryRequest): Promise<OperationState> {
-    const { subscriptionUid, operationId, messageIds } = request;
+    const { subscriptionUid, messageIds } = request;
     const { topic, kind } = await this.directory.require(subscriptionUid);
     const rowIds = messageIds && (await this.waiting.rowIds(subscriptionUid, new Set(messageIds)));
-    const operation = { id: operationId, subscriptionUid, type: 'retry' } as const;
+    const operation = requestedOperation('retry', request, this.unitOfWork);
     const state = await this.retries.ask(operation, topic, rowIds, kind === 'queue');
     return this.delivery.carryOut(subscriptionUid, state);
   }

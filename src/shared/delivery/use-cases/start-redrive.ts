@@ -6,6 +6,8 @@ import type {
   OperationState,
   RedriveCount,
 } from '#kafka/contracts/delivery-shapes.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { DeliveryProcess } from '../delivery-process.js';
 import { ReadEvent } from '../engine/read-event.js';
@@ -18,6 +20,7 @@ export class StartRedrive {
     private readonly directory: SubscriptionDirectory,
     private readonly redrives: RedriveStore,
     private readonly delivery: DeliveryProcess,
+    private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /** @throws FilterInvalid, SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable */
@@ -39,9 +42,9 @@ export class StartRedrive {
     return { operation: state ? this.delivery.carryOut(request.subscriptionUid, state) : null };
   }
 
-  private async operationOf({ subscriptionUid, operationId }: OperationRequest) {
-    await this.directory.require(subscriptionUid);
-    return { id: operationId, subscriptionUid, type: 'redrive' } as const;
+  private async operationOf(request: OperationRequest) {
+    await this.directory.require(request.subscriptionUid);
+    return requestedOperation('redrive', request, this.unitOfWork);
   }
 }
 

@@ -3,7 +3,10 @@ import type { InTransaction } from '#common/database/in-transaction.js';
 import type { OperationStep } from '../domain/operation.js';
 
 import { columnsOf } from '#common/database/columns-of.js';
+import type { OperationRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { recording } from '#shared/audit/record-action.js';
 import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
 
 /** An operation to start. The caller chooses its id. */
@@ -11,6 +14,13 @@ export interface NewOperation extends Pick<OperationState, 'id' | 'subscriptionU
   /** Does not run for a repeated id. */
   readonly onStart?: InTransaction;
 }
+
+/** The operation that a request starts, together with its entry of the audit log. */
+export const requestedOperation = (
+  type: NewOperation['type'],
+  { operationId: id, subscriptionUid, audit }: OperationRequest,
+  unitOfWork: UnitOfWork,
+): NewOperation => ({ id, subscriptionUid, type, onStart: audit && recording(unitOfWork, audit) });
 
 /** Operations on subscriptions: redrives, resends, retries, seeks and purges. */
 export class OperationStore {

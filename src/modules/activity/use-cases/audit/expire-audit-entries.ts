@@ -12,15 +12,19 @@ import { PeriodicTask } from '#common/async/periodic-task.js';
 import { auditConfig } from '#common/config/audit.config.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import { crowdedGroups } from '../../domain/audit/fair-shares.js';
 import { AuditStore } from '../../persistence/audit.store.js';
 
 const EVERY_MS = 600_000;
+/** The log may exceed its limit by this share before a run begins. */
+const EXCESS_SHARE = 1 / 10;
 
-/** Keeps the audit log within its limits. A flood pushes out only entries like its own. */
+/** Keeps the audit log within its limits. If it is full, those with most entries lose some. */
 @Injectable()
 export class ExpireAuditEntries implements OnApplicationBootstrap, OnModuleDestroy {
   private readonly logger = new Logger('AuditLog');
   private readonly dropped: Counter;
+  private newEntries = 0;
   private readonly task = new PeriodicTask({
     pauseMs: () => EVERY_MS,
     run: () => this.execute(),
@@ -47,15 +51,26 @@ export class ExpireAuditEntries implements OnApplicationBootstrap, OnModuleDestr
     return this.task.abandon();
   }
 
+  /** Call it for each new entry, so that a flood cannot fill the disk between two regular runs. */
+  noteEntry(): void {
+    this.newEntries += 1;
+    if (this.newEntries >= this.settings.maxEntries * EXCESS_SHARE) this.task.wakeSoon();
+  }
+
   /** @throws DatabaseUnavailable */
   async execute(): Promise<void> {
     const { retentionSeconds, maxEntries } = this.settings;
+    this.newEntries = 0;
     await this.store.deleteOlder(retentionSeconds);
-    const count = await this.store.deleteBeyond(maxEntries);
-    if (count === 0) return;
+    const crowded = crowdedGroups(await this.store.groupsBeyond(maxEntries), maxEntries);
+    if (crowded.length === 0) return;
+    const count = await this.store.shrink(crowded);
     this.dropped.inc(count);
+    const { keyId, action } = crowded.reduce((most, each) =>
+      each.count - each.share > most.count - most.share ? each : most,
+    );
     this.logger.warn(
-      `A key has repeated an action more than ${maxEntries} times, so the oldest ${count} of these entries were deleted. To keep more, raise MILLRACE_AUDIT_ENTRIES.`,
+      `The audit log is full, so ${count} entries were deleted early, above all ${action} of the key ${keyId}. To keep more, raise MILLRACE_AUDIT_ENTRIES.`,
     );
   }
 }

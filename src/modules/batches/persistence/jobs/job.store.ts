@@ -114,11 +114,11 @@ export class JobStore {
   }
 
   /** Frees the failed slices. The time since the job failed does not count as work. @throws JobCancelled */
-  retry(uid: string): Promise<void> {
+  retry(uid: string, audit: AuditEntry): Promise<void> {
     return this.dataSource.transaction(async (manager) => {
       const job = await lockJob(manager, uid);
       if (job?.status === 'cancelled') throw new JobCancelled(job.id);
-      await manager.query(
+      const [, slices] = await manager.query<[unknown, number]>(
         `UPDATE job_slices SET status = 'pending', attempts = 0, error = NULL
          WHERE job_uid = $1 AND status = 'failed'`,
         [uid],
@@ -129,6 +129,7 @@ export class JobStore {
          WHERE uid = $1 AND status = 'failed'`,
         [uid],
       );
+      if (slices > 0 || job?.status === 'failed') await this.record(manager, audit);
     });
   }
 

@@ -19,7 +19,7 @@ export class ControlJob {
   /** Runs the failed slices again, from their saved progress. @throws JobCancelled */
   async retry(principal: Principal, id: string): Promise<JobProgress> {
     const job = await this.jobs.require(principal, id);
-    await this.jobs.retry(job.uid);
+    await this.jobs.retry(job.uid, auditEntry(principal, 'job.retried', jobSubject(job)));
     this.runner.wake();
     return this.jobs.progress(job);
   }
