@@ -114,6 +114,14 @@ ${hook}
     queue.delaySeconds: 0 → 120
 `,
     });
+    const incompatible = changed
+      .replace('required: []', 'required: [total]')
+      .replace('topics:\n', `topics:\n  ${topic}-new: { replicationFactor: 9 }\n`);
+    expect(await apply(incompatible)).toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringMatching(/:3: .*REQUEST_INVALID.*\n.*:7: .*INCOMPATIBLE.*\nNothing was/),
+    });
     const moved = await apply(changed.replace(`topic: ${topic}-old`, `topic: ${topic}`));
     expect(moved).toMatchObject({
       code: 1,
@@ -134,7 +142,8 @@ ${hook}
   it('does not apply a file over a concurrent change', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const fetch: Host['fetch'] = async (url, init) => {
-      if (init.method === 'PUT') await must(`topics create ${topic} --retention 3d`);
+      if (init.method === 'PUT' && !`${url}`.includes('dryRun'))
+        await must(`topics create ${topic} --retention 3d`);
       return routed(url, init);
     };
     const { ended } = startCommand('apply -f -', {

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 957ff11b986978eebda4cae4e9492b41abe8ca111d7b8435ea06c4404af8cb00
+ * Source: 94608575947c5098f254c74ebd36d42ec7ae7a40cf4b4b1cc1e9afa31ddbe632
  */
 export interface paths {
     "/livez": {
@@ -2811,7 +2811,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "secret.read" | "secret.rotated" | "job.created" | "job.cancelled" | "job.deleted";
+            action: "key.created" | "key.revoked" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key. */
@@ -2845,7 +2845,7 @@ export interface components {
                 version?: number;
                 /** @description Whether the events of a topic were deleted with it. */
                 dataDeleted?: boolean;
-                /** @description Of a seek or a purge. */
+                /** @description Of the operation that the action has started. */
                 operationId?: string;
                 deadLetterId?: string;
                 /** @description Whether a new job writes files. */
@@ -3710,7 +3710,10 @@ export interface operations {
     };
     TopicsController_put: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Checks the request and returns its result with 200, but stores nothing. */
+                dryRun?: boolean;
+            };
             header?: never;
             path: {
                 /** @example orders */
@@ -3934,7 +3937,10 @@ export interface operations {
     };
     SchemasController_put: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Checks the request and returns its result with 200, but stores nothing. */
+                dryRun?: boolean;
+            };
             header?: never;
             path: {
                 /** @example orders */
@@ -4103,7 +4109,10 @@ export interface operations {
     };
     SchemasController_putVersion: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Checks the request and returns its result with 200, but stores nothing. */
+                dryRun?: boolean;
+            };
             header?: never;
             path: {
                 /** @example orders */
@@ -7082,7 +7091,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "secret.read" | "secret.rotated" | "job.created" | "job.cancelled" | "job.deleted";
+                action?: "key.created" | "key.revoked" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only about the key, topic, subscription or job with this id. */

@@ -152,6 +152,18 @@ export interface CreateTopicOptions {
   readonly configs?: Readonly<Record<string, string>>;
 }
 
+/** What a new topic would have, with the broker's defaults. */
+export interface ValidatedTopic {
+  readonly partitions: number;
+  readonly replicationFactor: number;
+  readonly configs: Readonly<Record<string, string>>;
+}
+
+/** With `validateOnly`, Kafka checks a change and does not make it. */
+export interface ChangeOptions {
+  readonly validateOnly?: boolean;
+}
+
 /** An offset for each partition of one incarnation of a topic. */
 export interface TopicOffsets {
   readonly topicId: string;
@@ -173,17 +185,23 @@ export interface EpochEnd {
 export interface LogAdmin {
   /** @throws LogTopicExists */
   createTopic(options: CreateTopicOptions): Promise<TopicDescription>;
+  /** Lets Kafka check a new topic without creating it. @throws the errors of `createTopic` */
+  validateTopic(options: CreateTopicOptions): Promise<ValidatedTopic>;
   deleteTopic(name: string): Promise<void>;
   /** Always asks Kafka. Returns undefined if the topic does not exist. */
   describeTopic(name: string): Promise<TopicDescription | undefined>;
   listTopics(): Promise<readonly string[]>;
   /** @param total the new number of partitions */
-  addPartitions(name: string, total: number): Promise<void>;
+  addPartitions(name: string, total: number, options?: ChangeOptions): Promise<void>;
   /** The effective configs of a topic, including the broker's defaults. */
   topicConfigs(name: string): Promise<Readonly<Record<string, string>>>;
   /** Only the configs that are set on the topic itself. */
   ownTopicConfigs(name: string): Promise<Readonly<Record<string, string>>>;
-  setTopicConfigs(name: string, configs: Readonly<Record<string, string>>): Promise<void>;
+  setTopicConfigs(
+    name: string,
+    configs: Readonly<Record<string, string>>,
+    options?: ChangeOptions,
+  ): Promise<void>;
   /**
    * The offset in each partition. A time after the last record returns the end.
    * @param needed the partitions that must have a leader; default: all. The result lacks other

@@ -1,6 +1,6 @@
 import * as s from '#common/json/schema.js';
 import { defineChange, defineEvent, defineQuery, defineState } from './contract.js';
-import { emptyReply, ifMatch, pageFields, urlText } from './request-schemas.js';
+import { dryRun, emptyReply, ifMatch, pageFields, urlText } from './request-schemas.js';
 import * as sample from './samples.js';
 
 /** Kafka's rule for topic names: the catalog can adopt any topic. */
@@ -186,7 +186,7 @@ export const putTopic = defineChange({
   name: 'catalog.topic.put.v1',
   owner: 'catalog',
   description: 'Creates, adopts or changes a topic. Omitted fields keep their values.',
-  schema: s.closed({ name, topic: topicInputSchema, ifMatch }),
+  schema: s.closed({ name, topic: topicInputSchema, dryRun, ifMatch }),
   replySchema: topicSchema,
   twin: ['PUT /v1/topics/{topic}'],
   scopes: ['manage'],

@@ -36,3 +36,8 @@ export const emptyReply = s.object({});
 
 /** The errors of a command that names a subscription. */
 export const subscriptionErrors = ['AUTH.SUBSCRIPTION_FORBIDDEN', 'SUBSCRIPTIONS.NOT_FOUND'];
+
+/** The twin of the query's `dryRun`. */
+export const dryRun = s.optional(
+  s.boolean('Checks the command and returns its result, but stores nothing.'),
+);

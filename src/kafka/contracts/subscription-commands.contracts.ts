@@ -1,6 +1,13 @@
 import * as s from '#common/json/schema.js';
 import { defineChange, defineQuery } from './contract.js';
-import { emptyReply, ifMatch, pageFields, subscriptionErrors, urlText } from './request-schemas.js';
+import {
+  dryRun,
+  emptyReply,
+  ifMatch,
+  pageFields,
+  subscriptionErrors,
+  urlText,
+} from './request-schemas.js';
 import * as sample from './samples.js';
 import {
   definitionExample,
@@ -16,9 +23,6 @@ import type { SubscriptionStatus } from './subscriptions.contracts.js';
 
 const base = { owner: 'subscriptions', scopes: ['manage'] } as const;
 const id = urlText("The subscription's id.");
-const dryRun = s.optional(
-  s.boolean('Checks the command and returns its result, but stores nothing.'),
-);
 
 const definitionErrors = [
   'AUTH.SUBSCRIPTION_FORBIDDEN',

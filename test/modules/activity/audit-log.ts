@@ -76,7 +76,7 @@ export function auditLogTests(app: () => ModuleApp): void {
       expect(stored).toEqual([second, first]);
     });
 
-    it("makes an unsigned entry a dead letter", async () => {
+    it('makes an unsigned entry a dead letter', async () => {
       const unsigned = { ...actionRecorded, authenticated: undefined };
       await app()
         .app.get<UnitOfWork>(unitOfWorkOf('streams'))

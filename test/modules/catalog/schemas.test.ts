@@ -70,6 +70,24 @@ describe('schemas', () => {
     expect(forced.body).toMatchObject({ version: 3, compatibility: 'NONE' });
   });
 
+  it('are checked in a dry run, also before their topic exists', async () => {
+    const type = uniqueName('type');
+    const json = { schema: order, compatibility: 'BACKWARD' };
+    const tried = await call('PUT', `${type}/1?dryRun=true`, json);
+    expect(tried).toMatchObject({ status: 200, body: { version: 1 } });
+    expect((await call('PUT', type, json)).status).toBe(201);
+    const stricter = { schema: { ...order, required: ['id', 'sum'] } };
+    expect((await call('PUT', `${type}?dryRun=true`, stricter)).status).toBe(409);
+
+    const codeOf = async (schema: object) => {
+      const path = `/v1/topics/none/schemas/${type}?dryRun=true`;
+      return (await catalog.client.call('PUT', path, { json: { ...json, schema } })).body['code'];
+    };
+    expect(await codeOf({ type: 'objekt' })).toBe('CATALOG.INVALID_SCHEMA');
+    expect(await codeOf({ anyOf: [order] })).toBe('CATALOG.COMPATIBILITY_UNDECIDABLE');
+    expect(await codeOf(order)).toBe('CATALOG.TOPIC_NOT_FOUND');
+  });
+
   it('are registered only with the version in the request', async () => {
     const type = uniqueName('type');
     expect((await call('PUT', `${type}/2`, { schema: order })).status).toBe(409);

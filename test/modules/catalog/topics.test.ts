@@ -1,3 +1,5 @@
+import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
 import { putTopic, topicDeleted, topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
@@ -92,6 +94,37 @@ describe('topics', () => {
     expect((await call('PUT', name, { partitions: 2, allowReorder: true })).body).toMatchObject({
       code: 'CATALOG.PARTITIONS_CANNOT_SHRINK',
     });
+  });
+
+  it('are checked by Kafka in a dry run, which changes nothing', async () => {
+    const name = uniqueName('topic');
+    const dryRun = (json: object) => call('PUT', `${name}?dryRun=true`, json);
+    expect((await dryRun({ replicationFactor: 9 })).body['code']).toBe('LOG.REQUEST_INVALID');
+    const tried = await dryRun({ partitions: 1 });
+    expect([tried.status, tried.headers.get('etag')]).toEqual([200, null]);
+    expect(await catalog.log.admin.describeTopic(name)).toBeUndefined();
+    const made = (await call('PUT', name, { partitions: 1 })).body;
+    const { uid, kafkaTopicId, createdAt } = made;
+    expect({ ...tried.body, uid, kafkaTopicId, createdAt }).toEqual(made);
+
+    const change = { partitions: 2, retentionSeconds: 60, checkSchemas: true };
+    expect((await dryRun(change)).body['code']).toBe('CATALOG.REORDER_NOT_ALLOWED');
+    expect((await dryRun({ ...change, allowReorder: true })).body).toEqual({ ...made, ...change });
+    expect((await call('GET', name)).body).toEqual(made);
+  });
+
+  it('are in the audit log before Kafka changes them', async () => {
+    const { name } = await make({ partitions: 1 });
+    const program = await ForeignProgram.start(catalog.client.installation, [actionRecorded]);
+    catalog.breakNext('change', 'after', new LogUnavailable('The answer was lost.'));
+    expect((await call('PUT', name, { retentionSeconds: 60 })).status).toBe(503);
+    const entry = await program
+      .event(
+        actionRecorded,
+        ({ action, subject }) => action === 'topic.changed' && subject.id === name,
+      )
+      .finally(() => program.stop());
+    expect(entry.details).toEqual({ fields: ['retentionSeconds'] });
   });
 
   it('are changed only if If-Match matches', async () => {

@@ -9,6 +9,9 @@ class NothingThere extends MillraceError {
   readonly kind: ErrorKind = 'not-found';
 }
 
+const recorded = (verb: string): unknown =>
+  expect.objectContaining({ action: `subscription.${verb}` });
+
 describe('the operations of a webhook subscription', () => {
   let app: SubscriptionsApp;
   let topic: string;
@@ -55,7 +58,13 @@ describe('the operations of a webhook subscription', () => {
     const answer = await call('POST', 'dead-letters/redrive', body);
     const question = app.webhooks.asked(webhookRequests.redrive).at(-1)!;
     const { operationId } = question;
-    expect(question).toEqual({ subscriptionUid: webhook.uid, operationId, ids, filter });
+    expect(question).toEqual({
+      subscriptionUid: webhook.uid,
+      operationId,
+      ids,
+      filter,
+      audit: recorded('redriven'),
+    });
     expect([answer.status, answer.body]).toEqual([202, started('redrive', operationId)]);
     expect(operationId).toMatch(/^op-webhook-/);
     expect(answer.location).toBe(`/v1/operations/${operationId}`);
@@ -87,7 +96,7 @@ describe('the operations of a webhook subscription', () => {
     const { status, location, body } = await call('POST', 'resend', { events });
     expect([status, location]).toEqual([202, `/v1/operations/${String(body['id'])}`]);
     expect(app.webhooks.asked(webhookRequests.resend)).toEqual([
-      { subscriptionUid: webhook.uid, operationId: body['id'], events },
+      { subscriptionUid: webhook.uid, operationId: body['id'], events, audit: recorded('resent') },
     ]);
   });
 
@@ -99,7 +108,12 @@ describe('the operations of a webhook subscription', () => {
     const answer = await call('POST', 'retry-now', body);
     const question = app.webhooks.asked(webhookRequests.retry).at(-1)!;
     const { operationId } = question;
-    expect(question).toEqual({ subscriptionUid: webhook.uid, operationId, messageIds });
+    expect(question).toEqual({
+      subscriptionUid: webhook.uid,
+      operationId,
+      messageIds,
+      audit: recorded('retried'),
+    });
     expect([answer.status, answer.body]).toEqual([202, started('retry', operationId)]);
     expect(answer.location).toBe(`/v1/operations/${operationId}`);
   });

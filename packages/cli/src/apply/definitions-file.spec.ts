@@ -55,14 +55,6 @@ subscriptions:
       'topics:\n  a:\n  millrace.b:',
       'm.yaml:3: topics cannot have the name "millrace.b". Use letters',
     ],
-    [
-      'topics:\n  a: { checkSchemas: false, requireSchemas: true }',
-      'm.yaml:2: topics.a.checkSchemas cannot',
-    ],
-    [
-      'topics:\n  a:\n    schemas:\n      a/b:\n        schema:\n          type: objekt',
-      'm.yaml:6: topics.a.schemas.a/b.schema.type must be one of array,',
-    ],
     ['subscriptions:\n  s: { kind: queue }', 'm.yaml:2: subscriptions.s needs the field "topic".'],
     [
       'subscriptions:\n  s: { topic: t, kind: stream, start: now }',

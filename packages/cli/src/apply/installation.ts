@@ -10,6 +10,7 @@ import {
   isSurplusTopic,
   type Change,
   type Rehearsal,
+  type Rejection,
   type State,
 } from './plan.js';
 
@@ -64,11 +65,12 @@ const saveSubscription = (
         headers: ifMatch(etag),
       });
 
-function rejectionOf(error: unknown): Rehearsal {
+function rejectionOf(error: unknown): Rejection {
   const isAboutDefinition =
-    error instanceof MillraceError && [400, 404, 409, 422].includes(error.status ?? 0);
+    error instanceof MillraceError && [400, 404, 409, 413, 422].includes(error.status ?? 0);
   if (!isAboutDefinition) throw error;
-  return { code: error.code, message: error.message };
+  const queues = error.problem['queues'] as Rejection['queues'];
+  return { code: error.code, message: error.message, queues };
 }
 
 async function readSchemas(session: Session, topic: string) {
@@ -125,23 +127,53 @@ export async function readState(session: Session, file: Definitions): Promise<St
   return { topics, schemas, subscriptions, rehearsals, subscribers: owned.subscribers };
 }
 
-async function changeSubscription(
+function saveInCatalog(
   session: Session,
-  change: Change & { kind: 'subscription' },
-): Promise<boolean> {
-  const { name: id, body, etag, awaits } = change;
-  if (body === undefined) {
-    await session.request('DELETE', SUBSCRIPTION, { params: { id }, headers: ifMatch(etag) });
-    return true;
-  }
-  for (let attempt = 1; ; attempt += 1)
-    try {
-      const saved = await session.tagged((request) => saveSubscription(request, id, body, etag));
+  change: Change & { kind: 'topic' | 'schema' },
+  dryRun?: true,
+): Promise<unknown> {
+  const [topic, headers, query] = [change.name, ifMatch(change.etag), { dryRun }];
+  if (change.kind === 'topic')
+    return session.request('PUT', TOPIC, { params: { topic }, body: change.body, query, headers });
+  const { type, body } = change;
+  return change.action === 'create'
+    ? session.request('PUT', `${SCHEMA}/{version}`, {
+        params: { topic, type, version: 1 },
+        body,
+        query,
+      })
+    : session.request('PUT', SCHEMA, { params: { topic, type }, body, query, headers });
+}
+
+/** Tries the new and changed topics and schemas in dry runs. It changes nothing. */
+export async function rejectionsOf(
+  session: Session,
+  changes: readonly Change[],
+): Promise<ReadonlyMap<Change, Rejection>> {
+  const rejections = new Map<Change, Rejection>();
+  for (const change of changes)
+    if (change.kind !== 'subscription' && change.action !== 'delete')
+      await saveInCatalog(session, change, true).catch((error: unknown) =>
+        rejections.set(change, rejectionOf(error)),
+      );
+  return rejections;
+}
+
+async function send(session: Session, change: Change): Promise<boolean> {
+  const { name, etag } = change;
+  const headers = ifMatch(etag);
+  if (change.kind === 'subscription') {
+    const { body } = change;
+    if (body !== undefined) {
+      const saved = await session.tagged((request) => saveSubscription(request, name, body, etag));
       return saved.etag !== etag;
-    } catch (error) {
-      if (!awaits || codeOf(error) !== awaits || attempt === SPREAD.attempts) throw error;
-      await sleep(SPREAD.pauseMs, undefined, { signal: session.signal });
     }
+    await session.request('DELETE', SUBSCRIPTION, { params: { id: name }, headers });
+  } else if (change.kind === 'topic' && change.action === 'delete') {
+    const query = change.withEvents ? ({ data: 'delete' } as const) : {};
+    await session.request('DELETE', TOPIC, { params: { topic: name }, query, headers });
+  } else await saveInCatalog(session, change);
+  return true;
 }
 
 /**
@@ -149,16 +181,12 @@ async function changeSubscription(
  * @returns false if Millrace already had the values that it does not show
  */
 export async function makeChange(session: Session, change: Change): Promise<boolean> {
-  if (change.kind === 'subscription') return changeSubscription(session, change);
-  const [topic, headers] = [change.name, ifMatch(change.etag)];
-  if (change.kind === 'schema') {
-    const { type, body } = change;
-    await (change.action === 'create'
-      ? session.request('PUT', `${SCHEMA}/{version}`, { params: { topic, type, version: 1 }, body })
-      : session.request('PUT', SCHEMA, { params: { topic, type }, body, headers }));
-  } else if (change.action === 'delete') {
-    const query = change.withEvents ? ({ data: 'delete' } as const) : {};
-    await session.request('DELETE', TOPIC, { params: { topic }, query, headers });
-  } else await session.request('PUT', TOPIC, { params: { topic }, body: change.body, headers });
-  return true;
+  for (let attempt = 1; ; attempt += 1)
+    try {
+      return await send(session, change);
+    } catch (error) {
+      const isAwaited = change.awaits !== undefined && codeOf(error) === change.awaits;
+      if (!isAwaited || attempt === SPREAD.attempts) throw error;
+      await sleep(SPREAD.pauseMs, undefined, { signal: session.signal });
+    }
 }

@@ -1,5 +1,5 @@
 import type { Definitions } from './definitions.js';
-import { plan, type Permissions, type State } from './plan.js';
+import { plan, withRejections, type Permissions, type Rejection, type State } from './plan.js';
 
 const topic = (name: string, more = {}) => ({
   name,
@@ -27,6 +27,8 @@ interface Present {
   readonly subscriptions?: ReturnType<typeof subscription>[];
   readonly schemas?: object[];
   readonly rehearsals?: Record<string, object>;
+  /** By the kind of the rejected changes. */
+  readonly rejections?: Record<string, Partial<Rejection>>;
 }
 
 function planned(file: Definitions, present: Present, may: Permissions = {}) {
@@ -38,7 +40,12 @@ function planned(file: Definitions, present: Present, may: Permissions = {}) {
     subscribers: subscriptions,
     schemas,
   } as unknown as State;
-  const { changes, refusals, notes } = plan(file, state, may);
+  const untried = plan(file, state, may);
+  const rejections = untried.changes.flatMap((change) => {
+    const rejection = present.rejections?.[change.kind];
+    return rejection ? [[change, rejection as Rejection] as const] : [];
+  });
+  const { changes, refusals, notes } = withRejections(untried, new Map(rejections));
   const steps = changes.map(({ action, kind, name }) => `${action} ${kind} ${name}`);
   return { changes, steps, notes, refused: refusals.map(({ message }) => message).join('\n') };
 }
@@ -80,7 +87,7 @@ describe('the plan', () => {
     ]);
   });
 
-  it('begins with what may fail, and ends with what loses data', () => {
+  it('has schemas before their checks, and ends with what loses data', () => {
     const schemas = { a: { schema: true } };
     const file = {
       owns: { topics: ['*'], subscriptions: ['*'] },
@@ -111,16 +118,58 @@ describe('the plan', () => {
     });
   });
 
+  it('refuses a topic that was deleted in Kafka', () => {
+    const topics = [topic('orders', { status: 'missing' })];
+    expect(planned({ topics: { orders: null } }, { topics }).refused).toContain('deleted in Kafka');
+  });
+
   it.each([
-    [{ partitions: 2 }, {}, 'cannot remove'],
-    [{ partitions: 8 }, {}, '--allow-reorder'],
-    [{ replicationFactor: 3 }, {}, 'is fixed'],
-    [{ retentionSeconds: 1 }, { managed: false }, 'was adopted'],
-    [{}, { status: 'missing' }, 'was deleted in Kafka'],
-  ])('refuses %j for a topic with %j', (orders, more, reason) => {
-    expect(planned({ topics: { orders } }, { topics: [topic('orders', more)] }).refused).toContain(
-      reason,
-    );
+    ['topic', 'CATALOG.REORDER_NOT_ALLOWED', /^topics.orders: .*--allow-reorder/],
+    ['topic', 'LOG.REQUEST_INVALID', /^topics.orders: No. \(LOG/],
+    ['schema', 'CATALOG.INCOMPATIBLE_SCHEMA', /^topics.orders.schemas.a: No./],
+    ['schema', 'CATALOG.TOPIC_NOT_FOUND', /^topics.orders.schemas.a: No./],
+  ])('refuses a %s whose dry run gets %s', (kind, code, sentence) => {
+    const file = { topics: { orders: { partitions: 8, schemas: { a: { schema: true } } } } };
+    const rejections = { [kind]: { code, message: 'No.' } };
+    expect(planned(file, { rejections }).refused).toMatch(sentence);
+  });
+
+  it('accepts the schema of a topic that it creates', () => {
+    const file = { topics: { fresh: { schemas: { a: { schema: true } } } } };
+    const rejections = { schema: { code: 'CATALOG.TOPIC_NOT_FOUND' } };
+    expect(planned(file, { rejections }).refused).toBe('');
+  });
+
+  it.each([
+    [60, ['jobs'], /^$/],
+    [60, ['jobs', 'foreign'], /RETENTION_BELOW_DELAY/],
+    [61, ['jobs'], /for 61 s, but its topic would keep events for only 60 s/],
+  ])(
+    'judges a shorter retention with a new delay of %i s, and the queues %j',
+    (delaySeconds, queues, refused) => {
+      const code = 'CATALOG.RETENTION_BELOW_DELAY';
+      const queue = { delaySeconds };
+      const file = {
+        topics: { orders: { retentionSeconds: 60 } },
+        subscriptions: { jobs: { ...jobs, queue } },
+      };
+      const result = planned(file, {
+        subscriptions: [subscription('jobs', { queue: { delaySeconds: 300 } })],
+        rehearsals: { jobs: { result: subscription('jobs', { queue }) } },
+        rejections: { topic: { code, queues } },
+      });
+      expect(result.refused).toMatch(refused);
+      if (result.refused === '') expect(result.changes[1]).toMatchObject({ awaits: code });
+    },
+  );
+
+  it('refuses a queue that waits longer than its new topic keeps events', () => {
+    const file = {
+      topics: { orders: { retentionSeconds: 60 } },
+      subscriptions: { jobs: { ...jobs, queue: { backoffSeconds: [90] } } },
+    };
+    const rehearsals = { jobs: { code: 'CATALOG.TOPIC_NOT_FOUND' } };
+    expect(planned(file, { topics: [], rehearsals }).refused).toContain('for 90 s');
   });
 
   it('adds partitions once that is allowed', () => {

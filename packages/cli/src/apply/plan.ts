@@ -18,9 +18,16 @@ type Subscription = Views['SubscriptionView'];
 /** An entity as it was read. */
 export type Tagged<View> = View & { readonly etag: string };
 
+/** Why Millrace has rejected a dry run. */
+export interface Rejection {
+  readonly code: string;
+  readonly message: string;
+  /** The queues whose delays forbid a retention. */
+  readonly queues?: readonly string[];
+}
+
 /** Millrace's answer to the dry run of a subscription. */
-export type Rehearsal =
-  { readonly result: Subscription } | { readonly code: string; readonly message: string };
+export type Rehearsal = { readonly result: Subscription } | Rejection;
 
 /** The part of an installation that a file names or owns. */
 export interface State {
@@ -57,15 +64,12 @@ export type Change = {
   /** The state that the change was planned on; undefined: there was none. */
   readonly etag?: string;
   readonly differences?: readonly Difference[];
+  /** The code of an error that ends once an earlier change has reached all processes. */
+  readonly awaits?: string;
 } & (
   | { readonly kind: 'topic'; readonly body?: Views['TopicBody']; readonly withEvents?: boolean }
   | { readonly kind: 'schema'; readonly type: string; readonly body: SchemaDefinition }
-  | {
-      readonly kind: 'subscription';
-      readonly body?: SubscriptionDefinition;
-      /** The code of an error that ends once an earlier change has reached all processes. */
-      readonly awaits?: string;
-    }
+  | { readonly kind: 'subscription'; readonly body?: SubscriptionDefinition }
 );
 
 /** The changes in their order. With a refusal, none of them may be made. */
@@ -79,7 +83,6 @@ export interface Plan {
 /** The share of one definition in a plan. */
 type Part = Partial<Plan>;
 
-const KAFKA_SETTINGS = ['partitions', 'replicationFactor', 'retentionSeconds', 'retentionBytes'];
 /** The fields of a subscription's view that no definition sets. */
 const OBSERVED = new Set('etag uid startOffsets status reason since createdAt health'.split(' '));
 /** The default topic of notifications is in the catalog, like those of users. */
@@ -109,43 +112,19 @@ function differencesOf(from: unknown, to: unknown, field = ''): Difference[] {
   );
 }
 
-/** Why the API would reject a change of a topic, which has no dry run. */
-function obstacleTo({ field, from, to }: Difference, topic: Topic, { allowReorder }: Permissions) {
-  if (!topic.managed && KAFKA_SETTINGS.includes(field))
-    return `was adopted, so Millrace does not change its ${field} in Kafka, which is ${from}.`;
-  if (field === 'replicationFactor') return `has the replication factor ${from}, which is fixed.`;
-  if (field !== 'partitions') return undefined;
-  if (Number(to) < Number(from)) return `has ${from} partitions. Kafka cannot remove any.`;
-  return allowReorder
-    ? undefined
-    : `has ${from} partitions. More break the order by key between older and newer events. Confirm with --allow-reorder.`;
-}
-
 function planTopic(name: string, wanted: TopicDefinition, state: State, may: Permissions): Part {
   const { schemas: _, ...body } = wanted;
   const present = state.topics.get(name);
   if (present === undefined) return { changes: [{ kind: 'topic', action: 'create', name, body }] };
-  const refusal = (reason: string, ...field: string[]): Fault => ({
-    path: ['topics', name, ...field],
-    message: `The topic ${name} ${reason}`,
-  });
-  if (present.status === 'missing')
-    return { refusals: [refusal('was deleted in Kafka, with its events. Create it again first.')] };
+  if (present.status === 'missing') {
+    const message = `The topic ${name} was deleted in Kafka, with its events. Create it again first.`;
+    return { refusals: [{ path: ['topics', name], message }] };
+  }
   const differences = differencesOf(present, { ...present, ...body });
   if (differences.length === 0) return {};
-  const change = {
-    kind: 'topic',
-    action: 'update',
-    name,
-    etag: present.etag,
-    differences,
-  } as const;
+  const change = { kind: 'topic', action: 'update', name, etag: present.etag } as const;
   return {
-    changes: [{ ...change, body: { ...body, allowReorder: may.allowReorder } }],
-    refusals: differences.flatMap((difference) => {
-      const obstacle = obstacleTo(difference, present, may);
-      return obstacle === undefined ? [] : [refusal(obstacle, difference.field)];
-    }),
+    changes: [{ ...change, differences, body: { ...body, allowReorder: may.allowReorder } }],
   };
 }
 
@@ -177,20 +156,32 @@ const retentionChangeOf = (change: Change): Difference | undefined =>
     ? change.differences?.find(({ field }) => field === 'retentionSeconds')
     : undefined;
 
+const longestWaitOf = ({ queue }: SubscriptionDefinition): number =>
+  Math.max(queue?.delaySeconds ?? 0, ...(queue?.backoffSeconds ?? []));
+
+/** The retention that a change gives to a topic, in seconds; undefined: it sets none. */
+function newRetentionOf(change: Change | undefined): number | undefined {
+  if (change?.kind !== 'topic') return undefined;
+  const isSet = change.action === 'create' || retentionChangeOf(change) !== undefined;
+  const seconds = isSet ? change.body?.retentionSeconds : undefined;
+  return seconds === -1 ? Infinity : seconds;
+}
+
 /** Whether the planned change of its topic removes the reason why a subscription was rejected. */
-function isCured(
-  changes: readonly Change[],
-  { topic, queue }: SubscriptionDefinition,
-  code: string,
-) {
-  const change = changes.find(({ kind, name }) => kind === 'topic' && name === topic);
-  if (change === undefined) return false;
-  if (code === 'CATALOG.TOPIC_NOT_FOUND') return change.action === 'create';
-  const seconds = retentionChangeOf(change)?.to;
-  const longest = Math.max(queue?.delaySeconds ?? 0, ...(queue?.backoffSeconds ?? []));
-  return (
-    code === 'SUBSCRIPTIONS.QUEUE_DELAY_INVALID' && (seconds === -1 || Number(seconds) >= longest)
-  );
+function isCured(body: SubscriptionDefinition, code: string, ofTopic: Change | undefined): boolean {
+  if (code === 'CATALOG.TOPIC_NOT_FOUND') return ofTopic?.action === 'create';
+  const seconds = newRetentionOf(ofTopic) ?? -Infinity;
+  return code === 'SUBSCRIPTIONS.QUEUE_DELAY_INVALID' && seconds >= longestWaitOf(body);
+}
+
+/** A dry run knows only the present retention, so only the plan can compare with the new one. */
+function clashWithRetention(body: SubscriptionDefinition, ofTopic: Change | undefined) {
+  const seconds = newRetentionOf(ofTopic) ?? Infinity;
+  // A topic's retention may later fall below a backoff, but never below a delay.
+  const wait = ofTopic?.action === 'create' ? longestWaitOf(body) : (body.queue?.delaySeconds ?? 0);
+  return wait > seconds
+    ? `It holds messages back for ${wait} s, but its topic would keep events for only ${seconds} s.`
+    : undefined;
 }
 
 function planSubscription(
@@ -205,8 +196,11 @@ function planSubscription(
     refusals: [{ path: ['subscriptions', name], message: `subscriptions.${name}: ${reason}` }],
   });
   if (present?.status === 'broken') return refused('Its topic was deleted. Delete it first.');
-  if ('code' in rehearsal && !isCured(earlier, body, rehearsal.code))
+  const ofTopic = earlier.find((each) => each.kind === 'topic' && each.name === body.topic);
+  if ('code' in rehearsal && !isCured(body, rehearsal.code, ofTopic))
     return refused(`${rehearsal.message} (${rehearsal.code})`);
+  const clash = clashWithRetention(body, ofTopic);
+  if (clash !== undefined) return refused(clash);
   const awaits = 'code' in rehearsal ? rehearsal.code : undefined;
   const change = { kind: 'subscription', name, body, awaits, etag: present?.etag } as const;
   if (present === undefined) return { changes: [{ ...change, action: 'create' }] };
@@ -287,10 +281,7 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
   };
 }
 
-/**
- * New schemas of existing topics come first, because only the request shows whether they are
- * compatible. A topic has its schemas before it enforces them. Whatever loses data comes last.
- */
+/** An existing topic has its schemas before it enforces them. Whatever loses data comes last. */
 function rankOf(change: Change, state: State): number {
   const { kind, action, name } = change;
   if (action === 'delete') return kind === 'subscription' ? 4 : 6;
@@ -319,4 +310,37 @@ export function plan(file: Definitions, state: State, may: Permissions): Plan {
     refusals: parts.flatMap(({ refusals = [] }) => refusals),
     notes: parts.flatMap(({ notes = [] }) => notes),
   };
+}
+
+const REORDER_ADVICE =
+  'More partitions break the order by key between older and newer events. Confirm with --allow-reorder.';
+
+/** Whether earlier changes remove the reason why a topic or a schema was rejected. */
+function isCuredBy(earlier: readonly Change[], change: Change, { code, queues }: Rejection) {
+  const has = (kind: Change['kind'], name: string) =>
+    earlier.some((each) => each.kind === kind && each.name === name);
+  if (code === 'CATALOG.TOPIC_NOT_FOUND') return has('topic', change.name);
+  // A queue that changes and still waits too long is a refusal of its own.
+  return queues?.every((id) => has('subscription', id)) ?? false;
+}
+
+/** Adds the results of the dry runs of a plan's topics and schemas. */
+export function withRejections(planned: Plan, rejections: ReadonlyMap<Change, Rejection>): Plan {
+  const refusals = [...planned.refusals];
+  const changes = planned.changes.map((change, index) => {
+    const rejection = rejections.get(change);
+    if (rejection === undefined) return change;
+    const { code, message } = rejection;
+    if (isCuredBy(planned.changes.slice(0, index), change, rejection))
+      return { ...change, awaits: code };
+    const path = [
+      'topics',
+      change.name,
+      ...(change.kind === 'schema' ? ['schemas', change.type] : []),
+    ];
+    const reason = code === 'CATALOG.REORDER_NOT_ALLOWED' ? REORDER_ADVICE : message;
+    refusals.push({ path, message: `${path.join('.')}: ${reason} (${code})` });
+    return change;
+  });
+  return { ...planned, changes, refusals };
 }

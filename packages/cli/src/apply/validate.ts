@@ -1,6 +1,6 @@
 import type { ErrorObject } from 'ajv';
 
-import type { Definitions, Fault, Path, SchemaDefinition } from './definitions.js';
+import type { Fault, Path } from './definitions.js';
 import { fileSchema } from './file-schema.generated.js';
 
 const TYPE_NAMES: Readonly<Record<string, string>> = {
@@ -18,9 +18,9 @@ const pathOf = (pointer: string): Path =>
     .slice(1)
     .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
 
-function faultOf(error: ErrorObject, below: Path = []): Fault {
+function faultOf(error: ErrorObject): Fault {
   const { keyword, params, parentSchema, propertyName } = error;
-  const path = [...below, ...pathOf(error.instancePath)];
+  const path = pathOf(error.instancePath);
   const fault = (problem: string, ...key: Path): Fault => ({
     path: [...path, ...key],
     message: `${path.join('.') || 'The file'} ${problem}.`,
@@ -50,39 +50,10 @@ function faultOf(error: ErrorObject, below: Path = []): Fault {
 const isRepetition = ({ keyword, schemaPath }: ErrorObject): boolean =>
   keyword === 'propertyNames' || schemaPath.includes('/oneOf/');
 
-/** Millrace has no dry run for schemas, so this checks them against their drafts as it does. */
-async function schemaFaults({ topics = {} }: Definitions): Promise<Fault[]> {
-  const [{ Ajv }, { Ajv2020 }] = await Promise.all([import('ajv'), import('ajv/dist/2020.js')]);
-  const [draft07, draft2020] = [new Ajv(), new Ajv2020()];
-  const check = ({ schema }: SchemaDefinition, path: Path): Fault[] => {
-    if (typeof schema === 'boolean') return [];
-    const { $schema, ...keywords } = schema;
-    const ajv = String($schema).includes('/draft-07/') ? draft07 : draft2020;
-    return ajv.validateSchema(keywords) === true ? [] : [faultOf(ajv.errors![0]!, path)];
-  };
-  return Object.entries(topics).flatMap(([topic, definition]) =>
-    Object.entries(definition?.schemas ?? {}).flatMap(([type, each]) =>
-      check(each, ['topics', topic, 'schemas', type, 'schema']),
-    ),
-  );
-}
-
-function checkingFaults({ topics = {} }: Definitions): Fault[] {
-  const steps = ['checkSchemas', 'enforceSchemas', 'requireSchemas'] as const;
-  return Object.entries(topics).flatMap(([name, topic]) => {
-    const off = steps.find((step) => topic?.[step] === false);
-    const on = steps.findLast((step) => topic?.[step] === true);
-    if (!off || !on || steps.indexOf(on) < steps.indexOf(off)) return [];
-    const message = `topics.${name}.${off} cannot be false, because ${on} includes it.`;
-    return [{ path: ['topics', name, off], message }];
-  });
-}
-
-/** The faults that a file's content has in every installation. None: it is `Definitions`. */
+/** The faults in the form of a file's content. None: it is `Definitions`. */
 export async function faultsOf(content: unknown): Promise<readonly Fault[]> {
   const { Ajv } = await import('ajv');
   const ajv = new Ajv({ allErrors: true, verbose: true, strict: false, validateFormats: false });
-  if (ajv.validate<Definitions>(fileSchema, content))
-    return [...checkingFaults(content), ...(await schemaFaults(content))];
+  if (ajv.validate(fileSchema, content)) return [];
   return ajv.errors!.filter((error) => !isRepetition(error)).map((error) => faultOf(error));
 }

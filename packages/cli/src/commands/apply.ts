@@ -4,8 +4,14 @@ import { addAbortSignal } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
 
 import { parseDefinitions, type DefinitionsFile } from '../apply/definitions-file.js';
-import { makeChange, readState } from '../apply/installation.js';
-import { plan, type Change, type Difference, type Permissions } from '../apply/plan.js';
+import { makeChange, readState, rejectionsOf } from '../apply/installation.js';
+import {
+  plan,
+  withRejections,
+  type Change,
+  type Difference,
+  type Permissions,
+} from '../apply/plan.js';
 import { codeOf, Failure, failureOf } from '../failure.js';
 import type { Session } from '../session.js';
 import { examples, printable } from '../text.js';
@@ -46,16 +52,22 @@ async function apply(session: Session, options: ApplyOptions): Promise<void> {
     ? textOf(addAbortSignal(session.signal, stdin))
     : readFile(options.file, 'utf8'));
   const file = await parseDefinitions(isPiped ? 'stdin' : options.file, text, env);
-  const state = await readState(session, file.definitions).catch((error: unknown) => {
-    throw stopped(session, file, error, 'Nothing was changed.');
-  });
-  const { changes, refusals, notes } = plan(file.definitions, state, options);
+  const { changes, refusals, notes } = await triedPlan(session, file, options);
   if (refusals.length > 0) throw new Failure('failed', file.explain(refusals));
   for (const note of notes) session.note(printable(note));
   const count = await (options.dryRun ? preview : perform)(session, file, changes);
   const amount = count === 1 ? '1 change' : `${count} changes`;
   if (count === 0) session.note('Nothing to change.');
   else session.note(options.dryRun ? `Dry run: ${amount} to make.` : `Made ${amount}.`);
+}
+
+async function triedPlan(session: Session, file: DefinitionsFile, may: Permissions) {
+  try {
+    const planned = plan(file.definitions, await readState(session, file.definitions), may);
+    return withRejections(planned, await rejectionsOf(session, planned.changes));
+  } catch (error) {
+    throw stopped(session, file, error, 'Nothing was changed.');
+  }
 }
 
 async function preview(session: Session, file: DefinitionsFile, changes: readonly Change[]) {

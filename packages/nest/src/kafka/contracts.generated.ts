@@ -191,6 +191,8 @@ export interface components {
                         /** @description Allows more partitions, which breaks the order by key between old and new events. */
                         readonly allowReorder?: boolean;
                     };
+                    /** @description Checks the command and returns its result, but stores nothing. */
+                    readonly dryRun?: boolean;
                     /** @description An ETag from REST. It must be the current one. */
                     readonly ifMatch?: string;
                 };
@@ -1255,7 +1257,7 @@ export interface components {
                 /** Format: date-time */
                 readonly at: string;
                 /** @enum {string} */
-                readonly action: "key.created" | "key.revoked" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "secret.read" | "secret.rotated" | "job.created" | "job.cancelled" | "job.deleted";
+                readonly action: "key.created" | "key.revoked" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted";
                 readonly actor: {
                     /** @description `admin` for the installation's admin key. */
                     readonly keyId: string;
@@ -1288,7 +1290,7 @@ export interface components {
                     readonly version?: number;
                     /** @description Whether the events of a topic were deleted with it. */
                     readonly dataDeleted?: boolean;
-                    /** @description Of a seek or a purge. */
+                    /** @description Of the operation that the action has started. */
                     readonly operationId?: string;
                     readonly deadLetterId?: string;
                     /** @description Whether a new job writes files. */

@@ -14,6 +14,7 @@ import type { Cluster } from '../cluster/cluster.js';
 import { retrying } from '../cluster/retrying.js';
 import type { TopicDirectory } from '../cluster/topic-directory.js';
 import type {
+  ChangeOptions,
   CreateTopicOptions,
   EpochEnd,
   LogAdmin,
@@ -21,6 +22,7 @@ import type {
   TopicDescription,
   TopicOffsets,
   TopicPartition,
+  ValidatedTopic,
 } from '../event-log.js';
 import { CoordinatorFinder } from '../group/coordinator-finder.js';
 import { LogTopicGone, LogUnavailable } from '../log.errors.js';
@@ -115,22 +117,17 @@ export class KafkaAdmin implements LogAdmin {
     this.lookup = new OffsetLookup(cluster, directory);
   }
 
-  async createTopic({
-    name,
-    partitions,
-    replicationFactor,
-    configs = {},
-  }: CreateTopicOptions): Promise<TopicDescription> {
-    const request = {
-      name,
-      numPartitions: partitions ?? BROKER_DEFAULT,
-      replicationFactor: replicationFactor ?? BROKER_DEFAULT,
-      assignments: [],
-      configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
-    };
-    const answer = await this.ask(createTopicsV7.api, [[request], REQUEST_TIMEOUT_MS, false]);
-    assertSuccess(name, answer.topics);
-    return this.seen(name, (topic) => topic?.partitions.every(({ leader }) => leader >= 0));
+  async createTopic(options: CreateTopicOptions): Promise<TopicDescription> {
+    await this.askToCreate(options, false);
+    return this.seen(options.name, (topic) => topic?.partitions.every(({ leader }) => leader >= 0));
+  }
+
+  async validateTopic(options: CreateTopicOptions): Promise<ValidatedTopic> {
+    const { numPartitions, replicationFactor, configs } = await this.askToCreate(options, true);
+    const values = configs.flatMap(({ name, value }) =>
+      typeof value === 'string' ? [[name, value] as const] : [],
+    );
+    return { partitions: numPartitions, replicationFactor, configs: Object.fromEntries(values) };
   }
 
   async deleteTopic(name: string): Promise<void> {
@@ -151,13 +148,21 @@ export class KafkaAdmin implements LogAdmin {
     return [...topics.keys()].sort();
   }
 
-  async addPartitions(name: string, total: number): Promise<void> {
+  async addPartitions(
+    name: string,
+    total: number,
+    { validateOnly = false }: ChangeOptions = {},
+  ): Promise<void> {
     // Null lets Kafka place the replicas. The driver supports it, but its type does not.
     const assignments = null as unknown as [];
     const request = { name, count: total, assignments };
-    const answer = await this.ask(createPartitionsV1.api, [[request], REQUEST_TIMEOUT_MS, false]);
+    const answer = await this.ask(createPartitionsV1.api, [
+      [request],
+      REQUEST_TIMEOUT_MS,
+      validateOnly,
+    ]);
     assertSuccess(name, answer.results);
-    await this.seen(name, (topic) => (topic?.partitions.length ?? 0) >= total);
+    if (!validateOnly) await this.seen(name, (topic) => (topic?.partitions.length ?? 0) >= total);
   }
 
   async topicConfigs(name: string): Promise<Readonly<Record<string, string>>> {
@@ -168,7 +173,11 @@ export class KafkaAdmin implements LogAdmin {
     return (await this.fetchTopicConfigs(name)).own;
   }
 
-  async setTopicConfigs(name: string, configs: Readonly<Record<string, string>>): Promise<void> {
+  async setTopicConfigs(
+    name: string,
+    configs: Readonly<Record<string, string>>,
+    { validateOnly = false }: ChangeOptions = {},
+  ): Promise<void> {
     const request = {
       resourceType: ResourceType.TOPIC,
       resourceName: name,
@@ -178,7 +187,7 @@ export class KafkaAdmin implements LogAdmin {
         value,
       })),
     } as incrementalAlterConfigsV1.IncrementalAlterConfigsRequestResource;
-    const answer = await this.ask(incrementalAlterConfigsV1.api, [[request], false]);
+    const answer = await this.ask(incrementalAlterConfigsV1.api, [[request], validateOnly]);
     assertSuccess(name, answer.responses);
   }
 
@@ -218,6 +227,26 @@ export class KafkaAdmin implements LogAdmin {
 
   async committedOffset(groupId: string, partition: TopicPartition): Promise<number | undefined> {
     return retrying(() => committedOffset(this.cluster, groupId, partition), RETRY_WITHIN_MS);
+  }
+
+  private async askToCreate(
+    { name, partitions, replicationFactor, configs = {} }: CreateTopicOptions,
+    validateOnly: boolean,
+  ): Promise<createTopicsV7.CreateTopicsResponseTopic> {
+    const request = {
+      name,
+      numPartitions: partitions ?? BROKER_DEFAULT,
+      replicationFactor: replicationFactor ?? BROKER_DEFAULT,
+      assignments: [],
+      configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
+    };
+    const answer = await this.ask(createTopicsV7.api, [
+      [request],
+      REQUEST_TIMEOUT_MS,
+      validateOnly,
+    ]);
+    assertSuccess(name, answer.topics);
+    return answer.topics[0]!;
   }
 
   private async fetchTopicConfigs(name: string): Promise<TopicConfigs> {

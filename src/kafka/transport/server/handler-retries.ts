@@ -26,7 +26,8 @@ export function afterFailure(
   outages: number,
   schedule: readonly number[] = EVENT_RETRIES_MS,
 ): NextStep {
-  if (error instanceof ContractViolated || error instanceof MessageNotAuthentic) return { kind: 'dead-letter' };
+  if (error instanceof ContractViolated || error instanceof MessageNotAuthentic)
+    return { kind: 'dead-letter' };
   if (translateDatabaseError(error) instanceof DatabaseUnavailable) {
     return { kind: 'retry', waitMs: backOffMs(outages), countsAsAttempt: false };
   }

@@ -10,7 +10,10 @@ import { ExpireAuditEntries } from '../use-cases/audit/expire-audit-entries.js';
 /** Stores the entries of the audit log that the modules publish. */
 @Controller()
 export class AuditHandlers {
-  constructor(private readonly store: AuditStore, private readonly expiry: ExpireAuditEntries) {}
+  constructor(
+    private readonly store: AuditStore,
+    private readonly expiry: ExpireAuditEntries,
+  ) {}
 
   @HandlesEvent(actionRecorded, 'activity')
   onAction(@Payload() entry: AuditEntry, @Ctx() { manager }: MessageContext): Promise<void> {

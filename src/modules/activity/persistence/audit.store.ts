@@ -123,7 +123,7 @@ export class AuditStore {
 
   /** Deletes in parts, so that no statement reaches its time limit. */
   private async deleteAll(selection: string, parameters: unknown[]): Promise<number> {
-    for (let total = 0; ; ) {
+    for (let total = 0; ;) {
       const [, deleted] = await this.dataSource.query<[unknown, number]>(
         `DELETE FROM audit_entries WHERE (at, id) IN (${selection} LIMIT ${DELETED_AT_ONCE})`,
         parameters,

@@ -2,7 +2,11 @@ import type { DataSource } from 'typeorm';
 import type { Seek } from '#shared/subscriptions/kind-adapter.js';
 
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import { runOnce, stepOperations, type NewOperation } from '#shared/subscriptions/persistence/operations.js';
+import {
+  runOnce,
+  stepOperations,
+  type NewOperation,
+} from '#shared/subscriptions/persistence/operations.js';
 import { movedTo } from '../domain/progress.js';
 import type { BatchSubscription } from '../pipeline/writing/writer-ports.js';
 import { ensurePartitions, findSubscription, progressOf } from './subscription-rows.js';

@@ -27,10 +27,11 @@ export class ReorderNotAllowed extends errorClass('CATALOG.REORDER_NOT_ALLOWED',
 
 /** A queue of the topic holds its messages back for longer than the new retention. */
 export class RetentionBelowDelay extends errorClass('CATALOG.RETENTION_BELOW_DELAY', 'conflict') {
-  constructor(queue: string, delaySeconds: number) {
+  /** @param others the ids of further such queues */
+  constructor(queue: string, delaySeconds: number, others: readonly string[]) {
     super(
       `The queue ${queue} holds each message back for ${delaySeconds} s, so the topic must keep events at least that long. Lower the queue's delaySeconds first.`,
-      { queue, delaySeconds },
+      { queue, delaySeconds, queues: [queue, ...others] },
     );
   }
 }

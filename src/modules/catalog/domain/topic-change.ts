@@ -88,6 +88,22 @@ const kafkaSettings = [
   'retentionBytes',
 ] as const;
 
+/** The facts of a topic after Kafka has made the change that a request asks for. */
+export const factsAfter = (facts: KafkaFacts, input: TopicInput): KafkaFacts => ({
+  ...facts,
+  ...Object.fromEntries(kafkaSettings.map((field) => [field, input[field] ?? facts[field]])),
+});
+
+/** The names of the fields in which two states of a topic differ, as REST has them. */
+export const changedFields = (before: Topic, after: Topic): readonly string[] =>
+  (Object.keys(before) as (keyof Topic)[])
+    .filter((name) => before[name] !== after[name])
+    .map((name) => (name === 'missing' ? 'status' : name));
+
+/** Whether a change affects the events that Kafka has or will have. */
+export const changesKafka = (before: Topic, after: Topic): boolean =>
+  before.missing || kafkaSettings.some((field) => before[field] !== after[field]);
+
 /**
  * Requires that a request does not change an adopted topic in Kafka.
  * @throws TopicNotManaged

@@ -4,6 +4,7 @@ import type { FastifyReply } from 'fastify';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
+import { DryRunQuery } from '#common/http/dry-run-query.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
@@ -122,10 +123,11 @@ export class SchemasController {
     @Param('topic') topic: string,
     @Param('type') type: string,
     @Body() body: SchemaBody,
+    @Query() { dryRun }: DryRunQuery,
     @Headers('if-match') ifMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SchemaView> {
-    return this.store(principal, { topic, type, ...body, ifMatch }, reply);
+    return this.store(principal, { topic, type, ...body, ifMatch, dryRun }, reply);
   }
 
   @Put(':type/:version')
@@ -144,10 +146,11 @@ export class SchemasController {
     @Param('type') type: string,
     @Param('version', VersionPipe) version: number,
     @Body() body: SchemaBody,
+    @Query() { dryRun }: DryRunQuery,
     @Headers('if-match') ifMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SchemaView> {
-    return this.store(principal, { topic, type, ...body, version, ifMatch }, reply);
+    return this.store(principal, { topic, type, ...body, version, ifMatch, dryRun }, reply);
   }
 
   private async store(
@@ -156,6 +159,7 @@ export class SchemasController {
     reply: FastifyReply,
   ): Promise<SchemaView> {
     const { created, ...found } = await this.putSchema.execute(principal, input);
+    if (input.dryRun) return schemaView(found);
     reply.code(created ? 201 : 200);
     return show(reply, found);
   }

@@ -15,6 +15,7 @@ import type { FastifyReply } from 'fastify';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
+import { DryRunQuery } from '#common/http/dry-run-query.js';
 import { DeclareScope } from '#common/http/route-access.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
@@ -103,10 +104,15 @@ export class TopicsController {
     @CurrentPrincipal() principal: Principal,
     @Param('topic') name: string,
     @Body() body: TopicBody,
+    @Query() { dryRun }: DryRunQuery,
     @Headers('if-match') ifMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<TopicView> {
-    const { topic, created } = await this.putTopic.execute(principal, name, body, ifMatch);
+    const { topic, created } = await this.putTopic.execute(principal, name, body, {
+      ifMatch,
+      dryRun,
+    });
+    if (dryRun) return topicView(topic);
     reply.code(created ? 201 : 200);
     return show(reply, topic);
   }

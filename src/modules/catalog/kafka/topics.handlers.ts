@@ -34,9 +34,9 @@ export class TopicsHandlers {
   @RequireScope('manage')
   async put(
     @CurrentPrincipal() principal: Principal,
-    @Payload() { name, topic, ifMatch }: RequestOf<typeof putTopic>,
+    @Payload() { name, topic, ifMatch, dryRun }: RequestOf<typeof putTopic>,
   ): Promise<TopicView> {
-    const result = await this.putting.execute(principal, name, topic, ifMatch);
+    const result = await this.putting.execute(principal, name, topic, { ifMatch, dryRun });
     return topicView(result.topic);
   }
 

@@ -1,6 +1,12 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { EVENT_LOG, type EventLog, type LogAdmin } from '#kafka/client/event-log.js';
+import {
+  EVENT_LOG,
+  type EventLog,
+  type LogAdmin,
+  type CreateTopicOptions,
+  type ValidatedTopic,
+} from '#kafka/client/event-log.js';
 import {
   LogError,
   LogTopicExists,
@@ -13,6 +19,33 @@ import type { KafkaFacts, Topic } from '../domain/topic.js';
 
 const retention = (milliseconds: number): number =>
   milliseconds < 0 ? -1 : Math.floor(milliseconds / 1000);
+
+function factsOf(kafkaTopicId: string, { configs, ...layout }: ValidatedTopic): KafkaFacts {
+  // Kafka reports a retention also for a topic that it only compacts, but does not apply it.
+  const expires = configs['cleanup.policy']?.includes('delete') ?? true;
+  return {
+    kafkaTopicId,
+    ...layout,
+    retentionSeconds: expires ? retention(Number(configs['retention.ms'] ?? -1)) : -1,
+    retentionBytes: expires ? Number(configs['retention.bytes'] ?? -1) : -1,
+    maxMessageBytes: Number(configs['max.message.bytes'] ?? Infinity),
+    segmentMs: Number(configs['segment.ms']),
+    segmentBytes: Number(configs['segment.bytes']),
+  };
+}
+
+const creationOf = (
+  { name, partitions, replicationFactor }: Topic,
+  configs: KafkaChange['configs'],
+): CreateTopicOptions => ({
+  name,
+  partitions,
+  replicationFactor: replicationFactor ?? undefined,
+  configs,
+});
+
+const withoutSegments = (configs: KafkaChange['configs']): KafkaChange['configs'] =>
+  Object.fromEntries(Object.entries(configs).filter(([key]) => !key.startsWith('segment.')));
 
 /** Reads and changes topics in Kafka. */
 @Injectable()
@@ -30,18 +63,8 @@ export class KafkaTopics {
     if (topic === undefined) return undefined;
     const configs = await this.configs(name);
     if (configs === undefined) return undefined;
-    // Kafka reports a retention also for a topic that it only compacts, but does not apply it.
-    const expires = configs['cleanup.policy']?.includes('delete') ?? true;
-    return {
-      kafkaTopicId: topic.id,
-      partitions: topic.partitions.length,
-      replicationFactor: topic.partitions[0]?.replicas.length ?? 1,
-      retentionSeconds: expires ? retention(Number(configs['retention.ms'] ?? -1)) : -1,
-      retentionBytes: expires ? Number(configs['retention.bytes'] ?? -1) : -1,
-      maxMessageBytes: Number(configs['max.message.bytes'] ?? Infinity),
-      segmentMs: Number(configs['segment.ms']),
-      segmentBytes: Number(configs['segment.bytes']),
-    };
+    const replicationFactor = topic.partitions[0]?.replicas.length ?? 1;
+    return factsOf(topic.id, { partitions: topic.partitions.length, replicationFactor, configs });
   }
 
   /** @throws LogUnavailable if Kafka does not return the facts of a new topic yet */
@@ -54,19 +77,31 @@ export class KafkaTopics {
 
   /** Creates a topic, unless it already exists. */
   async make(topic: Topic): Promise<void> {
-    const { name, partitions, replicationFactor } = topic;
-    await this.withSegmentsIfAllowed(name, configsOfNew(topic), async (configs) => {
+    await this.withSegmentsIfAllowed(topic.name, configsOfNew(topic), async (configs) => {
       try {
-        await this.admin.createTopic({
-          name,
-          partitions,
-          ...(replicationFactor === null ? {} : { replicationFactor }),
-          configs,
-        });
+        await this.admin.createTopic(creationOf(topic, configs));
       } catch (error) {
         if (!(error instanceof LogTopicExists)) throw error;
       }
     });
+  }
+
+  /** Lets Kafka check `make`. @returns the facts that the topic would have, with an empty id */
+  async tryToMake(topic: Topic): Promise<KafkaFacts> {
+    const creation = creationOf(topic, withoutSegments(configsOfNew(topic)));
+    try {
+      return factsOf('', await this.admin.validateTopic(creation));
+    } catch (error) {
+      if (error instanceof LogTopicExists) return this.factsOfExisting(topic.name);
+      throw error;
+    }
+  }
+
+  /** Lets Kafka check `change`. */
+  async tryToChange(name: string, { configs, partitions }: KafkaChange): Promise<void> {
+    const [needed, options] = [withoutSegments(configs), { validateOnly: true }];
+    if (Object.keys(needed).length > 0) await this.admin.setTopicConfigs(name, needed, options);
+    if (partitions !== undefined) await this.admin.addPartitions(name, partitions, options);
   }
 
   /** Fits a new topic's segments to a retention that comes from the broker's defaults. */
@@ -99,13 +134,13 @@ export class KafkaTopics {
     configs: KafkaChange['configs'],
     apply: (configs: KafkaChange['configs']) => Promise<void>,
   ): Promise<void> {
-    const others = Object.entries(configs).filter(([key]) => !key.startsWith('segment.'));
+    const others = withoutSegments(configs);
     try {
       await apply(configs);
     } catch (error) {
       const isRefusal = error instanceof LogError && !(error instanceof LogUnavailable);
-      if (!isRefusal || others.length === Object.keys(configs).length) throw error;
-      await apply(Object.fromEntries(others));
+      if (!isRefusal || Object.keys(others).length === Object.keys(configs).length) throw error;
+      await apply(others);
       this.logger.warn(
         `Topic ${name} can exceed its retention by a whole segment: ${error.message}`,
       );

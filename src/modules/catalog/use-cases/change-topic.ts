@@ -7,6 +7,7 @@ import {
   subscriptionsState,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
@@ -15,14 +16,35 @@ import { recordAction } from '#shared/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RetentionBelowDelay, TopicBusy, TopicMissingInKafka } from '../domain/catalog.errors.js';
 import { schemaSettings } from '../domain/schema-settings.js';
-import { planKafkaChange, requireSameInKafka } from '../domain/topic-change.js';
+import {
+  changedFields,
+  changesKafka,
+  factsAfter,
+  planKafkaChange,
+  requireSameInKafka,
+  type KafkaChange,
+} from '../domain/topic-change.js';
 import { differs, topicStateOf, withFacts, type KafkaFacts, type Topic } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
 import { KafkaTopics } from '../provisioning/kafka-topics.js';
 
+/** A topic as Kafka has it before a change, and after it. */
+type Transition = readonly [before: Topic, after: Topic];
+
+function record(
+  tx: UnitOfWorkTransaction,
+  principal: Principal,
+  [before, after]: Transition,
+): void {
+  const fields = changedFields(before, after);
+  if (fields.length > 0)
+    recordAction(tx, auditEntry(principal, 'topic.changed', topicSubject(before), { fields }));
+}
+
 /**
  * Changes an active topic first in Kafka, then in Postgres, while its row is locked. After a crash
- * in between, the next read of the topic updates the row.
+ * in between, the next read of the topic updates the row. So the audit log gets a change in Kafka
+ * before it is made, once a dry run has passed.
  */
 @Injectable()
 export class ChangeTopic {
@@ -45,63 +67,117 @@ export class ChangeTopic {
     input: TopicInput,
     ifMatch: string | undefined,
   ): Promise<Topic> {
+    const isRecorded = await this.unitOfWork.runWithoutWaiting(async (tx) => {
+      const planned = await this.plan(await this.lock(tx, uid, ifMatch), input);
+      if (!changesKafka(...planned)) return false;
+      record(tx, principal, planned);
+      return true;
+    });
     return this.unitOfWork.run(async (tx) => {
-      const topic = await this.topics.lock(tx.manager, uid);
-      if (topic === undefined || topic.status !== 'active') throw new TopicBusy(topic?.name ?? uid);
-      requireIfMatch(ifMatch, topic);
-      this.requireTimeForDelays(topic, input);
-      const wanted: Topic = {
-        ...topic,
-        ...schemaSettings(input, topic),
-        maxEventBytes: input.maxEventBytes ?? topic.maxEventBytes,
-      };
-      const changed = withFacts(wanted, await this.changeInKafka(wanted, input));
+      const topic = await this.lock(tx, uid, ifMatch);
+      const [before, changed] = await this.change(topic, input);
+      if (!isRecorded) record(tx, principal, [before, changed]);
       if (!differs(topic, changed)) return topic;
       const stored = { ...changed, version: topic.version + 1 };
       await this.topics.update(tx.manager, stored);
       tx.publishState(topicsState, uid, stored.version, topicStateOf(stored));
-      const fields = (Object.keys(topic) as (keyof Topic)[]).filter(
-        (name) => topic[name] !== changed[name],
-      );
-      recordAction(tx, auditEntry(principal, 'topic.changed', topicSubject(topic), { fields }));
       return stored;
     });
   }
 
+  /** The result that `execute` would have. @throws its errors */
+  dryRun(uid: string, input: TopicInput, ifMatch: string | undefined): Promise<Topic> {
+    return this.unitOfWork.rehearse(async (tx) => {
+      const [, after] = await this.plan(await this.lock(tx, uid, ifMatch), input);
+      return after;
+    });
+  }
+
+  private async lock(
+    { manager }: UnitOfWorkTransaction,
+    uid: string,
+    ifMatch: string | undefined,
+  ): Promise<Topic> {
+    const topic = await this.topics.lock(manager, uid);
+    if (topic === undefined || topic.status !== 'active') throw new TopicBusy(topic?.name ?? uid);
+    requireIfMatch(ifMatch, topic);
+    return topic;
+  }
+
+  /** Checks a change, also in Kafka, and makes none. */
+  private async plan(topic: Topic, input: TopicInput): Promise<Transition> {
+    const wanted = withOwnSettings(topic, input);
+    const found = await this.kafka.facts(topic.name);
+    const facts = found ?? (await this.kafka.tryToMake(toRecreate(wanted, input)));
+    const change = kafkaChangeOf(wanted, input, facts);
+    if (found && change) await this.kafka.tryToChange(topic.name, change);
+    // Last, so that a dry run checks the rest also for a caller who will change the queues first.
+    this.requireTimeForDelays(topic, input);
+    return [withFacts(topic, found), withFacts(wanted, factsAfter(facts, input))];
+  }
+
+  private async change(topic: Topic, input: TopicInput): Promise<Transition> {
+    const { name } = topic;
+    const wanted = withOwnSettings(topic, input);
+    const found = await this.kafka.facts(name);
+    if (found === undefined) await this.kafka.make(toRecreate(wanted, input));
+    const facts = found ?? (await this.kafka.factsOfExisting(name));
+    const change = kafkaChangeOf(wanted, input, facts);
+    if (change) await this.kafka.change(name, change);
+    const result = change ? await this.kafka.factsOfExisting(name) : facts;
+    return [withFacts(topic, found), withFacts(wanted, result)];
+  }
+
   private requireTimeForDelays(topic: Topic, { retentionSeconds }: TopicInput): void {
     if (retentionSeconds === topic.retentionSeconds) return;
-    for (const { id, topicUid, kind, settings } of this.subscriptions.values()) {
-      if (topicUid !== topic.uid || kind !== 'queue') continue;
-      if (delayProblem(settings.delaySeconds, retentionSeconds) !== undefined)
-        throw new RetentionBelowDelay(id, settings.delaySeconds);
-    }
+    const [first, ...others] = [...this.subscriptions.values()].flatMap(
+      ({ id, topicUid, kind, settings }) =>
+        topicUid === topic.uid &&
+        kind === 'queue' &&
+        delayProblem(settings.delaySeconds, retentionSeconds) !== undefined
+          ? [{ id, delaySeconds: settings.delaySeconds }]
+          : [],
+    );
+    if (first === undefined) return;
+    throw new RetentionBelowDelay(
+      first.id,
+      first.delaySeconds,
+      others.map(({ id }) => id),
+    );
   }
+}
 
-  private async changeInKafka(topic: Topic, input: TopicInput): Promise<KafkaFacts> {
-    const { name } = topic;
-    const facts = (await this.kafka.facts(name)) ?? (await this.recreate(topic, input));
-    if (!topic.managed) {
-      requireSameInKafka(name, input, facts);
-      return facts;
-    }
-    const change = planKafkaChange(name, input, facts, topic.maxEventBytes);
-    if (change.partitions === undefined && Object.keys(change.configs).length === 0) return facts;
-    await this.kafka.change(name, change);
-    return this.kafka.factsOfExisting(name);
-  }
+/** Applies the settings that Kafka does not have. */
+const withOwnSettings = (topic: Topic, input: TopicInput): Topic => ({
+  ...topic,
+  ...schemaSettings(input, topic),
+  maxEventBytes: input.maxEventBytes ?? topic.maxEventBytes,
+});
 
-  /**
-   * PUT creates a managed topic again that was deleted in Kafka, or that a new Kafka lacks. Only now
-   * can its replication factor change.
-   */
-  private async recreate(topic: Topic, input: TopicInput): Promise<KafkaFacts> {
-    if (!topic.managed)
-      throw new TopicMissingInKafka(
-        `"${topic.name}" was deleted in Kafka. Create it there again, or delete it here.`,
-        { topic: topic.name },
-      );
-    const { replicationFactor = topic.replicationFactor } = input;
-    await this.kafka.make({ ...topic, replicationFactor });
-    return this.kafka.factsOfExisting(topic.name);
+/** @returns undefined if Kafka has all that the request asks for */
+function kafkaChangeOf(
+  topic: Topic,
+  input: TopicInput,
+  facts: KafkaFacts,
+): KafkaChange | undefined {
+  if (!topic.managed) {
+    requireSameInKafka(topic.name, input, facts);
+    return undefined;
   }
+  const change = planKafkaChange(topic.name, input, facts, topic.maxEventBytes);
+  const isEmpty = change.partitions === undefined && Object.keys(change.configs).length === 0;
+  return isEmpty ? undefined : change;
+}
+
+/**
+ * PUT creates a managed topic again that was deleted in Kafka, or that a new Kafka lacks. Only now
+ * can its replication factor change.
+ */
+function toRecreate(topic: Topic, { replicationFactor }: TopicInput): Topic {
+  if (topic.managed)
+    return { ...topic, replicationFactor: replicationFactor ?? topic.replicationFactor };
+  throw new TopicMissingInKafka(
+    `"${topic.name}" was deleted in Kafka. Create it there again, or delete it here.`,
+    { topic: topic.name },
+  );
 }

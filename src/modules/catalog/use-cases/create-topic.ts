@@ -39,6 +39,15 @@ export class CreateTopic {
       : this.adopt(principal, name, input, facts);
   }
 
+  /** The result that `execute` would have. @throws its errors */
+  async dryRun(name: string, input: TopicInput): Promise<Topic> {
+    const facts = await this.kafka.facts(name);
+    if (facts !== undefined) return this.adopted(name, input, facts);
+    requireNewTopicName(name);
+    const intent = this.newTopic(name, input);
+    return withFacts(intent, await this.kafka.tryToMake(intent));
+  }
+
   /** The audit log gets the intent, because a later request or the reconciler may finish it. */
   private async make(principal: Principal, name: string, input: TopicInput): Promise<Topic> {
     requireNewTopicName(name);
@@ -65,18 +74,18 @@ export class CreateTopic {
     input: TopicInput,
     facts: KafkaFacts,
   ): Promise<Topic> {
-    requireSameInKafka(name, input, facts);
-    const topic: Topic = {
-      ...withFacts(this.newTopic(name, input), facts),
-      status: 'active',
-      managed: false,
-    };
+    const topic = this.adopted(name, input, facts);
     return this.unitOfWork.run(async (tx) => {
       await this.topics.insert(tx.manager, topic);
       tx.publishState(topicsState, topic.uid, topic.version, topicStateOf(topic));
       recordAction(tx, auditEntry(principal, 'topic.created', topicSubject(topic)));
       return topic;
     });
+  }
+
+  private adopted(name: string, input: TopicInput, facts: KafkaFacts): Topic {
+    requireSameInKafka(name, input, facts);
+    return { ...withFacts(this.newTopic(name, input), facts), status: 'active', managed: false };
   }
 
   private newTopic(name: string, input: TopicInput): Topic {

@@ -11,8 +11,10 @@ import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { auditEntry, topicSubject } from '#shared/audit/audit-entry.js';
 import { recordAction } from '#shared/audit/record-action.js';
+import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { CatalogReadOnly } from '../domain/catalog.errors.js';
+import { requireDecidable } from '../domain/compatibility/compatibility.js';
 import type { Fits } from '../domain/compatibility/inclusion.js';
 import {
   requireEventType,
@@ -30,13 +32,14 @@ import {
 import { SchemaStore } from '../persistence/schema.store.js';
 import { TopicStore } from '../persistence/topic.store.js';
 import type { FoundSchema } from './get-schema.js';
-import { GetTopic } from './get-topic.js';
 
 /** Input of PutSchema. */
 export interface PutSchemaInput extends SchemaRequest {
   readonly topic: string;
   readonly type: string;
   readonly ifMatch?: string;
+  /** Whether to check the request, and to store nothing. */
+  readonly dryRun?: boolean;
 }
 
 /** The version that contains the schema, and whether it is new. */
@@ -52,7 +55,6 @@ const fits: Fits = (schema, document) => compileSchema(schema)(document).length 
 @Injectable()
 export class PutSchema {
   constructor(
-    private readonly getTopic: GetTopic,
     private readonly topics: TopicStore,
     private readonly schemas: SchemaStore,
     @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
@@ -62,25 +64,39 @@ export class PutSchema {
   /** @throws the errors of the catalog and of src/shared/auth, SchemaInvalid, PreconditionFailed */
   async execute(principal: Principal, input: PutSchemaInput): Promise<PutSchemaResult> {
     requireEventType(input.type);
-    const topic = await this.getTopic.stored(principal, input.topic);
+    requireTopic(principal, input.topic);
     if (principal.tenant !== null) throw new CatalogReadOnly();
     requireSchemaWithinLimits(input.schema);
     compileSchema(input.schema);
-    return this.unitOfWork.run(async (tx) => {
-      const locked = await this.topics.lock(tx.manager, topic.uid);
-      if (locked === undefined || locked.status !== 'active') throw new TopicNotFound(input.topic);
-      const subject = await this.schemas.find(topic.uid, input.type, tx.manager);
-      requireIfMatch(input.ifMatch, subject);
-      const checking = schemaCheckingOf(locked);
-      if (subject !== undefined && (input.version ?? subject.newest) < subject.newest)
-        return { ...(await this.repeat(tx, subject, input)), checking };
-      const registered = await this.revise(tx, subject, topic.uid, input);
-      if (registered.subject !== subject) {
-        const details = { eventType: input.type, version: registered.subject.newest };
-        recordAction(tx, auditEntry(principal, 'schema.changed', topicSubject(topic), details));
-      }
-      return { ...registered, checking };
-    });
+    // Last, so that a dry run checks the schema also for a topic that does not exist yet.
+    const topic = await this.topics.find(input.topic);
+    if (topic === undefined) {
+      requireDecidable(input.compatibility ?? 'NONE', input.schema);
+      throw new TopicNotFound(input.topic);
+    }
+    const put = (tx: UnitOfWorkTransaction) => this.put(tx, principal, topic.uid, input);
+    return input.dryRun ? this.unitOfWork.rehearse(put) : this.unitOfWork.run(put);
+  }
+
+  private async put(
+    tx: UnitOfWorkTransaction,
+    principal: Principal,
+    topicUid: string,
+    input: PutSchemaInput,
+  ): Promise<PutSchemaResult> {
+    const topic = await this.topics.lock(tx.manager, topicUid);
+    if (topic === undefined || topic.status !== 'active') throw new TopicNotFound(input.topic);
+    const subject = await this.schemas.find(topicUid, input.type, tx.manager);
+    requireIfMatch(input.ifMatch, subject);
+    const checking = schemaCheckingOf(topic);
+    if (subject !== undefined && (input.version ?? subject.newest) < subject.newest)
+      return { ...(await this.repeat(tx, subject, input)), checking };
+    const registered = await this.revise(tx, subject, topicUid, input);
+    if (registered.subject !== subject) {
+      const details = { eventType: input.type, version: registered.subject.newest };
+      recordAction(tx, auditEntry(principal, 'schema.changed', topicSubject(topic), details));
+    }
+    return { ...registered, checking };
   }
 
   private async revise(

@@ -14,6 +14,13 @@ import { TopicIntents } from '../provisioning/topic-intents.js';
 import { ChangeTopic } from './change-topic.js';
 import { CreateTopic } from './create-topic.js';
 
+/** The conditions of a PUT. */
+export interface PutTopicOptions {
+  readonly ifMatch?: string;
+  /** Whether to check the request, also in Kafka, and to change nothing. */
+  readonly dryRun?: boolean;
+}
+
 /** A topic, and whether it is new in the catalog. */
 export interface PutTopicResult {
   readonly topic: Topic;
@@ -36,7 +43,7 @@ export class PutTopic {
     principal: Principal,
     name: string,
     input: TopicInput,
-    ifMatch?: string,
+    { ifMatch, dryRun = false }: PutTopicOptions = {},
   ): Promise<PutTopicResult> {
     requireTopicName(name, this.kafka.prefix);
     requireTopic(principal, name);
@@ -45,8 +52,11 @@ export class PutTopic {
     const active = found && (await this.intents.finish(found));
     if (active === undefined) {
       requireIfMatch(ifMatch, undefined);
+      if (dryRun) return { topic: await this.createTopic.dryRun(name, input), created: false };
       return { topic: await this.createTopic.execute(principal, name, input), created: true };
     }
+    if (dryRun)
+      return { topic: await this.changeTopic.dryRun(active.uid, input, ifMatch), created: false };
     const topic = await this.changeTopic.execute(principal, active.uid, input, ifMatch);
     return { topic, created: found?.status === 'creating' };
   }

@@ -1,13 +1,7 @@
 import { Length, NotContains } from 'class-validator';
 
 import { EntityName, IsEntityId } from '#common/http/entity-id.js';
-import {
-  Field,
-  OptionalField,
-  OptionalObject,
-  OptionalText,
-  QueryFlag,
-} from '#common/http/fields.js';
+import { Field, OptionalField, OptionalObject, OptionalText } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import type { HealthState } from '#kafka/contracts/health.contracts.js';
@@ -130,12 +124,6 @@ export class SubscriptionListQuery extends PageQuery {
 
   @OptionalText(MAX_NAME, searchTexts.tenant)
   readonly tenant?: string;
-}
-
-/** Query of the requests that create or change a subscription. */
-export class DryRunQuery {
-  @QueryFlag('Checks the request and returns its result with 200, but stores nothing.')
-  readonly dryRun?: boolean;
 }
 
 /** @throws FieldImmutable if a body names another id than its request */

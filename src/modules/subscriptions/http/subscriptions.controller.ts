@@ -19,6 +19,7 @@ import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
 import { ExactNumbers } from '#common/http/body-parsers.js';
 import { EntityIdPipe } from '#common/http/entity-id.js';
+import { DryRunQuery } from '#common/http/dry-run-query.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
@@ -41,7 +42,6 @@ import { PutSubscription } from '../use-cases/put-subscription.js';
 import { SubscriptionViews } from './subscription-views.js';
 import {
   CreateSubscriptionBody,
-  DryRunQuery,
   inputOf,
   PatchSubscriptionBody,
   PutSubscriptionBody,

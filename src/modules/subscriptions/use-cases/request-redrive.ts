@@ -69,7 +69,12 @@ export class RequestRedrive {
     const subscription = await this.getSubscription.execute(principal, id);
     const { uid, kind } = subscription;
     const plan = this.confirmations.open('redrive', uid, confirmation);
-    const audit = operationEntry(principal, 'subscription.redriven', subscription, plan.operationId);
+    const audit = operationEntry(
+      principal,
+      'subscription.redriven',
+      subscription,
+      plan.operationId,
+    );
     const request = { subscriptionUid: uid, ...plan, audit };
     const { operation } = await this.kinds.ask(kind, 'confirmRedrive', request);
     if (operation === null) throw new ConfirmationOutdated('newer dry runs have replaced it');

@@ -40,9 +40,15 @@ function setUp() {
     },
   } as unknown as RedriveStore;
   const directory = { require: async () => ({ topic: 't', tenant: null }) };
-  const resend = new ResendEvents(log, directory as unknown as SubscriptionDirectory, redrives, {
-    carryOut: (_uid: string, state: unknown) => state,
-  } as unknown as DeliveryProcess, {} as UnitOfWork);
+  const resend = new ResendEvents(
+    log,
+    directory as unknown as SubscriptionDirectory,
+    redrives,
+    {
+      carryOut: (_uid: string, state: unknown) => state,
+    } as unknown as DeliveryProcess,
+    {} as UnitOfWork,
+  );
   const execute = (offsets: readonly number[]) =>
     resend.execute({
       subscriptionUid: 'uid',

@@ -1,9 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { crowdedGroups, type EntryGroup } from './fair-shares.js';
 
 const group = (count: number, more: Partial<EntryGroup> = {}): EntryGroup => ({
-  ...{ keyTenant: '', keyUid: 'ops', keyId: 'ops', action: 'secret.read', tenant: '' },
+  keyTenant: '',
+  keyUid: 'ops',
+  keyId: 'ops',
+  action: 'secret.read',
+  tenant: '',
   count,
   ...more,
 });
@@ -17,7 +21,7 @@ describe('the shares of the audit log', () => {
     const name = fc.constantFrom('', 'a', 'b');
     const groups = fc.uniqueArray(
       fc.record({ keyTenant: name, keyUid: name, action: name, tenant: name, count: fc.nat(99) }),
-      { selector: ({ count: _, ...names }) => JSON.stringify(names) },
+      { selector: (each) => JSON.stringify({ ...each, count: 0 }) },
     );
     fc.assert(
       fc.property(groups, fc.nat(500), (some, capacity) => {
