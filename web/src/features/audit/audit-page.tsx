@@ -52,7 +52,9 @@ const COLUMNS: Column<Entry>[] = [
   { header: 'Time', cell: ({ at }) => <Time value={at} /> },
   {
     header: 'Key',
-    cell: ({ actor }) => actor?.keyId ?? <span className="muted">The operator</span>,
+    cell: ({ actor }) => (
+      <span className={actor ? 'whole-words' : 'muted'}>{actor?.keyId ?? 'The operator'}</span>
+    ),
   },
   { header: 'Action', cell: ({ action }) => ACTIONS[action] },
   { header: 'Subject', cell: ({ subject }) => <strong>{subject.id}</strong> },
