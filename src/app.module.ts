@@ -8,6 +8,7 @@ import { LogModule } from '#kafka/client/log.module.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { StateTablesModule } from '#kafka/transport/state/state-tables.module.js';
 import { DiskWatch } from '#platform/disk-watch.js';
+import { KeyGauge } from '#platform/key-gauge.js';
 import { DocumentsModule } from '#shared/api-docs/documents.controller.js';
 import { ReportsModule } from '#shared/attempt-log/reports.module.js';
 import { AuthModule } from '#shared/auth/auth.module.js';
@@ -50,7 +51,7 @@ export class AppModule {
     const chosen = await Promise.all(loaders.map(([, load]) => load()));
     return {
       module: AppModule,
-      providers: [DiskWatch, showModules(settings.modules)],
+      providers: [DiskWatch, KeyGauge, showModules(settings.modules)],
       imports: [
         ConfigurationModule.forRoot(settings),
         CommonModule,

@@ -2,14 +2,20 @@ import 'reflect-metadata';
 import type { Logger } from '@nestjs/common';
 import type { EnvFile } from '#common/config/env-file.js';
 import type { RequestedSettings } from '#common/config/settings.js';
+import type { Registration } from '#platform/database/registration.js';
 import { greeting } from '#platform/greeting.js';
 import { isJournal } from '#platform/journal.js';
 import { startPlatform, type Platform } from '#platform/platform.js';
 import { runProgram } from '#platform/run-program.js';
+import { drainAndFail } from '#platform/shutdown-signals.js';
 import { tuneHeap } from '#platform/tune-heap.js';
 
 /** What to stop at shutdown. The platform may still be starting. */
-const running: { application?: () => Promise<void>; platform?: Promise<Platform> } = {};
+const running: {
+  application?: () => Promise<void>;
+  registration?: Registration;
+  platform?: Promise<Platform>;
+} = {};
 
 async function start(
   requested: RequestedSettings,
@@ -25,6 +31,10 @@ async function start(
     running.platform!,
     spawned.then(() => import('#platform/application.js')),
   ]);
+  const { Registration } = await import('#platform/database/registration.js');
+  running.registration = new Registration(platform.settings, logger, stopping, drainAndFail);
+  await running.registration.start();
+  stopping.throwIfAborted();
   const app = await startApp({
     modules: requested.modules,
     env: process.env,
@@ -64,6 +74,7 @@ export const started = runProgram({
   start,
   stop: async () => {
     await running.application?.();
+    await running.registration?.stop();
     const platform = await running.platform?.catch(() => undefined);
     await platform?.stop();
   },

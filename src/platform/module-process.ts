@@ -1,6 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Settings } from '#common/config/settings.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
 import { readyMessage } from './ready-message.js';
 import { endProcess } from './running-processes.js';
 import {
@@ -45,7 +46,9 @@ function environmentOf(settings: Settings, module: string, port: number): NodeJS
     MILLRACE_KAFKA_ADVERTISE: undefined,
     MILLRACE_KAFKA_USERS_FILE: undefined,
     MILLRACE_ADMIN_KEY: settings.keys.adminKey,
-    MILLRACE_ENCRYPTION_KEY: settings.keys.encryptionKey.toString('hex'),
+    MILLRACE_ENCRYPTION_KEY: keyRingOf(settings.keys)
+      .map((key) => key.toString('hex'))
+      .join(','),
     MILLRACE_DATA_DIR: settings.storage.dataDir,
     MILLRACE_DISK_RESERVE_BYTES: settings.storage.reserveBytes?.toString(),
     MILLRACE_HTTP_PORT: String(port),

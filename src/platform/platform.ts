@@ -7,7 +7,7 @@ import { defaultReserveOf, diskSpaceOf, inMegabytes } from '#common/health/disk-
 import { lockDataDir, type DataDirLock } from './data-dir-lock.js';
 import { dataDirFailure, makeDataDir } from './data-dir.js';
 import { requireDirectoryFormat } from './data-format.js';
-import { EncryptionKeyRefused } from './database/encryption-key.js';
+import { EncryptionKeyRefused } from './database/own-keys.js';
 import { startEmbeddedBroker, type EmbeddedBroker } from './embedded-broker.js';
 import { startEmbeddedPostgres, type EmbeddedPostgres } from './postgres/embedded-postgres.js';
 import type { PlatformLog } from './supervised-process.js';

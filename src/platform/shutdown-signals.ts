@@ -12,6 +12,15 @@ const DRAIN_LIMIT_MS = 25_000;
 /** A Ctrl-C under npm causes two signals: one from the terminal, one from npm. */
 const SAME_PRESS_MS = 1_000;
 
+let exitCode = 0;
+
+/** Says why the process must not go on, drains as after a signal, and exits with 1. */
+export function drainAndFail({ message }: Error): void {
+  process.stderr.write(`millrace: ${message}\n`);
+  exitCode = 1;
+  process.emit('SIGTERM');
+}
+
 /**
  * Drains and exits with 0 on SIGTERM, on SIGINT, or when the parent process ends. Exits immediately
  * with 1 on a second signal or if draining takes longer than 25 s.
@@ -26,7 +35,7 @@ export function drainOnSignals(plan: ShutdownPlan): void {
     drainingSince = performance.now();
     setTimeout(() => force('draining took too long'), DRAIN_LIMIT_MS).unref();
     plan.drain(reason).then(
-      () => process.exit(0),
+      () => process.exit(exitCode),
       (error: unknown) => force(`draining failed: ${String(error)}`),
     );
   };

@@ -28,7 +28,7 @@ const DOCUMENTED: object = Object.assign(
 const SECRETS: Readonly<Record<string, string>> = {
   'database-url': 'postgres://millrace:secret@postgres/millrace',
   'admin-key': `mr_${'a'.repeat(32)}`,
-  'encryption-key': 'ab'.repeat(32),
+  'encryption-key': `${'ab'.repeat(32)},${'cd'.repeat(32)}`,
   password: 'secret',
 };
 
@@ -96,7 +96,11 @@ describe("the Helm chart's files", () => {
           http: { host: '0.0.0.0', port: 8080 },
           database: { url: SECRETS['database-url'] },
           kafka: { brokers: expect.any(Array) },
-          keys: { adminKey: SECRETS['admin-key'], encryptionKey: expect.any(Buffer) },
+          keys: {
+            adminKey: SECRETS['admin-key'],
+            encryptionKey: expect.any(Buffer),
+            acceptedKeys: [expect.any(Buffer)],
+          },
         },
       });
   });

@@ -140,6 +140,7 @@ describe('the page Keys', () => {
     await row.waitFor();
     await expectHostileAsText(page);
     expect(await page.content()).not.toContain(key);
+    await expectText(page.getByRole('region', { name: 'Encryption' }), 'have only the key');
     await expectGoodLooks(page, 'keys');
 
     await press(`Revoke ${id}`);

@@ -81,6 +81,8 @@ const ROUTES = [
   'POST GET DELETE /v1/session',
   'POST GET /v1/keys',
   'GET DELETE /v1/keys/{id}',
+  'GET /v1/encryption',
+  'POST /v1/encryption/reencrypt',
 ];
 
 const routes = ROUTES.flatMap((line) => {

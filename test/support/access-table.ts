@@ -220,6 +220,8 @@ export const routes: Readonly<Record<string, Route>> = {
   'POST /v1/keys': { scope: admin, limit: 'none' },
   'GET /v1/keys/{id}': { scope: admin, limit: 'none' },
   'DELETE /v1/keys/{id}': { scope: admin, limit: 'none' },
+  'GET /v1/encryption': { scope: admin, limit: 'none' },
+  'POST /v1/encryption/reencrypt': { scope: admin, limit: 'none' },
   'GET /v1/transport/{module}/dead-letters': { scope: admin, limit: 'none' },
   'POST /v1/transport/{module}/dead-letters/redrive': { scope: admin, limit: 'none' },
 };

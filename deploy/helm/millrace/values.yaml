@@ -22,6 +22,7 @@ settings:
 secrets:
   DATABASE_URL: { name: millrace, key: database-url }
   MILLRACE_ADMIN_KEY: { name: millrace, key: admin-key }
+  # One key, or two during a rotation (docs/encryption-key.md).
   MILLRACE_ENCRYPTION_KEY: { name: millrace, key: encryption-key }
 
 # For each Deployment of Millrace.

@@ -6,6 +6,7 @@ import { addAudit } from './commands/audit.js';
 import { addCluster } from './commands/cluster.js';
 import { addDeadLetters } from './commands/dead-letters.js';
 import { addDoctor } from './commands/doctor.js';
+import { addEncryption } from './commands/encryption.js';
 import { addExport } from './commands/export.js';
 import { addKeys } from './commands/keys.js';
 import { addListen } from './commands/listen.js';
@@ -33,6 +34,7 @@ const commands = [
   addDeadLetters,
   addSeek,
   addKeys,
+  addEncryption,
   addAudit,
   addCluster,
   addDoctor,

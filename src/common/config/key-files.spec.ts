@@ -22,6 +22,16 @@ describe("an installation's keys", () => {
     expect(second).toEqual({ ...first, adminKeyCreated: false, encryptionKeyCreated: false });
   });
 
+  it('have an encryption key on each line, of which the first writes', async () => {
+    const [first, second] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
+    const lines = `${first.toString('hex')}\r\n${second.toString('base64')}\n`;
+    await writeFile(join(dataDir, 'encryption.key'), lines);
+    expect(await loadInstallationKeys(dataDir, {})).toMatchObject({
+      encryptionKey: first,
+      acceptedKeys: [second],
+    });
+  });
+
   it('are readable only by their owner', async () => {
     await loadInstallationKeys(dataDir, {});
     for (const name of ['admin.key', 'encryption.key']) {

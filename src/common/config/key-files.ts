@@ -3,7 +3,13 @@ import { join } from 'node:path';
 import { randomUUID } from 'node:crypto';
 import { errorCode } from '#common/errors/error-code.js';
 import { makeDurableDirectory, syncDirectory } from '#common/files/durable-directory.js';
-import { apiKeyPattern, newAdminKey, newEncryptionKey, parseEncryptionKey } from './key-format.js';
+import {
+  apiKeyPattern,
+  newAdminKey,
+  newEncryptionKey,
+  parseEncryptionKeys,
+  type EncryptionKeys,
+} from './key-format.js';
 import { StartRefused } from './start-refused.js';
 
 /** A secret in a file, and whether this call created it. */
@@ -60,9 +66,8 @@ export async function keepSecret(
 }
 
 /** The keys of an installation. */
-export interface InstallationKeys {
+export interface InstallationKeys extends EncryptionKeys {
   readonly adminKey: string;
-  readonly encryptionKey: Buffer;
   /** True at the start that created the admin key. Only this start shows it. */
   readonly adminKeyCreated: boolean;
   /** True at the start that created `encryption.key`. */
@@ -76,7 +81,7 @@ export interface InstallationKeys {
  */
 export async function loadInstallationKeys(
   dataDir: string,
-  given: { readonly adminKey?: string; readonly encryptionKey?: Buffer },
+  given: { readonly adminKey?: string } & Partial<EncryptionKeys>,
 ): Promise<InstallationKeys> {
   const admin =
     given.adminKey === undefined
@@ -85,7 +90,11 @@ export async function loadInstallationKeys(
   const encryption =
     given.encryptionKey === undefined
       ? await keptEncryptionKey(dataDir)
-      : { encryptionKey: given.encryptionKey, encryptionKeyCreated: false };
+      : {
+          encryptionKey: given.encryptionKey,
+          acceptedKeys: given.acceptedKeys,
+          encryptionKeyCreated: false,
+        };
   if (!apiKeyPattern.test(admin.value)) throw damaged(dataDir, 'admin.key');
   return { adminKey: admin.value, adminKeyCreated: admin.created, ...encryption };
 }
@@ -96,9 +105,9 @@ export const removeEncryptionKey = (dataDir: string): Promise<void> =>
 
 async function keptEncryptionKey(dataDir: string) {
   const kept = await keepSecret(dataDir, 'encryption.key', newEncryptionKey);
-  const key = parseEncryptionKey(kept.value);
-  if (key === undefined) throw damaged(dataDir, 'encryption.key');
-  return { encryptionKey: key, encryptionKeyCreated: kept.created };
+  const keys = parseEncryptionKeys(kept.value);
+  if (keys === undefined) throw damaged(dataDir, 'encryption.key');
+  return { ...keys, encryptionKeyCreated: kept.created };
 }
 
 const damaged = (dataDir: string, name: string): StartRefused =>

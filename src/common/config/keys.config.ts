@@ -1,15 +1,13 @@
 import { registerAs } from '@nestjs/config';
-import { apiKeyPattern, parseEncryptionKey } from './key-format.js';
+import { apiKeyPattern, parseEncryptionKeys, type EncryptionKeys } from './key-format.js';
 import { SettingInvalid } from './start-refused.js';
 import { required, Variables, type Environment } from './variables.js';
 
 /** The keys of the installation. */
-export interface KeySettings {
+export interface KeySettings extends EncryptionKeys {
   /** `mr_…`; has all rights. */
   readonly adminKey: string;
-  /** 32 bytes; authenticates key records and internal requests, encrypts secrets. */
-  readonly encryptionKey: Buffer;
-  /** The fingerprint of a lost encryption key, which `encryptionKey` may replace. */
+  /** The fingerprints of lost encryption keys, separated by commas, which `encryptionKey` may replace. */
   readonly abandonedEncryptionKey?: string;
 }
 
@@ -22,14 +20,14 @@ function loadAdminKey(variables: Variables): string | undefined {
   );
 }
 
-function loadEncryptionKey(variables: Variables): Buffer | undefined {
+function loadEncryptionKeys(variables: Variables): EncryptionKeys | undefined {
   const value = variables.optional('MILLRACE_ENCRYPTION_KEY');
   if (value === undefined) return undefined;
-  const key = parseEncryptionKey(value);
-  if (key !== undefined) return key;
+  const keys = parseEncryptionKeys(value);
+  if (keys !== undefined) return keys;
   throw new SettingInvalid(
     'MILLRACE_ENCRYPTION_KEY',
-    'must be 32 bytes, as 64 hexadecimal digits or in base64',
+    'must be 32 bytes, as 64 hexadecimal digits or in base64, or several different such keys separated by commas',
   );
 }
 
@@ -38,7 +36,7 @@ export function requestedKeys(env: Environment): Partial<KeySettings> {
   const variables = new Variables(env);
   return {
     adminKey: loadAdminKey(variables),
-    encryptionKey: loadEncryptionKey(variables),
+    ...loadEncryptionKeys(variables),
     abandonedEncryptionKey: variables.optional('MILLRACE_ABANDON_ENCRYPTION_KEY'),
   };
 }

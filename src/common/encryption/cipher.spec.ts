@@ -76,3 +76,23 @@ describe('an encrypted text', () => {
     );
   });
 });
+
+describe('a ring of keys', () => {
+  const [old, fresh] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
+  const both = new Cipher(fresh, old);
+
+  it('encrypts with its first key, and decrypts with all', () => {
+    expect(both.decrypt(cipher.encrypt('text', 'u'), 'u')).toBe('text');
+    expect(new Cipher(fresh).decrypt(both.encrypt('text', 'u'), 'u')).toBe('text');
+  });
+
+  it('encrypts anew only what another of its keys has encrypted', () => {
+    const lost = new Cipher(Buffer.alloc(32, 3)).encrypt('lost', 'u');
+    const texts = [cipher.encrypt('old', 'u'), both.encrypt('new', 'u'), lost];
+    const { value, ...found } = both.reencrypt('u', (each) => texts.map(each));
+    expect(found).toEqual({ hasChanged: true, isUnreadable: true });
+    expect(new Cipher(fresh).decrypt(value[0]!, 'u')).toBe('old');
+    expect(value.slice(1)).toEqual(texts.slice(1));
+    expect(both.reencrypt('u', (each) => value.map(each)).hasChanged).toBe(false);
+  });
+});

@@ -1,6 +1,7 @@
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 
 import { errorClass } from '#common/errors/millrace-error.js';
+import { fingerprintOf, type KeyRing } from './key-ring.js';
 
 const ALGORITHM = 'aes-256-gcm';
 const KEY_BYTES = 32;
@@ -21,17 +22,28 @@ export class DecryptionFailed extends errorClass('ENCRYPTION.DECRYPTION_FAILED',
   }
 }
 
+/** A value whose texts were encrypted anew, as far as they needed it. */
+export interface Reencrypted<Value> {
+  readonly value: Value;
+  /** Whether one of its texts had another key than the writing one. */
+  readonly hasChanged: boolean;
+  /** Whether no key reads one of its texts. That text is unchanged. */
+  readonly isUnreadable: boolean;
+}
+
 /**
  * Encrypts secrets for storage and transport with AES-256-GCM. HKDF-SHA256 (RFC 5869) derives a
  * separate key from the installation's, so every process can decrypt the texts. The result is
  * different each time: to compare texts, decrypt them first.
  */
 export class Cipher {
-  private readonly key: Buffer;
+  /** Of the key that encrypts. */
+  readonly fingerprint: string;
+  private readonly keys: readonly Buffer[];
 
-  /** @param installationKey 32 bytes, `settings.encryptionKey` */
-  constructor(installationKey: Buffer) {
-    this.key = Buffer.from(hkdfSync('sha256', installationKey, '', KEY_LABEL, KEY_BYTES));
+  constructor(...ring: KeyRing) {
+    this.fingerprint = fingerprintOf(ring[0]);
+    this.keys = ring.map((key) => Buffer.from(hkdfSync('sha256', key, '', KEY_LABEL, KEY_BYTES)));
   }
 
   /**
@@ -41,7 +53,7 @@ export class Cipher {
    */
   encrypt(text: string, context: string): string {
     const nonce = randomBytes(NONCE_BYTES);
-    const aes = createCipheriv(ALGORITHM, this.key, nonce, { authTagLength: TAG_BYTES });
+    const aes = createCipheriv(ALGORITHM, this.keys[0]!, nonce, { authTagLength: TAG_BYTES });
     aes.setAAD(Buffer.from(context));
     const encrypted = [nonce, aes.update(text, 'utf8'), aes.final(), aes.getAuthTag()];
     return VERSION + Buffer.concat(encrypted).toString('base64url');
@@ -49,19 +61,63 @@ export class Cipher {
 
   /** @throws DecryptionFailed if the text was changed, or the key or context differs */
   decrypt(encrypted: string, context: string): string {
+    return this.open(encrypted, context).text;
+  }
+
+  canDecrypt(encrypted: string, context: string): boolean {
+    return this.tryToOpen(encrypted, context) !== undefined;
+  }
+
+  /** @param build builds the value, and passes each of its encrypted texts through `each` */
+  reencrypt<Value>(
+    context: string,
+    build: (each: (encrypted: string) => string) => Value,
+  ): Reencrypted<Value> {
+    const found = { hasChanged: false, isUnreadable: false };
+    const value = build((encrypted) => {
+      const opened = this.tryToOpen(encrypted, context);
+      if (opened === undefined) found.isUnreadable = true;
+      if (opened === undefined || opened.key === this.keys[0]) return encrypted;
+      found.hasChanged = true;
+      return this.encrypt(opened.text, context);
+    });
+    return { value, ...found };
+  }
+
+  private tryToOpen(encrypted: string, context: string): Opened | undefined {
+    try {
+      return this.open(encrypted, context);
+    } catch (error) {
+      if (error instanceof DecryptionFailed) return undefined;
+      throw error;
+    }
+  }
+
+  /** A text does not name its key. The tag shows which one fits. */
+  private open(encrypted: string, context: string): Opened {
     if (!encrypted.startsWith(VERSION)) throw new DecryptionFailed('its version is unknown');
     const bytes = bytesOf(encrypted.slice(VERSION.length));
     const nonce = bytes.subarray(0, NONCE_BYTES);
-    const text = bytes.subarray(NONCE_BYTES, -TAG_BYTES);
-    const decipher = createDecipheriv(ALGORITHM, this.key, nonce, { authTagLength: TAG_BYTES });
-    decipher.setAAD(Buffer.from(context));
-    decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
-    try {
-      return Buffer.concat([decipher.update(text), decipher.final()]).toString('utf8');
-    } catch (cause) {
-      throw new DecryptionFailed('the key, the context or the text has changed', { cause });
+    const body = bytes.subarray(NONCE_BYTES, -TAG_BYTES);
+    let cause: unknown;
+    for (const key of this.keys) {
+      const decipher = createDecipheriv(ALGORITHM, key, nonce, { authTagLength: TAG_BYTES });
+      decipher.setAAD(Buffer.from(context));
+      decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
+      try {
+        const text = Buffer.concat([decipher.update(body), decipher.final()]).toString('utf8');
+        return { key, text };
+      } catch (error) {
+        cause = error;
+      }
     }
+    throw new DecryptionFailed('the key, the context or the text has changed', { cause });
   }
+}
+
+interface Opened {
+  readonly key: Buffer;
+  readonly text: string;
 }
 
 /** Decodes strictly, because Node's decoder ignores invalid characters. */

@@ -6,6 +6,7 @@ import * as sample from './samples.js';
 /** What the audit log records. docs/audit.md explains each action. */
 export const auditActions = [
   ...(['key.created', 'key.revoked'] as const),
+  ...(['encryption-key.rotated', 'encryption-key.retired'] as const),
   ...(['topic.created', 'topic.rejected', 'topic.changed', 'topic.deleted'] as const),
   'schema.changed',
   ...(['subscription.created', 'subscription.changed', 'subscription.deleted'] as const),
@@ -26,9 +27,9 @@ export const auditActorSchema = s.object({
 });
 
 const subject = s.object({
-  type: s.choice(['key', 'topic', 'subscription', 'job']),
+  type: s.choice(['key', 'topic', 'subscription', 'job', 'encryption-key']),
   uid: s.string(),
-  id: s.string('For a topic, its name.'),
+  id: s.string('For a topic, its name. For an encryption key, its fingerprint.'),
   topic: s.nullable(s.string(), 'Null for a key.'),
   tenant: s.nullable(s.string()),
 });
@@ -44,6 +45,8 @@ const details = s.object({
   dataDeleted: s.optional(s.boolean('Whether the events of a topic were deleted with it.')),
   operationId: s.optional(s.string('Of the operation that the action has started.')),
   deadLetterId: s.optional(s.string()),
+  formerKeys: s.optional(s.array(s.string(), 'The encryption keys that a new one replaces.')),
+  now: s.optional(s.boolean('Whether an encryption key was retired with `now`.')),
   isExport: s.optional(s.boolean('Whether a new job writes files.')),
 });
 export type AuditDetails = s.Infer<typeof details>;

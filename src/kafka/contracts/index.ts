@@ -10,6 +10,7 @@ import {
   type Contract,
   type EventContract,
 } from './contract.js';
+import * as encryption from './encryption.contracts.js';
 import * as health from './health.contracts.js';
 import * as ingest from './ingest.contracts.js';
 import * as queues from './queues.contracts.js';
@@ -27,6 +28,7 @@ export const allContracts: readonly Contract[] = [
   backlog,
   batches,
   catalog,
+  encryption,
   health,
   ingest,
   queues,

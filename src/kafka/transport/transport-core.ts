@@ -2,6 +2,7 @@ import { Inject, Injectable, Optional } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { keysConfig } from '#common/config/keys.config.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
 import { CallTracer } from '#common/tracing/call-tracer.js';
 import { MESSAGE_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { ClusterOptions } from '#kafka/client/network/connection-options.js';
@@ -32,7 +33,7 @@ export class TransportCore {
     this.cluster = kafka;
     this.sender = new RecordSender(log.publisher);
     this.names = new TopicNames(kafka.prefix);
-    this.signer = new MessageSigner(keys.encryptionKey);
+    this.signer = new MessageSigner(...keyRingOf(keys));
     this.topics = new InternalTopics(log.admin);
     this.messages = new OutgoingMessages(this.names, this.signer);
   }

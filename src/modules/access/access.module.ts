@@ -6,6 +6,7 @@ import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migra
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { keyStateOf } from './domain/api-key-record.js';
+import { EncryptionController } from './http/encryption.controller.js';
 import { KeysController } from './http/keys.controller.js';
 import { KeysHandlers } from './kafka/keys.handlers.js';
 import { KeyEntity } from './persistence/key.entity.js';
@@ -16,9 +17,11 @@ import { AnnounceExpiries } from './use-cases/announce-expiries.js';
 import { CreateKey } from './use-cases/create-key.js';
 import { GetKey } from './use-cases/get-key.js';
 import { ListKeys } from './use-cases/list-keys.js';
+import { Reencrypt } from './use-cases/reencrypt.js';
 import { SaveKeyUses } from './use-cases/save-key-uses.js';
+import { SurveyRotation } from './use-cases/survey-rotation.js';
 
-/** Creates and revokes API keys, and publishes them to every process. */
+/** Creates and revokes API keys, and publishes them to every process. Leads the rotation of the encryption key. */
 @Module({
   imports: [
     DatabaseModule.forModule({
@@ -30,15 +33,17 @@ import { SaveKeyUses } from './use-cases/save-key-uses.js';
         AddKeyExpiry1798243320000,
       ],
     }),
-    TransportModule.forModule({ module: 'access' }),
+    TransportModule.forModule({ module: 'access', sendsRequests: true }),
   ],
-  controllers: [KeysController, KeysHandlers],
+  controllers: [EncryptionController, KeysController, KeysHandlers],
   providers: [
     AnnounceExpiries,
     CreateKey,
     ListKeys,
     GetKey,
+    Reencrypt,
     SaveKeyUses,
+    SurveyRotation,
     KeyStore,
     tableSource(keysState, KeyEntity, keyStateOf),
   ],

@@ -12,6 +12,7 @@ import { FateController } from './http/fate.controller.js';
 import { AuditHandlers } from './kafka/audit.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
+import { EncryptionHandlers } from './kafka/encryption.handlers.js';
 import { AttemptStore } from './persistence/attempt.store.js';
 import { AuditStore } from './persistence/audit.store.js';
 import { CounterStore } from './persistence/counter.store.js';
@@ -26,6 +27,7 @@ import { SampleStore } from './persistence/sample.store.js';
 import { DeliveryModules } from './reading/delivery-modules.js';
 import { ReadableTopics } from './reading/readable-topics.js';
 import { StoredEvents } from './reading/stored-events.js';
+import { AwaitMessages } from './use-cases/await-messages.js';
 import { ExpireAttempts } from './use-cases/attempts/expire-attempts.js';
 import { ListAttempts } from './use-cases/attempts/list-attempts.js';
 import { StoreReports } from './use-cases/attempts/store-reports.js';
@@ -64,11 +66,13 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     CountersController,
     FateController,
     IncidentsHandlers,
+    EncryptionHandlers,
   ],
   providers: [
     // Attempts
     { provide: AttemptLog, useExisting: AttemptStore },
     AttemptStore,
+    AwaitMessages,
     ExpireAttempts,
     ListAttempts,
     PeriodStore,

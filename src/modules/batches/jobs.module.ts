@@ -3,6 +3,7 @@ import { Module } from '@nestjs/common';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { JobsController } from './http/jobs.controller.js';
 import { JobWorkersController } from './http/workers.controller.js';
+import { JobsHandlers } from './kafka/jobs.handlers.js';
 import { ExportStore } from './persistence/jobs/export.store.js';
 import { JobStore } from './persistence/jobs/job.store.js';
 import { SliceStore } from './persistence/jobs/slice.store.js';
@@ -15,12 +16,13 @@ import { CreateJob } from './use-cases/jobs/create-job.js';
 import { ExpireJobs } from './use-cases/jobs/expire-jobs.js';
 
 import { InspectJobs } from './use-cases/jobs/inspect-jobs.js';
+import { ReencryptJobs } from './use-cases/jobs/reencrypt-jobs.js';
 import { WorkOnSlice } from './use-cases/jobs/work-on-slice.js';
 
 /** Batch jobs: a fixed range of a topic, cut into slices for workers or for an export. */
 @Module({
   imports: [PipelineModule],
-  controllers: [JobsController, JobWorkersController],
+  controllers: [JobsController, JobWorkersController, JobsHandlers],
   providers: [
     ControlJob,
     CreateJob,
@@ -34,6 +36,7 @@ import { WorkOnSlice } from './use-cases/jobs/work-on-slice.js';
     JobLog,
     JobStore,
     LogPositions,
+    ReencryptJobs,
     SliceStore,
     WorkOnSlice,
   ],

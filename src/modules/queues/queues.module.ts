@@ -2,6 +2,7 @@ import { Injectable, Module } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
 import { keysConfig } from '#common/config/keys.config.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
 import { queueDeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { queueHealthReported } from '#kafka/contracts/health.contracts.js';
@@ -53,8 +54,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
       providers: [
         {
           provide: Receipts,
-          useFactory: ({ encryptionKey }: ConfigType<typeof keysConfig>) =>
-            new Receipts(encryptionKey),
+          useFactory: (keys: ConfigType<typeof keysConfig>) => new Receipts(...keyRingOf(keys)),
           inject: [keysConfig.KEY],
         },
         PeekMessages,

@@ -5,6 +5,7 @@ import { keysConfig } from '#common/config/keys.config.js';
 import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { Cipher } from '#common/encryption/cipher.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
@@ -52,6 +53,7 @@ import { GetSubscription } from './use-cases/get-subscription.js';
 import { ListSubscriptions } from './use-cases/list-subscriptions.js';
 import { PatchSubscription } from './use-cases/patch-subscription.js';
 import { PutSubscription } from './use-cases/put-subscription.js';
+import { ReencryptSubscriptions } from './use-cases/reencrypt-subscriptions.js';
 import { RequestRedrive } from './use-cases/request-redrive.js';
 import { RotateSecret } from './use-cases/rotate-secret.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
@@ -73,6 +75,7 @@ const useCases = [
   ListSubscriptions,
   PatchSubscription,
   PutSubscription,
+  ReencryptSubscriptions,
   RequestRedrive,
   RotateSecret,
   SeekSubscription,
@@ -88,7 +91,7 @@ const fromSettings: Provider[] = [
   },
   {
     provide: Cipher,
-    useFactory: ({ encryptionKey }: ConfigType<typeof keysConfig>) => new Cipher(encryptionKey),
+    useFactory: (keys: ConfigType<typeof keysConfig>) => new Cipher(...keyRingOf(keys)),
     inject: [keysConfig.KEY],
   },
 ];

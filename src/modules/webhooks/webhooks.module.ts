@@ -3,6 +3,7 @@ import type { ConfigType } from '@nestjs/config';
 import { keysConfig } from '#common/config/keys.config.js';
 import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -49,8 +50,7 @@ import { SendTest } from './use-cases/send-test.js';
         {
           provide: Cipher,
           inject: [keysConfig.KEY],
-          useFactory: ({ encryptionKey }: ConfigType<typeof keysConfig>) =>
-            new Cipher(encryptionKey),
+          useFactory: (keys: ConfigType<typeof keysConfig>) => new Cipher(...keyRingOf(keys)),
         },
 
         SendTest,

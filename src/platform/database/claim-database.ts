@@ -3,10 +3,15 @@ import type { Settings } from '#common/config/settings.js';
 import { ForeignSchema, NO_PRIVILEGE } from '#common/database/migrate-schema.js';
 import { describeDatabase, type Session } from '#common/database/session.js';
 import { errorCode } from '#common/errors/error-code.js';
+import type {
+  InstallationFacts,
+  SharedKeys,
+} from '#kafka/transport/installation/installation-log.js';
 import type { PlatformLog } from '../supervised-process.js';
-import { checkEncryptionKey, checkSharedFingerprint, fingerprintOf } from './encryption-key.js';
-import { InstallationTopic, type InstallationFacts } from './installation-topic.js';
+import { checkEncryptionKey } from './encryption-key.js';
+import { InstallationTopic } from './installation-topic.js';
 import { checkHomes, nextHome, type Home, type ModuleFacts } from './module-homes.js';
+import { OwnKeys, unreadableFor } from './own-keys.js';
 import { modulesWithSchema } from './pool-sizes.js';
 import { prepareDatabase, whenAvailable } from './prepare-database.js';
 
@@ -61,8 +66,11 @@ async function check(topic: InstallationTopic, settings: Settings, log: Platform
   // Kafka first: a replica that starts now writes to the database before it writes there.
   const known = await topic.read();
   const publishers = await topic.publishersAmong(modules.filter((each) => !known.homes.has(each)));
-  const facts = await whenAvailable(databaseUrl, log, async (session) => {
-    await checkEncryptionKey(session, settings.keys);
+  const { facts, needed } = await whenAvailable(databaseUrl, log, async (session) => {
+    const stored = await checkEncryptionKey(session, {
+      ...settings,
+      retired: known.keys?.retired ?? [],
+    });
     const schemas = await schemasIn(session, settings);
     const found: ModuleFacts[] = [];
     for (const module of modules) {
@@ -75,11 +83,24 @@ async function check(topic: InstallationTopic, settings: Settings, log: Platform
         isMigrated: await isMigrated(session, schema),
       });
     }
-    return found;
+    return { facts: found, needed: stored.needed };
   });
-  checkSharedFingerprint(known.fingerprint, settings.keys);
+  const keys = new OwnKeys(settings.keys).join(known.keys, needed);
   const abandoning = checkHomes(facts, describeDatabase(databaseUrl), abandoned);
-  return { known, abandoning };
+  return { known, keys, abandoning };
+}
+
+/** Refuses a key that a running process lacks. One that has only an abandoned key ends instead. */
+async function checkProcesses(
+  topic: InstallationTopic,
+  known: InstallationFacts,
+  { needed }: SharedKeys,
+): Promise<void> {
+  const replaces = known.keys?.needed.some((each) => !needed.includes(each));
+  if (replaces || unreadableFor(known.processes.values(), needed) === undefined) return;
+  const { processes } = await topic.patiently(() => topic.records.callRoll());
+  const refusal = unreadableFor(processes.values(), needed);
+  if (refusal !== undefined) throw refusal;
 }
 
 function changedHomes(known: InstallationFacts, schemas: readonly Schema[]): Map<string, Home> {
@@ -105,17 +126,15 @@ export async function claimDatabase(
 ): Promise<Readonly<Record<string, number>>> {
   const topic = new InstallationTopic(settings.kafka, log, stopping);
   try {
-    const { known, abandoning } = await check(topic, settings, log);
-    const poolSizes = await prepareDatabase(settings, log);
+    const { known, keys, abandoning } = await check(topic, settings, log);
+    if (keys !== undefined) await checkProcesses(topic, known, keys);
+    const poolSizes = await prepareDatabase(settings, log, known.keys?.retired);
     const schemas = await whenAvailable(settings.database.url, log, (session) =>
       schemasIn(session, settings),
     );
-    const own = fingerprintOf(settings.keys.encryptionKey);
-    const fingerprint = known.fingerprint === own ? undefined : own;
-    await topic.write({ fingerprint, homes: changedHomes(known, schemas) });
+    await topic.write({ keys, homes: changedHomes(known, schemas) });
     // Processes with different keys may have found the topic empty at the same time.
-    if (fingerprint !== undefined)
-      checkSharedFingerprint((await topic.read()).fingerprint, settings.keys);
+    if (keys !== undefined) new OwnKeys(settings.keys).requireCurrent((await topic.read()).keys);
     if (abandoning.length > 0)
       log.warn(`The former rows of ${abandoning.join(', ')} are abandoned.`);
     return poolSizes;

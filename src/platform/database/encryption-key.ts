@@ -1,37 +1,47 @@
-import { createHmac } from 'node:crypto';
 import { escapeLiteral } from 'pg';
 import type { KeySettings } from '#common/config/keys.config.js';
-import { StartRefused } from '#common/config/start-refused.js';
+import { KEY_MARK, LOCK_KEY_MARKS } from '#common/database/key-mark.js';
 import type { Session } from '#common/database/session.js';
-import { Cipher, DecryptionFailed } from '#common/encryption/cipher.js';
+import { Cipher } from '#common/encryption/cipher.js';
+import { fingerprintOf, keyRingOf } from '#common/encryption/key-ring.js';
 import { modulesWithSchema } from './pool-sizes.js';
+import { OwnKeys } from './own-keys.js';
 
-/** The comment of a schema begins with this, and ends with a fingerprint. */
-const KEY_MARK = 'Millrace uses the encryption key with the fingerprint ';
 /** Stands for the fingerprint of a key that only its encrypted secrets show. */
 const UNKNOWN = 'unknown';
 const SAMPLE_SIZE = 20;
+/** These remove a key from their mark themselves, once their rows no longer need it. */
+const WITH_SECRETS = ['subscriptions', 'batches'];
 
-/** The database or the installation belongs to another encryption key. */
-export class EncryptionKeyRefused extends StartRefused {}
+const arrayOf = (texts: readonly string[]): string =>
+  `ARRAY[${texts.map(escapeLiteral).join(', ')}]::text[]`;
 
-/** Names a key without revealing it. */
-export const fingerprintOf = (key: Buffer): string =>
-  createHmac('sha256', key).update('millrace.fingerprint.v1').digest('hex').slice(0, 16);
+/** What a process compares with a database. */
+export interface KeyCheck {
+  readonly keys: KeySettings;
+  readonly modules: readonly string[];
+  /** The fingerprints of the keys that the installation has replaced. */
+  readonly retired: readonly string[];
+}
 
-/** The schemas of the modules, each with its comment as `note`. */
-const SCHEMAS = `(
-  SELECT nspname AS name, pg_has_role(nspowner, 'USAGE') AS owned,
-         obj_description(oid, 'pg_namespace') AS note
-  FROM pg_namespace WHERE nspname IN (${modulesWithSchema.map(escapeLiteral).join(', ')})
-) modules`;
-const IS_MARK = `starts_with(note, ${escapeLiteral(KEY_MARK)})`;
-
-async function storedFingerprints(session: Session): Promise<string[]> {
-  const rows = await session.query<{ note: string }[]>(
-    `SELECT note FROM ${SCHEMAS} WHERE ${IS_MARK}`,
-  );
-  return rows.map(({ note }) => note.slice(KEY_MARK.length));
+/**
+ * The schemas of the modules, with the fingerprints that are `marked` in their comments. A schema
+ * with secrets `keeps` a retired key, because it may be a restored dump. But the key is `needed`
+ * only by a process that runs the module: it may also be a schema that the module has left.
+ */
+function schemas({ modules, retired }: KeyCheck, abandoned: readonly string[] = []): string {
+  const marks = (withRetired: readonly string[]) => `ARRAY(
+    SELECT mark FROM unnest(marked) mark WHERE mark <> ALL (${arrayOf(abandoned)})
+      AND (nspname = ANY (${arrayOf(withRetired)}) OR mark <> ALL (${arrayOf(retired)})))`;
+  return `(
+    SELECT nspname AS name, pg_has_role(nspowner, 'USAGE') AS owned, marked,
+      ${marks(WITH_SECRETS)} AS keeps,
+      ${marks(WITH_SECRETS.filter((module) => modules.includes(module)))} AS needed
+    FROM pg_namespace n, obj_description(n.oid, 'pg_namespace') note, LATERAL (
+      SELECT CASE WHEN starts_with(note, ${escapeLiteral(KEY_MARK)})
+        THEN string_to_array(substr(note, ${KEY_MARK.length + 1}), ' ') ELSE '{}' END AS marked) marks
+    WHERE nspname = ANY (${arrayOf(modulesWithSchema)})
+  ) modules`;
 }
 
 /** The newest encrypted secrets of subscriptions. */
@@ -48,77 +58,68 @@ async function sampleSecrets(session: Session): Promise<{ uid: string; secret: s
   );
 }
 
-/** For a database without a fingerprint: an older one, or a dump without comments. */
-async function hasForeignSecrets(session: Session, key: Buffer): Promise<boolean> {
-  const cipher = new Cipher(key);
-  const isForeign = ({ uid, secret }: { uid: string; secret: string }): boolean => {
-    try {
-      cipher.decrypt(secret, uid);
-      return false;
-    } catch (error) {
-      if (error instanceof DecryptionFailed) return true;
-      throw error;
-    }
-  };
+/**
+ * For a database without a mark: an older one, or a dump without comments. If the ring reads one of
+ * its secrets, the others may need any key of the ring.
+ */
+async function keysOfSecrets(session: Session, settings: KeySettings): Promise<readonly string[]> {
   const secrets = await sampleSecrets(session);
-  return secrets.length > 0 && secrets.every(isForeign);
+  if (secrets.length === 0) return [];
+  const ring = keyRingOf(settings);
+  const cipher = new Cipher(...ring);
+  const isKnown = secrets.some(({ uid, secret }) => cipher.canDecrypt(secret, uid));
+  return isKnown ? ring.map(fingerprintOf) : [UNKNOWN];
+}
+
+/** What a database says about encryption keys. */
+export interface DatabaseKeys {
+  /** The fingerprints of the keys that its rows may need. */
+  readonly needed: readonly string[];
+  /** Whether it also has an abandoned key. */
+  readonly hasAbandoned: boolean;
 }
 
 /**
- * Compares the encryption key with the fingerprints in the schemas of all modules (ADR 134). Only reads.
- * @returns whether the database has the abandoned key
- * @throws EncryptionKeyRefused if the database belongs to another key
+ * Compares the process's keys with the marks of all modules' schemas (ADR 134). Only reads.
+ * @throws EncryptionKeyRefused if the database needs another key
  */
-export async function checkEncryptionKey(
-  session: Session,
-  { encryptionKey, abandonedEncryptionKey }: KeySettings,
-): Promise<boolean> {
-  const own = fingerprintOf(encryptionKey);
-  const stored = await storedFingerprints(session);
-  if (stored.length === 0 && (await hasForeignSecrets(session, encryptionKey)))
-    stored.push(UNKNOWN);
-  const other = stored.find((each) => each !== own && each !== abandonedEncryptionKey);
-  if (other !== undefined)
-    throw new EncryptionKeyRefused(
-      `The encryption key is not the one of this database. Set MILLRACE_ENCRYPTION_KEY to the original key, or restore encryption.key in the data directory. If that key is lost, MILLRACE_ABANDON_ENCRYPTION_KEY=${other} gives up the stored secrets.`,
-    );
-  return stored.some((each) => each !== own);
-}
-
-/**
- * Compares the encryption key with that of the other processes, whose databases may be out of reach.
- * @param shared the fingerprint in Kafka; undefined: none yet
- * @throws EncryptionKeyRefused if they have another key
- */
-export function checkSharedFingerprint(
-  shared: string | undefined,
-  { encryptionKey, abandonedEncryptionKey }: KeySettings,
-): void {
-  if ([undefined, fingerprintOf(encryptionKey), abandonedEncryptionKey].includes(shared)) return;
-  throw new EncryptionKeyRefused(
-    `The encryption key is not the one of the installation on this Kafka. Give all processes the same MILLRACE_ENCRYPTION_KEY, or another installation its own MILLRACE_KAFKA_PREFIX. If that key is lost, MILLRACE_ABANDON_ENCRYPTION_KEY=${shared} gives up the stored secrets.`,
+export async function checkEncryptionKey(session: Session, check: KeyCheck): Promise<DatabaseKeys> {
+  const own = new OwnKeys(check.keys);
+  const rows = await session.query<{ marked: string[]; needed: string[] }[]>(
+    `SELECT marked, needed FROM ${schemas(check)}`,
   );
+  const stored = rows.some(({ marked }) => marked.length > 0)
+    ? [...new Set(rows.flatMap(({ needed }) => needed))]
+    : await keysOfSecrets(session, check.keys);
+  const needed = own.require(stored, 'database');
+  return { needed, hasAbandoned: needed.length < stored.length };
 }
 
 /**
- * Writes the key's fingerprint to the user's schemas. It takes one round trip, because a process
- * loads its code meanwhile, and would keep the lock from all others for seconds.
+ * Adds the writing key to the marks of the user's schemas. It takes one round trip, because a
+ * process loads its code meanwhile, and would keep the lock from all others for seconds.
+ * @param found the result of the check, for schemas without a mark
  * @throws EncryptionKeyRefused if a process with another key was first
  */
-export async function storeEncryptionKey(session: Session, settings: KeySettings): Promise<void> {
-  const own = escapeLiteral(KEY_MARK + fingerprintOf(settings.encryptionKey));
-  const abandoned = escapeLiteral(KEY_MARK + (settings.abandonedEncryptionKey ?? ''));
-  const program = `DECLARE target text; BEGIN
-    IF EXISTS (SELECT FROM ${SCHEMAS} WHERE ${IS_MARK} AND note NOT IN (${own}, ${abandoned}))
-      THEN RETURN; END IF;
-    FOR target IN SELECT name FROM ${SCHEMAS} WHERE owned AND note IS DISTINCT FROM ${own} LOOP
-      EXECUTE format('COMMENT ON SCHEMA %I IS %L', target, ${own});
+export async function storeEncryptionKey(
+  session: Session,
+  check: KeyCheck,
+  found: DatabaseKeys,
+): Promise<void> {
+  const own = new OwnKeys(check.keys);
+  const modules = schemas(check, own.abandoned);
+  const program = `DECLARE target record; BEGIN
+    IF EXISTS (SELECT FROM ${modules} WHERE NOT needed <@ ${arrayOf(own.all)}) THEN RETURN; END IF;
+    FOR target IN SELECT name, marked, ARRAY(
+        SELECT DISTINCT unnest(${arrayOf([own.writing])}
+          || CASE WHEN marked = '{}' THEN ${arrayOf(found.needed)} ELSE keeps END) ORDER BY 1
+      ) AS wanted FROM ${modules} WHERE owned LOOP
+      CONTINUE WHEN target.wanted = target.marked;
+      EXECUTE format('COMMENT ON SCHEMA %I IS %L', target.name,
+        ${escapeLiteral(KEY_MARK)} || array_to_string(target.wanted, ' '));
     END LOOP; END`;
   await session.query(
-    `BEGIN ISOLATION LEVEL READ COMMITTED;
-     SELECT pg_advisory_xact_lock(hashtext('millrace.encryption-key'), 0);
-     DO ${escapeLiteral(program)};
-     COMMIT`,
+    `BEGIN ISOLATION LEVEL READ COMMITTED; ${LOCK_KEY_MARKS}; DO ${escapeLiteral(program)}; COMMIT`,
   );
-  await checkEncryptionKey(session, settings);
+  await checkEncryptionKey(session, check);
 }

@@ -51,12 +51,14 @@ async function claimSchemas(
   session: Session,
   settings: DatabaseUse,
   log: PlatformLog,
+  retired: readonly string[],
 ): Promise<void> {
-  const isReplaced = await checkEncryptionKey(session, settings.keys);
+  const check = { ...settings, retired };
+  const found = await checkEncryptionKey(session, check);
   for (const module of modulesWithSchema)
     if (settings.modules.includes(module)) await requireSchema(session, module);
-  await storeEncryptionKey(session, settings.keys);
-  if (isReplaced)
+  await storeEncryptionKey(session, check, found);
+  if (found.hasAbandoned)
     log.warn(
       'The former encryption key is abandoned. Create the webhooks and S3 destinations again, because their secrets are unreadable.',
     );
@@ -64,12 +66,14 @@ async function claimSchemas(
 
 /**
  * Creates the schemas of the process's modules, and checks the encryption key against the database.
+ * @param retired the fingerprints of the keys that the installation has replaced
  * @returns the size of each module's pool
  * @throws StartRefused for another key, a mixed schema, missing rights, or too few connections
  */
 export function prepareDatabase(
   settings: DatabaseUse,
   log: PlatformLog,
+  retired: readonly string[] = [],
 ): Promise<Readonly<Record<string, number>>> {
   const { modules } = settings;
   const { url: databaseUrl, connections: wanted } = settings.database;
@@ -82,7 +86,7 @@ export function prepareDatabase(
         `MILLRACE_DATABASE_CONNECTIONS is ${wanted}, but Postgres allows ${allowed}. Millrace stays within ${allowed}.`,
       );
     for (const module of modulesWithSchema) await refuseMixedSchema(session, module);
-    await claimSchemas(session, settings, log);
+    await claimSchemas(session, settings, log, retired);
     return poolSizes;
   });
 }

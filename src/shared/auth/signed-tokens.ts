@@ -1,6 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 
 import type { KeySettings } from '#common/config/keys.config.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
 import type { Clock } from '#common/time/clock.js';
 import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -32,30 +33,30 @@ const TOKEN = /^[a-z]+_(admin|[0-9a-f-]{36})~([0-9a-f-]{36})~([0-9a-z]{1,11})~([
  * share the signing secret, so none of them stores tokens. A token ends with its key.
  */
 export class SignedTokens {
-  private readonly secret: Buffer;
+  private readonly secrets: readonly Buffer[];
   private readonly keys: StateIndex<KeyState>;
 
   constructor(
     private readonly kind: TokenKind,
-    { encryptionKey, adminKey }: KeySettings,
+    settings: KeySettings,
     private readonly clock: Clock,
     keys: StateTable<KeyState>,
   ) {
     // The admin key cannot be revoked. Instead, changing it invalidates all tokens.
-    const label = `${kind.name} ${hashOf(adminKey)}`;
-    this.secret = createHmac('sha256', encryptionKey).update(label).digest();
+    const label = `${kind.name} ${hashOf(settings.adminKey)}`;
+    this.secrets = keyRingOf(settings).map((key) => sign(key, label));
     this.keys = keys.indexBy(({ uid }) => uid);
   }
 
-  /** A short public text that differs between installations. */
-  get fingerprint(): string {
-    return this.sign('fingerprint').toString('hex', 0, 4);
+  /** Short public texts that differ between installations: one for each key of the ring. */
+  get fingerprints(): readonly string[] {
+    return this.secrets.map((secret) => sign(secret, 'fingerprint').toString('hex', 0, 4));
   }
 
   /** Creates a token that needs no escaping in a URL or a cookie. */
   issue(keyUid: string, subjectUid: string, expiresAt: Date): string {
     const text = `${this.kind.prefix}${keyUid}~${subjectUid}~${expiresAt.getTime().toString(36)}`;
-    return `${text}~${this.sign(text).toString('base64url')}`;
+    return `${text}~${sign(this.secrets[0]!, text).toString('base64url')}`;
   }
 
   /**
@@ -66,8 +67,12 @@ export class SignedTokens {
     if (typeof token !== 'string') return undefined;
     const [, keyUid, subjectUid, expiry, signature] = TOKEN.exec(token) ?? [];
     if (signature === undefined) return undefined;
-    const signed = this.sign(token.slice(0, -signature.length - 1));
-    if (!timingSafeEqual(signed, Buffer.from(signature, 'base64url'))) return undefined;
+    const [text, given] = [
+      token.slice(0, -signature.length - 1),
+      Buffer.from(signature, 'base64url'),
+    ];
+    if (!this.secrets.some((secret) => timingSafeEqual(sign(secret, text), given)))
+      return undefined;
     const expiresAt = new Date(Number.parseInt(expiry!, 36));
     if (expiresAt <= this.clock.now()) return undefined;
     const holder = await this.holderOf(keyUid!);
@@ -79,8 +84,7 @@ export class SignedTokens {
     const key = await this.keys.lookup(keyUid);
     return key && principalOf(key);
   }
-
-  private sign(text: string): Buffer {
-    return createHmac('sha256', this.secret).update(text).digest();
-  }
 }
+
+const sign = (secret: Buffer, text: string): Buffer =>
+  createHmac('sha256', secret).update(text).digest();

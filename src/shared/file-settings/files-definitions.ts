@@ -6,6 +6,7 @@ import zlib from 'node:zlib';
 import { filesConfig } from '#common/config/files.config.js';
 import { keysConfig } from '#common/config/keys.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
 import { AddressGuard, isForbiddenHost } from '#common/net/address-guard.js';
 import type { FilesSettings, S3Settings } from '#kafka/contracts/batch-settings.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -35,7 +36,7 @@ export class FilesDefinitions {
     @Inject(filesConfig.KEY) private readonly allowed: ConfigType<typeof filesConfig>,
     @Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>,
   ) {
-    this.cipher = new Cipher(keys.encryptionKey);
+    this.cipher = new Cipher(...keyRingOf(keys));
     this.guard = new AddressGuard(allowed.allowCidrs);
   }
 

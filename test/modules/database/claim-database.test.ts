@@ -1,15 +1,20 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
+import { hostname } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Logger } from '@nestjs/common';
+import { keysConfig } from '#common/config/keys.config.js';
 import { loadSettings } from '#common/config/load-settings.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
+import { fingerprintOf } from '#common/encryption/key-ring.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import { InstallationTopic } from '#platform/database/installation-topic.js';
+import { Registration } from '#platform/database/registration.js';
 import { startPlatform } from '#platform/platform.js';
+import { eventually } from '../../support/eventually.js';
 import { keptLog, withScratchDirectory } from '../platform/scratch-directory.js';
 import { createScratchDatabase, type ScratchDatabase } from './scratch-database.js';
 import { CreateNotes1700000000000 } from './toy-schema.js';
@@ -106,6 +111,60 @@ describe('a module that has run', () => {
     expect(refusal).toContain('The encryption key is not the one of the installation');
     expect(await start(second, { ...other, ...adviceOf(refusal) })).toBe('started');
     expect(await start(first)).toContain('The encryption key is not the one of the installation');
+  });
+});
+
+describe('a new encryption key', () => {
+  const [old, fresh] = ['1'.repeat(64), '2'.repeat(64)];
+  const ring = (...keys: string[]) => ({
+    MILLRACE_MODULES: 'webhooks',
+    MILLRACE_ENCRYPTION_KEY: keys.join(','),
+  });
+  const kafka = () => ({ brokers: [broker], ssl: false, prefix });
+  const { signal } = new AbortController();
+
+  /** Stands for a running process. */
+  async function register(...keys: string[]) {
+    const settings = {
+      modules: [],
+      kafka: kafka(),
+      keys: keysConfig(ring(...keys), { adminKey: '' }),
+    };
+    const refusals: string[] = [];
+    const registration = new Registration(settings, keptLog(), signal, ({ message }) =>
+      refusals.push(message),
+    );
+    await registration.start();
+    return { refusals, stop: () => registration.stop() };
+  }
+
+  it('is refused while a process lacks it, and then binding for all', async () => {
+    await start(first);
+    const running = await register(old);
+    const refusal = await start(second, ring(fresh, old)).finally(running.stop);
+    expect(refusal).toContain(
+      `The process ${process.pid} on ${hostname()} lacks the encryption key`,
+    );
+    expect(await start(first)).toBe('started');
+    expect(await start(second, ring(fresh, old))).toBe('started');
+    expect(await start(first)).toContain('Stored data may need the encryption key');
+  });
+
+  it('ends a process that has missed the rotation', async () => {
+    await start(first);
+    const [lacking, writingOld] = await Promise.all([register(old), register(old, fresh)]);
+    const topic = new InstallationTopic(kafka(), keptLog(), signal);
+    await topic.write({
+      keys: { needed: [fingerprintOf(Buffer.from(fresh, 'hex'))], retired: [] },
+    });
+    const refusals = await eventually(
+      () => [...lacking.refusals, ...writingOld.refusals],
+      ({ length }) => length >= 2,
+    ).finally(() => Promise.all([topic.close(), lacking.stop(), writingOld.stop()]));
+    expect(refusals).toEqual([
+      expect.stringContaining('is not the one of the installation'),
+      expect.stringContaining('which the installation has replaced'),
+    ]);
   });
 });
 

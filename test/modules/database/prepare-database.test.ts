@@ -10,6 +10,7 @@ import { dataSourceOptions } from '#common/database/data-source-options.js';
 import { migrateSchema } from '#common/database/migrate-schema.js';
 import { configureSession } from '#common/database/session.js';
 import { Cipher } from '#common/encryption/cipher.js';
+import { fingerprintOf } from '#common/encryption/key-ring.js';
 import { checkDatabase, prepareDatabase } from '#platform/database/prepare-database.js';
 import { startPlatform } from '#platform/platform.js';
 import { keptLog, withScratchDirectory } from '../platform/scratch-directory.js';
@@ -32,12 +33,16 @@ afterEach(async () => {
   await database.drop();
 });
 
-type Differences = Partial<KeySettings> & { databaseUrl?: string; modules?: string[] };
+type Differences = Partial<KeySettings> & {
+  databaseUrl?: string;
+  modules?: string[];
+  retired?: string[];
+};
 
 function prepare(differences: Differences = {}, log = keptLog()) {
-  const { databaseUrl: url = database.url, modules = ['catalog'], ...more } = differences;
+  const { databaseUrl: url = database.url, modules = ['catalog'], retired, ...more } = differences;
   const keys = { adminKey: '', encryptionKey: KEY, ...more };
-  return prepareDatabase({ modules, database: { url }, keys }, log);
+  return prepareDatabase({ modules, database: { url }, keys }, log, retired);
 }
 
 /** The database's part of a start. */
@@ -198,6 +203,19 @@ describe('the encryption key', () => {
     await prepare({ encryptionKey: OTHER_KEY });
     for (const encryptionKey of [KEY, Buffer.alloc(32, 3)])
       await expect(prepare({ encryptionKey, abandonedEncryptionKey })).rejects.toThrow(refusal);
+  });
+
+  it('stays needed beside a new one until it is retired, and for secrets until their module says so', async () => {
+    await prepare({ modules: ['catalog', 'subscriptions'] });
+    await prepare({ encryptionKey: OTHER_KEY, acceptedKeys: [KEY] });
+    const needs = (key: Buffer) =>
+      `may need the encryption key with the fingerprint ${fingerprintOf(key)}`;
+    await expect(prepare()).rejects.toThrow(needs(OTHER_KEY));
+    await expect(prepare({ encryptionKey: OTHER_KEY })).rejects.toThrow(needs(KEY));
+    const after = { encryptionKey: OTHER_KEY, retired: [fingerprintOf(KEY)] };
+    await prepare(after);
+    // As after the restore of an older dump.
+    await expect(prepare({ ...after, modules: ['subscriptions'] })).rejects.toThrow(needs(KEY));
   });
 
   it('is not left behind by the refused start that generated it', () =>

@@ -1257,7 +1257,7 @@ export interface components {
                 /** Format: date-time */
                 readonly at: string;
                 /** @enum {string} */
-                readonly action: "key.created" | "key.revoked" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted";
+                readonly action: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted";
                 readonly actor: {
                     /** @description `admin` for the installation's admin key. */
                     readonly keyId: string;
@@ -1266,9 +1266,9 @@ export interface components {
                 };
                 readonly subject: {
                     /** @enum {string} */
-                    readonly type: "key" | "topic" | "subscription" | "job";
+                    readonly type: "key" | "topic" | "subscription" | "job" | "encryption-key";
                     readonly uid: string;
-                    /** @description For a topic, its name. */
+                    /** @description For a topic, its name. For an encryption key, its fingerprint. */
                     readonly id: string;
                     /** @description Null for a key. */
                     readonly topic: string | null;
@@ -1293,6 +1293,10 @@ export interface components {
                     /** @description Of the operation that the action has started. */
                     readonly operationId?: string;
                     readonly deadLetterId?: string;
+                    /** @description The encryption keys that a new one replaces. */
+                    readonly formerKeys?: readonly string[];
+                    /** @description Whether an encryption key was retired with `now`. */
+                    readonly now?: boolean;
                     /** @description Whether a new job writes files. */
                     readonly isExport?: boolean;
                 };

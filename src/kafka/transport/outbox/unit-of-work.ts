@@ -1,7 +1,7 @@
 import type { DataSource, EntityManager } from 'typeorm';
 import type { EventContract, StateContract } from '#kafka/contracts/contract.js';
 import type { OutboxRelay } from './outbox-relay.js';
-import { appendToOutbox, unsentIds } from './outbox-store.js';
+import { appendToOutbox, lockOutboxForRelay, unsentIds } from './outbox-store.js';
 import type { OutgoingMessage, OutgoingMessages } from './outgoing-messages.js';
 import type { UnitOfWorkTransaction } from './transaction.js';
 
@@ -55,6 +55,20 @@ export class UnitOfWork {
     const outgoing: OutgoingMessage[] = [];
     publish(this.transactionOf(manager, outgoing));
     await appendToOutbox(manager, outgoing);
+  }
+
+  /** Waits, as `run` does, for the messages that are in the outbox now. @returns whether all are sent */
+  async flush(): Promise<boolean> {
+    const { manager } = this.dataSource;
+    const ids = await unsentIds(manager);
+    if (ids.length === 0) return true;
+    await this.relay.acknowledged(ids, ACKNOWLEDGED_WITHIN_MS);
+    // The relay reports rows before it has committed their deletion.
+    return this.dataSource.transaction(async (locked) => {
+      await lockOutboxForRelay(locked);
+      const left = new Set(await unsentIds(locked));
+      return !ids.some((id) => left.has(id));
+    });
   }
 
   /** Runs `work` like `run`, with the checks of its messages, but stores and publishes nothing. */

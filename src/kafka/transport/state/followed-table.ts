@@ -6,12 +6,12 @@ import type { HealthState } from '#common/health/health-registry.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
 import { PartitionFollower, type TopicLog } from '../follow/partition-follower.js';
-import { TransportUnavailable } from '../transport.errors.js';
+import { MessageNotAuthentic, TransportUnavailable } from '../transport.errors.js';
 import { textHeaders } from '../wire/headers.js';
 import type { MessageSigner } from '../wire/message-signer.js';
 import { isRefreshNote, readRefreshNote, type RefreshNote } from '../wire/refresh-note.js';
 import { Completeness } from './completeness.js';
-import { readStateRecord } from './state-record.js';
+import { isSignedByOtherKey, readStateRecord } from './state-record.js';
 import { StateTable } from './state-table.js';
 
 /**
@@ -80,6 +80,9 @@ export class FollowedTable<State> {
   onRefreshDue = (): void => undefined;
 
   readonly table: StateTable<State>;
+  /** Entities, deleted or not, whose last record has the signature of a key that only reads here. */
+  readonly signedByOtherKey = new Set<string>();
+  private unsignedAtStart = 0;
 
   constructor(
     readonly contract: StateContract<State>,
@@ -108,6 +111,8 @@ export class FollowedTable<State> {
     this.follower.start();
     await this.follower.caughtUp();
     this.wasReadToEnd = true;
+    if (this.unsignedAtStart > 0 && this.table.displaced.size > 0)
+      this.logger.warn(`${this.unsignedAtStart} records without a valid signature are ignored.`);
     this.reportIfDue();
     await this.regaining;
     this.complete = true;
@@ -147,6 +152,7 @@ export class FollowedTable<State> {
   /** The owner must publish everything again. */
   private distrustTopic(): void {
     this.completeness.reset();
+    this.signedByOtherKey.clear();
     for (const uid of this.table.uids()) this.table.displace(uid);
     this.topic.remake();
   }
@@ -201,9 +207,14 @@ export class FollowedTable<State> {
       if (isNote) return this.hear(readRefreshNote(this.contract, record, this.signer));
       const change = readStateRecord(this.contract, record, this.signer);
       this.completeness.confirm(change.uid);
+      if (isSignedByOtherKey(this.contract, record, change, this.signer))
+        this.signedByOtherKey.add(change.uid);
+      else this.signedByOtherKey.delete(change.uid);
       this.table.apply(change);
     } catch (error) {
-      this.logger.warn(`Record ${offset} is ignored: ${String(error)}`);
+      // Until compaction, the topic still has the replaced records of a retired key.
+      if (!this.wasReadToEnd && error instanceof MessageNotAuthentic) this.unsignedAtStart += 1;
+      else this.logger.warn(`Record ${offset} is ignored: ${String(error)}`);
       if (key !== null && !isNote) this.table.displace(key.toString('utf8'));
     }
   }

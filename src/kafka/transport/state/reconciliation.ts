@@ -7,10 +7,12 @@ import {
 import { ModuleRef } from '@nestjs/core';
 
 import { PeriodicTask } from '#common/async/periodic-task.js';
+import { within } from '#common/async/wait.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
 import { statesWithSource, stateSourceOf } from '../tokens.js';
 import { TransportCore } from '../transport-core.js';
 import { TransportRegistry } from '../transport-registry.js';
+import { TransportUnavailable } from '../transport.errors.js';
 import type { FollowedTable } from './followed-table.js';
 import { StateReconciler } from './state-reconciler.js';
 import { StateTables } from './state-tables.js';
@@ -46,6 +48,7 @@ export class RefreshPace {
 
 const CHECK_EVERY_MS = 5_000;
 const COMPARE_EVERY_MS = 300_000;
+const SETTLED_WITHIN_MS = 10_000;
 
 /** A state topic that is regularly compared with its owner's database. */
 interface Compared {
@@ -89,6 +92,29 @@ export class Reconciliation implements OnApplicationBootstrap, BeforeApplication
   /** Compares everything now. Failures are logged. */
   async compareAll(): Promise<void> {
     for (const each of this.compared) await this.publish(each, 'run');
+  }
+
+  /**
+   * Publishes what a topic of this process's modules lacks, and signs anew what another key has
+   * signed. @throws TransportUnavailable
+   */
+  async renew(contract: StateContract<unknown>): Promise<void> {
+    const { table, signedByOtherKey } = await this.settled(contract);
+    for (const uid of signedByOtherKey) table.displace(uid);
+    await this.compared.find((each) => each.table.contract === contract)?.reconciler.run();
+  }
+
+  /**
+   * The table of such a topic, once it has all that its owner has written before the call.
+   * @throws TransportUnavailable
+   */
+  async settled<State>(contract: StateContract<State>): Promise<FollowedTable<State>> {
+    const followed = this.tables.of(contract);
+    const late = () =>
+      new TransportUnavailable(`Kafka does not have all records of ${contract.name} yet.`);
+    if (!(await this.registry.find(contract.owner)!.unitOfWork.flush())) throw late();
+    await within(SETTLED_WITHIN_MS, followed.caughtUp(), late);
+    return followed;
   }
 
   async beforeApplicationShutdown(): Promise<void> {

@@ -21,6 +21,22 @@ function versionOf(text: string | undefined): number {
   return version;
 }
 
+const partsOf = (
+  contract: StateContract<unknown>,
+  { value }: RawStateRecord,
+  { uid, version }: StateChange<unknown>,
+) => signedStateParts(contract, uid, version, value?.toString('utf8') ?? null);
+
+/** Whether a valid record has the signature of another key than the one that the process writes with. */
+export const isSignedByOtherKey = (
+  contract: StateContract<unknown>,
+  record: RawStateRecord,
+  change: StateChange<unknown>,
+  signer: MessageSigner,
+): boolean =>
+  contract.authenticated &&
+  signer.sign(partsOf(contract, record, change)) !== record.headers[headerNames.signature];
+
 function assertAuthentic(
   contract: StateContract<unknown>,
   record: RawStateRecord,
@@ -28,8 +44,7 @@ function assertAuthentic(
   signer: MessageSigner,
 ): void {
   if (!contract.authenticated) return;
-  const text = record.value?.toString('utf8') ?? null;
-  const parts = signedStateParts(contract, change.uid, change.version, text);
+  const parts = partsOf(contract, record, change);
   if (!signer.isValid(parts, record.headers[headerNames.signature])) {
     throw new MessageNotAuthentic(
       `A record of ${contract.name} is not signed by this installation.`,

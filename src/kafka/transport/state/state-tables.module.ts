@@ -24,7 +24,7 @@ export class StateTablesModule {
       global: true,
       imports: [TransportCoreModule],
       providers: [StateTables, Reconciliation, ...wanted.map(tableProvider)],
-      exports: [StateTables, ...wanted.map(stateTableOf)],
+      exports: [StateTables, Reconciliation, ...wanted.map(stateTableOf)],
     };
   }
 }

@@ -13,6 +13,12 @@ describe('signatures of messages', () => {
     expect(new MessageSigner(Buffer.alloc(32, 2)).isValid(parts, signature)).toBe(false);
   });
 
+  it('are made with the first key of a ring, and valid with any', () => {
+    const rotated = new MessageSigner(Buffer.alloc(32, 2), Buffer.alloc(32, 1));
+    expect(rotated.isValid(parts, signer.sign(parts))).toBe(true);
+    expect(signer.isValid(parts, rotated.sign(parts))).toBe(false);
+  });
+
   it.each([undefined, '', 'AAAA', 'ü'])('cannot be %j', (signature) => {
     expect(signer.isValid(parts, signature)).toBe(false);
   });

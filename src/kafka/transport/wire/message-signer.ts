@@ -1,5 +1,6 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 
+import type { KeyRing } from '#common/encryption/key-ring.js';
 import { headerNames } from './headers.js';
 
 /** The signed parts of a message, in this order. Undefined and null differ from empty text. */
@@ -10,30 +11,32 @@ export type SignedParts = readonly (string | number | null | undefined)[];
  * JSON array (which keeps them apart), with a key derived from the installation's key.
  */
 export class MessageSigner {
-  private readonly key: Buffer;
+  private readonly keys: readonly Buffer[];
 
-  /** @param installationKey 32 bytes, `settings.encryptionKey` */
-  constructor(installationKey: Buffer) {
-    this.key = createHmac('sha256', installationKey).update('millrace.transport.v1').digest();
+  constructor(...ring: KeyRing) {
+    this.keys = ring.map((key) =>
+      createHmac('sha256', key).update('millrace.transport.v1').digest(),
+    );
   }
 
   /** Signature as base64url. */
   sign(parts: SignedParts): string {
-    return this.hmac(parts).toString('base64url');
+    return hmac(this.keys[0]!, parts).toString('base64url');
   }
 
-  /** Compares in constant time. A missing signature is invalid. */
+  /** Accepts every key of the ring, and compares in constant time. A missing signature is invalid. */
   isValid(parts: SignedParts, signature: string | undefined): boolean {
     if (signature === undefined) return false;
     const given = Buffer.from(signature, 'base64url');
-    const expected = this.hmac(parts);
-    return given.length === expected.length && timingSafeEqual(given, expected);
-  }
-
-  private hmac(parts: SignedParts): Buffer {
-    return createHmac('sha256', this.key).update(JSON.stringify(parts)).digest();
+    return this.keys.some((key) => {
+      const expected = hmac(key, parts);
+      return given.length === expected.length && timingSafeEqual(given, expected);
+    });
   }
 }
+
+const hmac = (key: Buffer, parts: SignedParts): Buffer =>
+  createHmac('sha256', key).update(JSON.stringify(parts)).digest();
 
 /** The signed parts of a module's request, which prevent its repetition with other content. */
 export const signedRequestParts = (

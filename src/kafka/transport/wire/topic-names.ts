@@ -34,7 +34,7 @@ export class TopicNames {
     return topic.startsWith(`${this.prefix}state.`) ? 'state' : 'events';
   }
 
-  /** Says which database each module has, and which encryption key all of them have. */
+  /** Says which database each module has, which processes run, and which encryption keys they need. */
   installation(): string {
     return `${this.prefix}installation`;
   }

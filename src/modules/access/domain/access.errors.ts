@@ -29,3 +29,6 @@ export class KeyOutlivesCreator extends errorClass('ACCESS.KEY_OUTLIVES_CREATOR'
     );
   }
 }
+
+/** Not all processes write with the new encryption key yet. */
+export class RotationNotReady extends errorClass('ENCRYPTION.ROTATION_NOT_READY', 'conflict') {}

@@ -31,6 +31,7 @@ const DELETED_AT_ONCE = 10_000;
 /** A key sees the entries about the entities that it may see: the rules of permissions.ts. */
 const VISIBLE = `(CAST(:ownTenant AS text) IS NULL OR tenant = :ownTenant) AND CASE subject_type
   WHEN 'key' THEN CAST(:isAdmin AS boolean)
+  WHEN 'encryption-key' THEN CAST(:isAdmin AS boolean)
   WHEN 'subscription' THEN
     (CAST(:subscriptions AS text[]) IS NULL OR subject_id = ANY (:subscriptions))
     AND (CAST(:subscriptionTopics AS text[]) IS NULL OR topic = ANY (:subscriptionTopics))

@@ -61,6 +61,11 @@ describe('a receipt', () => {
     });
   });
 
+  it('stays valid while its key is accepted', () => {
+    const rotated = new Receipts(Buffer.alloc(32, 2), Buffer.alloc(32, 1));
+    forAllRuns(5, ([text]) => expect(rotated.read('queue', [text!])[0]).toEqual(readOne(text!)));
+  });
+
   it('is invalid in another queue, or under another key', () => {
     const foreign = new Receipts(Buffer.alloc(32, 2));
     forAllRuns(20, ([text]) => {

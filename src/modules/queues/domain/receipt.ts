@@ -1,5 +1,6 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 
+import type { KeyRing } from '#common/encryption/key-ring.js';
 import type { JsonWriter } from '#common/json/json-writer.js';
 import type { LeaseName } from '#kafka/contracts/lease-shapes.js';
 
@@ -53,11 +54,12 @@ interface Run {
  * checksum instead of a signature.
  */
 export class Receipts {
-  private readonly key: string;
+  private readonly keys: readonly string[];
 
-  /** @param installationKey the same in all processes */
-  constructor(installationKey: Buffer) {
-    this.key = createHmac('sha256', installationKey).update('millrace.receipt.v2').digest('hex');
+  constructor(...ring: KeyRing) {
+    this.keys = ring.map((key) =>
+      createHmac('sha256', key).update('millrace.receipt.v2').digest('hex'),
+    );
   }
 
   /** @param offsets all that the worker gets under this lease, and no others */
@@ -70,7 +72,7 @@ export class Receipts {
     const signed = new Map<number, Buffer>();
     for (const [block, leased] of blocks) {
       const text = runText({ lease, block, leased });
-      signed.set(block, Buffer.from(text + this.sign(queueUid, text)));
+      signed.set(block, Buffer.from(text + this.sign(this.keys[0]!, queueUid, text)));
     }
     // Neighbours mostly share their timestamp, and formatting it is slow.
     let [last, time] = [Number.NaN, ''];
@@ -110,7 +112,9 @@ export class Receipts {
     if (!SIGNED_FORMAT.test(signed)) return undefined;
     const text = signed.slice(0, -SIGNATURE_LENGTH);
     const signature = Buffer.from(signed.slice(-SIGNATURE_LENGTH));
-    const isSigned = timingSafeEqual(signature, Buffer.from(this.sign(queueUid, text)));
+    const isSigned = this.keys.some((key) =>
+      timingSafeEqual(signature, Buffer.from(this.sign(key, queueUid, text))),
+    );
     return isSigned ? parseRun(text) : undefined;
   }
 
@@ -118,11 +122,8 @@ export class Receipts {
    * SHA-3 of key and text is a MAC, because SHA-3 has no length extension. An HMAC needs a native
    * object for each call, and a sparse queue signs each message.
    */
-  private sign(queueUid: string, text: string): string {
-    return hash('sha3-256', `${this.key}${queueUid}~${text}`, 'base64url').slice(
-      0,
-      SIGNATURE_LENGTH,
-    );
+  private sign(key: string, queueUid: string, text: string): string {
+    return hash('sha3-256', `${key}${queueUid}~${text}`, 'base64url').slice(0, SIGNATURE_LENGTH);
   }
 }
 

@@ -3,6 +3,11 @@ import { Ctx, Payload } from '@nestjs/microservices';
 
 import { topicDeleted } from '#kafka/contracts/catalog.contracts.js';
 import {
+  reencryptSubscriptions,
+  type Reencryption,
+  type ReencryptionRequest,
+} from '#kafka/contracts/encryption.contracts.js';
+import {
   batchHealthReported,
   queueHealthReported,
   streamHealthReported,
@@ -16,6 +21,7 @@ import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 import { BreakSubscriptions } from '../use-cases/break-subscriptions.js';
 import { DisableSubscription } from '../use-cases/disable-subscription.js';
+import { ReencryptSubscriptions } from '../use-cases/reencrypt-subscriptions.js';
 
 /** The events and requests that other modules send to this one. */
 @Controller()
@@ -23,6 +29,7 @@ export class SubscriptionsHandlers {
   constructor(
     private readonly breakSubscriptions: BreakSubscriptions,
     private readonly disableSubscription: DisableSubscription,
+    private readonly reencryptUseCase: ReencryptSubscriptions,
     private readonly store: SubscriptionStore,
   ) {}
 
@@ -61,6 +68,11 @@ export class SubscriptionsHandlers {
   @HandlesEvent(batchHealthReported, 'subscriptions')
   onBatchHealth(@Payload() report: HealthReport, @Ctx() context: MessageContext): Promise<void> {
     return this.store.setHealth(context.manager, report);
+  }
+
+  @HandlesRequest(reencryptSubscriptions)
+  reencrypt(@Payload() request: ReencryptionRequest): Promise<Reencryption> {
+    return this.reencryptUseCase.execute(request);
   }
 
   @HandlesRequest(countSubscriptions)

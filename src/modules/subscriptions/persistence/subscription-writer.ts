@@ -86,6 +86,30 @@ export class SubscriptionWriter {
     return stored;
   }
 
+  /**
+   * Stores subscriptions in another form with the same meaning, so it publishes no lifecycle event.
+   * @param formOf gets each locked subscription; undefined: it stays as it is
+   */
+  rewrite(
+    uids: readonly string[],
+    formOf: (present: Subscription) => Subscription | undefined,
+  ): Promise<void> {
+    return this.unitOfWork.run(async (tx) => {
+      for (const present of await this.store.lockByUids(tx.manager, uids)) {
+        const form = formOf(present);
+        if (form === undefined) continue;
+        const stored = { ...form, version: present.version + 1 };
+        await this.store.update(tx.manager, stored);
+        tx.publishState(
+          subscriptionsState,
+          stored.uid,
+          stored.version,
+          subscriptionStateOf(stored),
+        );
+      }
+    });
+  }
+
   async remove(
     tx: UnitOfWorkTransaction,
     subscription: Subscription,

@@ -1,8 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource, QueryFailedError, type EntityManager } from 'typeorm';
+import { DataSource, In, QueryFailedError, type EntityManager } from 'typeorm';
 import type { QueryDeepPartialEntity } from 'typeorm/query-builder/QueryPartialEntity.js';
 
+import { allRows } from '#common/database/all-rows.js';
+import { markSoleKey } from '#common/database/key-mark.js';
 import type { HealthReport, HealthState } from '#kafka/contracts/health.contracts.js';
 import { haltedHealth } from '#shared/subscriptions/domain/health.js';
 import { SubscriptionIdTaken } from '../domain/subscription.errors.js';
@@ -107,6 +109,27 @@ export class SubscriptionStore {
     return subscriptionsOf(
       await manager.find(SubscriptionEntity, { where: { topicUid }, lock, order }),
     );
+  }
+
+  /** Locks those of the subscriptions that exist, in the same order as `lockByTopic`. */
+  async lockByUids(
+    manager: EntityManager,
+    uids: readonly string[],
+  ): Promise<readonly Subscription[]> {
+    const lock = { mode: 'pessimistic_write' } as const;
+    const order = { uid: 'ASC' } as const;
+    return subscriptionsOf(
+      await manager.find(SubscriptionEntity, { where: { uid: In(uids) }, lock, order }),
+    );
+  }
+
+  all(): AsyncIterable<Subscription> {
+    return allRows(this.dataSource.manager, SubscriptionEntity) as AsyncIterable<Subscription>;
+  }
+
+  /** Notes that the rows need no other encryption key. */
+  markSoleKey(fingerprint: string): Promise<void> {
+    return markSoleKey(this.dataSource.manager, fingerprint);
   }
 
   async countByTopic(topicUid: string): Promise<number> {

@@ -54,8 +54,8 @@ export class SessionController {
     @Body() { expiresInSeconds = MAX_SECONDS }: SessionBody,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): SessionView {
-    const { session, cookie } = this.sessions.start(reply.request, caller, expiresInSeconds);
-    reply.header('set-cookie', cookie);
+    const { session, cookies } = this.sessions.start(reply.request, caller, expiresInSeconds);
+    reply.header('set-cookie', cookies);
     return sessionView(session);
   }
 

@@ -15,7 +15,8 @@ const [own, other] = ['http://host:8080', 'http://host:3000'];
 
 describe('sessions', () => {
   const sessions = new Sessions(settings, at(0), keys);
-  const setCookie = (headers = {}) => sessions.start({ method: 'POST', headers }, ADMIN, 60).cookie;
+  const setCookie = (headers = {}) =>
+    sessions.start({ method: 'POST', headers }, ADMIN, 60).cookies[0]!;
   const [name, token = ''] = setCookie().split(/[=;]/);
   const request = (method = 'GET', headers: object = { origin: own }, value = token) => ({
     method,
@@ -30,6 +31,15 @@ describe('sessions', () => {
   it('have a cookie of their own in each installation', () => {
     const neighbour = new Sessions({ ...settings, adminKey: newApiKey() }, at(0), keys);
     expect(neighbour.hasCookie(request())).toBe(false);
+  });
+
+  it('outlive a change of the writing key, and leave no second cookie', async () => {
+    const ring = { encryptionKey: Buffer.alloc(32, 8), acceptedKeys: [settings.encryptionKey] };
+    const rotated = new Sessions({ ...settings, ...ring }, at(0), keys);
+    expect(await rotated.find(request())).toMatchObject(ADMIN);
+    const removal = expect.stringContaining(`${name}=; Path=/v1; Max-Age=0`);
+    expect(rotated.start(request(), ADMIN, 60).cookies).toContainEqual(removal);
+    expect(rotated.end(request())).toContainEqual(removal);
   });
 
   it('are Secure only over TLS', () => {

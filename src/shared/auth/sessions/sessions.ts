@@ -22,7 +22,8 @@ export type Session = Principal & { readonly sessionExpiresAt: Date };
 @Injectable()
 export class Sessions {
   private readonly tokens: SignedTokens;
-  private readonly cookieName: string;
+  /** One for each encryption key. A new session gets the first. */
+  private readonly cookieNames: readonly string[];
 
   constructor(
     @Inject(keysConfig.KEY) secrets: ConfigType<typeof keysConfig>,
@@ -31,30 +32,30 @@ export class Sessions {
   ) {
     this.tokens = new SignedTokens(KIND, secrets, clock, keys);
     // All ports of a host share cookies, so each installation needs its own name.
-    this.cookieName = `millrace_session_${this.tokens.fingerprint}`;
+    this.cookieNames = this.tokens.fingerprints.map((each) => `millrace_session_${each}`);
   }
 
   /**
-   * Starts a session, and returns it with the value for `Set-Cookie`.
+   * Starts a session, and returns it with the values for `Set-Cookie`.
    * @throws KeyMissing if the caller has only a session, which must not prolong itself
    */
   start(
     request: BrowserRequest,
     caller: Principal,
     seconds: number,
-  ): { readonly session: Session; readonly cookie: string } {
+  ): { readonly session: Session; readonly cookies: string[] } {
     if (caller.sessionExpiresAt !== undefined) throw new KeyMissing();
     const sessionExpiresAt = expiryOfToken(caller, this.clock.now(), seconds);
     const token = this.tokens.issue(caller.keyUid, newUid(), sessionExpiresAt);
     return {
       session: { ...caller, sessionExpiresAt },
-      cookie: this.cookie(request, token, seconds),
+      cookies: this.cookies(request, token, seconds),
     };
   }
 
   /** Whether a request has this installation's cookie, valid or not. */
   hasCookie(request: BrowserRequest): boolean {
-    return cookieOf(request, this.cookieName) !== undefined;
+    return this.tokenOf(request) !== undefined;
   }
 
   /**
@@ -63,25 +64,35 @@ export class Sessions {
    */
   async find(request: BrowserRequest): Promise<Session | undefined> {
     this.requireOwnPage(request);
-    const content = await this.tokens.read(cookieOf(request, this.cookieName));
+    const content = await this.tokens.read(this.tokenOf(request));
     return content && { ...content.holder, sessionExpiresAt: content.expiresAt };
   }
 
   /**
-   * The value for `Set-Cookie` that removes the session from the browser.
+   * The values for `Set-Cookie` that remove the session from the browser.
    * @throws SessionOriginForbidden
    */
-  end(request: BrowserRequest): string {
+  end(request: BrowserRequest): string[] {
     this.requireOwnPage(request);
-    return this.cookie(request, '', 0);
+    return this.cookies(request, '', 0);
   }
 
   private requireOwnPage(request: BrowserRequest): void {
     if (this.hasCookie(request) && !isFromOwnPage(request)) throw new SessionOriginForbidden();
   }
 
-  private cookie(request: BrowserRequest, token: string, seconds: number): string {
+  private tokenOf(request: BrowserRequest): string | undefined {
+    return this.cookieNames
+      .map((name) => cookieOf(request, name))
+      .find((each) => each !== undefined);
+  }
+
+  /** Removes the cookies of the other keys, so that all processes see the same session. */
+  private cookies(request: BrowserRequest, token: string, seconds: number): string[] {
     const secure = isOverTls(request) ? '; Secure' : '';
-    return `${this.cookieName}=${token}; Path=/v1; Max-Age=${seconds}; HttpOnly; SameSite=Strict${secure}`;
+    return this.cookieNames.map((name, index) => {
+      const [value, age] = index === 0 ? [token, seconds] : ['', 0];
+      return `${name}=${value}; Path=/v1; Max-Age=${age}; HttpOnly; SameSite=Strict${secure}`;
+    });
   }
 }

@@ -56,3 +56,12 @@ export const showFiles = ({ s3, ...open }: FilesSettings): FilesDefinition => ({
   ...open,
   s3: s3 && { endpoint: s3.endpoint, region: s3.region, pathStyle: s3.pathStyle },
 });
+
+/** The settings with their encrypted credentials replaced, if they have any. */
+export const withCredentials = (
+  { s3, ...open }: FilesSettings,
+  replace: (encrypted: string) => string,
+): FilesSettings => ({
+  ...open,
+  s3: s3 && { ...s3, encryptedCredentials: replace(s3.encryptedCredentials) },
+});

@@ -2,6 +2,7 @@ import { useState } from 'react';
 import { Button, Facts, Notice, PageHeader, Panel, Time } from '../../components';
 import { useSession } from '../session/session';
 import { CreateKeyDialog } from './create-key-dialog';
+import { EncryptionPanel } from './encryption-panel';
 import { KeyList } from './key-list';
 import { Limit, Scopes } from './rights';
 
@@ -40,6 +41,7 @@ export function KeysPage() {
           }}
         />
       </Panel>
+      {isAdmin && <EncryptionPanel />}
       {creating && <CreateKeyDialog onClose={() => setCreating(false)} />}
     </>
   );

@@ -9,5 +9,11 @@ export const keysQuery = (cursor: string | undefined) =>
     queryFn: ({ signal }) => api('GET', '/v1/keys', { query: { cursor, limit: 50 }, signal }),
   });
 
+/** The stage of a rotation of the encryption key. Each request asks every process. */
+export const encryptionQuery = queryOptions({
+  queryKey: ['encryption'],
+  queryFn: ({ signal }) => api('GET', '/v1/encryption', { signal }),
+});
+
 /** Reloads the list after a change. */
 export const refreshKeys = (): void => void queryClient.invalidateQueries({ queryKey: ['keys'] });

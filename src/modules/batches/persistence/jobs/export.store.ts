@@ -2,9 +2,12 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import type { Job, JobError } from '../../domain/jobs/job.js';
+import { markSoleKey } from '#common/database/key-mark.js';
+import type { Job, JobDefinition, JobError } from '../../domain/jobs/job.js';
 import type { ExportFile } from '../../domain/jobs/slice.js';
-import { JOB_COLUMNS } from './job-rows.js';
+import { JOB_COLUMNS, lockJob } from './job-rows.js';
+
+const ROWS_PER_QUERY = 500;
 
 /** Postgres's JSON operators reject a document with a NUL, which a filter may contain. */
 const ENDPOINT = `substring(definition::text FROM '"s3":."endpoint":([^,]*)')`;
@@ -27,6 +30,40 @@ export class ExportStore {
        LIMIT $1`,
       [limit],
     );
+  }
+
+  /** All exports, sorted by uid. */
+  async *all(): AsyncIterable<Job> {
+    for (let after: string | null = null; ;) {
+      const jobs: Job[] = await this.dataSource.query(
+        `SELECT ${JOB_COLUMNS} FROM jobs WHERE is_export AND ($1::uuid IS NULL OR uid > $1)
+         ORDER BY uid LIMIT ${ROWS_PER_QUERY}`,
+        [after],
+      );
+      yield* jobs;
+      if (jobs.length < ROWS_PER_QUERY) return;
+      after = jobs.at(-1)!.uid;
+    }
+  }
+
+  /** Replaces the definitions of those jobs that exist, each under its lock. */
+  async redefine(
+    uids: readonly string[],
+    definitionOf: (job: Job) => JobDefinition,
+  ): Promise<void> {
+    await this.dataSource.transaction(async (manager) => {
+      for (const uid of uids) {
+        const job = await lockJob(manager, uid);
+        if (job === undefined) continue;
+        const definition = JSON.stringify(definitionOf(job));
+        await manager.query(`UPDATE jobs SET definition = $2 WHERE uid = $1`, [uid, definition]);
+      }
+    });
+  }
+
+  /** Notes that the module's rows need no other encryption key. */
+  markSoleKey(fingerprint: string): Promise<void> {
+    return markSoleKey(this.dataSource.manager, fingerprint);
   }
 
   /** Stores an error. The export waits as long as it has been failing, from 1 to 30 seconds. */

@@ -1,0 +1,212 @@
+import { sleep } from '#common/async/wait.js';
+import * as s from '#common/json/schema.js';
+import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
+import type { InternalTopics } from '../connection/internal-topics.js';
+import { RecordSender } from '../connection/record-sender.js';
+import { PartitionFollower } from '../follow/partition-follower.js';
+import { assertFits, parseValue } from '../wire/contract-schemas.js';
+
+/** The keys of the records. Any other key is the name of a module, with its home. */
+const KEYS = 'encryption-key';
+const SOLE_KEY = 'encryption-key.sole';
+const ROLL_CALL = 'roll-call';
+const PROCESS = 'process.';
+
+/** As long as Kafka waits for the member of a group. */
+const ANSWER_WITHIN_MS = 10_000;
+const POLL_MS = 50;
+
+const texts = s.array(s.string());
+const keysSchema = s.object({
+  fingerprint: s.string(),
+  others: s.optional(texts),
+  retired: s.optional(texts),
+});
+const soleKeySchema = s.object({ fingerprint: s.string(), since: s.time() });
+const rollCallSchema = s.anyObject();
+const homeSchema = s.object({ place: s.string(), database: s.string(), left: texts });
+const processSchema = s.object({ host: s.string(), pid: s.integer(), modules: texts, keys: texts });
+
+type Home = s.Infer<typeof homeSchema>;
+/** Since when all processes write with the same key. */
+export type SoleKey = s.Infer<typeof soleKeySchema>;
+/** A process, with the fingerprints of its key ring. */
+export type RegisteredProcess = s.Infer<typeof processSchema>;
+
+/** The installation's encryption keys, as fingerprints. */
+export interface SharedKeys {
+  /** Stored data or a running process may use these, so every process must have them. Not empty. */
+  readonly needed: readonly string[];
+  /** A rotation has replaced these. */
+  readonly retired: readonly string[];
+}
+
+/** The facts that all processes must agree on, although they may share no database. */
+export interface InstallationFacts {
+  readonly keys?: SharedKeys;
+  readonly soleKey?: SoleKey;
+  /** By module. */
+  readonly homes: ReadonlyMap<string, Home>;
+  /** By id. A killed process stays here until the next roll call. */
+  readonly processes: ReadonlyMap<string, RegisteredProcess>;
+}
+
+/** Facts to replace; null removes one. */
+export interface InstallationChange {
+  readonly keys?: SharedKeys;
+  readonly soleKey?: SoleKey | null;
+  readonly homes?: ReadonlyMap<string, Home>;
+  readonly processes?: ReadonlyMap<string, RegisteredProcess | null>;
+}
+
+type Entry = readonly [name: string, content: unknown];
+
+function entriesOf({ keys, soleKey, homes, processes }: InstallationChange): readonly Entry[] {
+  const entries: Entry[] = [...(homes ?? [])];
+  if (keys !== undefined) {
+    const [fingerprint, ...others] = keys.needed;
+    entries.push([KEYS, { fingerprint, others, retired: keys.retired }]);
+  }
+  if (soleKey !== undefined) entries.push([SOLE_KEY, soleKey]);
+  for (const [id, process] of processes ?? []) entries.push([PROCESS + id, process]);
+  return entries;
+}
+
+function schemaOf(name: string): s.Schema {
+  if (name === KEYS) return keysSchema;
+  if (name === SOLE_KEY) return soleKeySchema;
+  if (name === ROLL_CALL) return rollCallSchema;
+  return name.startsWith(PROCESS) ? processSchema : homeSchema;
+}
+
+/** What the user of an InstallationLog wants to hear. */
+export interface InstallationListener {
+  readonly onChange?: () => void;
+  /** The records before this offset are skipped. */
+  readonly onUnreadable?: (toOffset: number) => void;
+}
+
+/**
+ * The compacted topic with the `InstallationFacts` (ADR 149, ADR 173). It follows the topic from the
+ * first `read` until `stop`. Each method fails or waits while Kafka is down.
+ */
+export class InstallationLog {
+  /** The newest record of each key. */
+  private readonly records = new Map<string, { offset: number; content: unknown }>();
+  private readonly stopping = new AbortController();
+  private readonly follower: PartitionFollower;
+  private isFollowing = false;
+
+  constructor(
+    private readonly log: EventLog,
+    private readonly topics: InternalTopics,
+    private readonly topic: string,
+    private readonly listener: InstallationListener = {},
+  ) {
+    this.follower = new PartitionFollower(log, {
+      topic,
+      partition: 0,
+      from: 'earliest',
+      onRecord: (record) => this.take(record),
+      onReset: () => this.reset(),
+      onUnreadable: listener.onUnreadable,
+    });
+  }
+
+  /** The facts as of the call. Creates a missing topic. Logs and skips records that do not fit. */
+  async read(): Promise<InstallationFacts> {
+    await this.topics.ensure(new Map([[this.topic, 'state']]));
+    this.stopping.signal.throwIfAborted();
+    if (!this.isFollowing) this.follower.start();
+    this.isFollowing = true;
+    await this.follower.caughtUp().catch((error: unknown) => {
+      this.topics.forget([this.topic]);
+      throw error;
+    });
+    return this.facts();
+  }
+
+  write(change: InstallationChange): Promise<void> {
+    return this.send(entriesOf(change));
+  }
+
+  /** Whether a process has registered after the last roll call, as of the last `read`. */
+  hasAnswered(id: string): boolean {
+    return this.offsetOf(PROCESS + id) > this.offsetOf(ROLL_CALL);
+  }
+
+  /**
+   * Asks all processes to register again, and removes those that do not within 10 s.
+   * @returns the facts, with only the processes that run
+   */
+  async callRoll(): Promise<InstallationFacts> {
+    await this.read();
+    const calledAt = this.follower.nextOffset;
+    await this.send([[ROLL_CALL, {}]]);
+    const until = performance.now() + ANSWER_WITHIN_MS;
+    for (;;) {
+      const facts = await this.read();
+      const ids = [...facts.processes.keys()];
+      const silent = ids.filter((id) => this.offsetOf(PROCESS + id) < calledAt);
+      if (silent.length === 0) return facts;
+      if (performance.now() > until) {
+        await this.write({ processes: new Map(silent.map((id) => [id, null])) });
+        return this.read();
+      }
+      await sleep(POLL_MS, this.stopping.signal);
+    }
+  }
+
+  stop(): void {
+    this.stopping.abort();
+    this.follower.stop();
+  }
+
+  private async send(entries: readonly Entry[]): Promise<void> {
+    if (entries.length === 0) return;
+    const records = entries.map(([name, content]) => {
+      const key = Buffer.from(name);
+      const value = content === null ? null : Buffer.from(JSON.stringify(content));
+      return { key, value, headers: [], partitionBy: key };
+    });
+    await new RecordSender(this.log.publisher).send([{ topic: this.topic, records }]);
+  }
+
+  private offsetOf(name: string): number {
+    return this.records.get(name)?.offset ?? -1;
+  }
+
+  private take({ offset, key, value }: LogRecord): void {
+    const name = String(key);
+    if (value === null) this.records.delete(name);
+    else {
+      const content = parseValue(this.topic, value);
+      assertFits(this.topic, schemaOf(name), content);
+      this.records.set(name, { offset, content });
+    }
+    this.listener.onChange?.();
+  }
+
+  private reset(): void {
+    this.records.clear();
+    this.topics.forget([this.topic]);
+    this.listener.onChange?.();
+  }
+
+  private facts(): InstallationFacts {
+    const homes = new Map<string, Home>();
+    const processes = new Map<string, RegisteredProcess>();
+    for (const [name, { content }] of this.records) {
+      if (schemaOf(name) === homeSchema) homes.set(name, content as Home);
+      if (name.startsWith(PROCESS))
+        processes.set(name.slice(PROCESS.length), content as RegisteredProcess);
+    }
+    const stored = this.records.get(KEYS)?.content as s.Infer<typeof keysSchema> | undefined;
+    const keys = stored && {
+      needed: [stored.fingerprint, ...(stored.others ?? [])],
+      retired: stored.retired ?? [],
+    };
+    const soleKey = this.records.get(SOLE_KEY)?.content as SoleKey | undefined;
+    return { keys, soleKey, homes, processes };
+  }
+}

@@ -1,0 +1,46 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
+
+import { keysConfig } from '#common/config/keys.config.js';
+import { Cipher, type Reencrypted } from '#common/encryption/cipher.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
+import { reencryptRows, type EncryptedRows } from '#common/encryption/reencrypt-rows.js';
+import type { Reencryption, ReencryptionRequest } from '#kafka/contracts/encryption.contracts.js';
+import { withCredentials } from '#shared/file-settings/domain/files-definition.js';
+import type { Job, JobDefinition } from '../../domain/jobs/job.js';
+import { ExportStore } from '../../persistence/jobs/export.store.js';
+
+/** Encrypts the credentials of exports with the writing key. Ended ones too: they can be retried. */
+@Injectable()
+export class ReencryptJobs implements EncryptedRows<Job> {
+  private readonly cipher: Cipher;
+
+  constructor(
+    @Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>,
+    private readonly store: ExportStore,
+  ) {
+    this.cipher = new Cipher(...keyRingOf(keys));
+  }
+
+  async execute({ reencrypt }: ReencryptionRequest): Promise<Reencryption> {
+    const { remaining, unreadable } = await reencryptRows(this, reencrypt);
+    const key = this.cipher.fingerprint;
+    if (reencrypt && remaining.length === 0) await this.store.markSoleKey(key);
+    return { key, remaining: remaining.length, unreadable };
+  }
+
+  all(): AsyncIterable<Job> {
+    return this.store.all();
+  }
+
+  reencrypted({ uid, definition }: Job): Reencrypted<JobDefinition> {
+    return this.cipher.reencrypt(uid, (each) => ({
+      ...definition,
+      files: definition.files && withCredentials(definition.files, each),
+    }));
+  }
+
+  rewrite(uids: readonly string[]): Promise<void> {
+    return this.store.redefine(uids, (job) => this.reencrypted(job).value);
+  }
+}

@@ -1,0 +1,86 @@
+import { hostname } from 'node:os';
+import { PeriodicTask } from '#common/async/periodic-task.js';
+import { waitAtMost } from '#common/async/wait.js';
+import type { Settings } from '#common/config/settings.js';
+import { newUid } from '#common/entities/ids.js';
+import type { SharedKeys } from '#kafka/transport/installation/installation-log.js';
+import type { PlatformLog } from '../supervised-process.js';
+import { InstallationTopic } from './installation-topic.js';
+import { EncryptionKeyRefused, OwnKeys } from './own-keys.js';
+
+const RETRY_MS = 1_000;
+/** A Kafka that takes no writes must not prevent the start: the process may be needed to free space. */
+const REGISTER_WITHIN_MS = 5_000;
+/** A process that cannot sign off only delays the next roll call. */
+const LEAVE_WITHIN_MS = 500;
+
+/**
+ * Tells the installation that this process runs, and with which encryption keys (ADR 173). It
+ * writes only at the start, at the end, and after a roll call.
+ */
+export class Registration {
+  private readonly id = newUid();
+  private readonly own: OwnKeys;
+  private readonly topic: InstallationTopic;
+  private hasNews = false;
+  private readonly task = new PeriodicTask({
+    pauseMs: () => RETRY_MS,
+    isNeeded: () => this.hasNews,
+    run: async () => this.own.requireCurrent(await this.attend()),
+    onError: (error) => this.failed(error),
+  });
+
+  /** @param onRefused called once if the keys stop fitting, as after a freeze during a rotation */
+  constructor(
+    private readonly settings: Pick<Settings, 'modules' | 'kafka' | 'keys'>,
+    log: PlatformLog,
+    stopping: AbortSignal,
+    private readonly onRefused: (refusal: EncryptionKeyRefused) => void,
+  ) {
+    this.own = new OwnKeys(settings.keys);
+    this.topic = new InstallationTopic(settings.kafka, log, stopping, () => {
+      this.hasNews = true;
+      this.task.wake();
+    });
+  }
+
+  /** Call it before the process uses a key. If it fails or takes long, it goes on in the background. */
+  async start(): Promise<void> {
+    this.task.start();
+    await waitAtMost(REGISTER_WITHIN_MS, this.task.run());
+  }
+
+  /** Call it after the application has drained. Never rejects. */
+  async stop(): Promise<void> {
+    const leaving = this.task
+      .stop()
+      .then(() => this.topic.records.write({ processes: new Map([[this.id, null]]) }));
+    await waitAtMost(LEAVE_WITHIN_MS, Promise.allSettled([leaving]));
+    await waitAtMost(LEAVE_WITHIN_MS, this.topic.close());
+  }
+
+  /** It writes before it reads the keys. So a rotation sees this process, or this process sees it. */
+  private async attend(): Promise<SharedKeys | undefined> {
+    const { records } = this.topic;
+    this.hasNews = false;
+    let facts = await records.read();
+    if (!records.hasAnswered(this.id)) {
+      const { modules } = this.settings;
+      const self = { host: hostname(), pid: process.pid, modules, keys: this.own.all };
+      await records.write({ processes: new Map([[this.id, self]]) });
+      facts = await records.read();
+    }
+    const { keys, soleKey } = facts;
+    const isContradicted = soleKey !== undefined && soleKey.fingerprint !== this.own.writing;
+    if (isContradicted) await records.write({ soleKey: null });
+    return keys;
+  }
+
+  /** `/readyz` reports an outage of Kafka already. */
+  private failed(error: unknown): void {
+    this.hasNews = true;
+    if (!(error instanceof EncryptionKeyRefused)) return;
+    void this.task.stop();
+    this.onRefused(error);
+  }
+}
