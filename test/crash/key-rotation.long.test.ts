@@ -270,7 +270,9 @@ describe('the encryption key', () => {
     };
     const lost = () => [
       ...missingIn(receiver.requests.map(({ body }) => body)),
-      ...missingIn([...s3.objects].flatMap(([url, file]) => (url.endsWith('.gz') ? [gunzipSync(file)] : []))),
+      ...missingIn(
+        [...s3.objects].flatMap(([url, file]) => (url.endsWith('.gz') ? [gunzipSync(file)] : [])),
+      ),
     ];
     await eventually(lost, ({ length }) => length === 0, 120);
     for (const { body, headers } of receiver.requests) {

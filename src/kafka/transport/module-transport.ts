@@ -65,6 +65,7 @@ export class ModuleTransport {
       module,
       dataSource,
       producer: new OutboxProducer(core.cluster, () => log.respondingBroker()),
+      messages: core.messages,
       topics,
       purposeOf: (topic) => names.purposeOf(topic),
     });

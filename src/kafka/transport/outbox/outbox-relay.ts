@@ -17,6 +17,7 @@ import {
   removeFromOutbox,
   type OutboxRow,
 } from './outbox-store.js';
+import type { OutgoingMessages } from './outgoing-messages.js';
 import { cutByBytes } from './relay-batch.js';
 
 /** Lets callers wait until Kafka has acknowledged certain outbox rows. */
@@ -76,6 +77,7 @@ export interface RelayParts {
   readonly module: string;
   readonly dataSource: DataSource;
   readonly producer: OutboxProducer;
+  readonly messages: OutgoingMessages;
   readonly topics: InternalTopics;
   readonly purposeOf: (topic: string) => TopicPurpose;
 }
@@ -198,7 +200,7 @@ export class OutboxRelay {
   }
 
   private async send(rows: readonly OutboxRow[]): Promise<void> {
-    const { topics, producer, purposeOf } = this.parts;
+    const { topics, producer, messages, purposeOf } = this.parts;
     const needed = new Map(rows.map(({ topic }) => [topic, purposeOf(topic)] as const));
     try {
       await within(ENSURED_WITHIN_MS, topics.ensure(needed), () => {
@@ -206,7 +208,7 @@ export class OutboxRelay {
           `Kafka did not list its topics within ${ENSURED_WITHIN_MS} ms.`,
         );
       });
-      await producer.send(rows);
+      await producer.send(rows.map((row) => messages.forSending(row)));
     } catch (error) {
       topics.forget(needed.keys());
       throw error;

@@ -18,6 +18,9 @@ export interface OutgoingMessage {
 /** Limit of key and value together, below Kafka's default of 1,048,588 bytes per batch. */
 export const MAX_RECORD_BYTES = 900_000;
 
+/** The relay signs an event. So a row may wait in the outbox while the encryption key changes. */
+const TO_BE_SIGNED = '';
+
 function bounded(message: OutgoingMessage): OutgoingMessage {
   const bytes = Buffer.byteLength(message.key) + Buffer.byteLength(message.value ?? '');
   if (bytes > MAX_RECORD_BYTES) {
@@ -75,8 +78,17 @@ export class OutgoingMessages {
     assertFits(contract.name, contract.schema, payload);
     const value = JSON.stringify(payload);
     const headers: Record<string, string> = { [headerNames.messageId]: newUid() };
-    if (contract.authenticated)
-      headers[headerNames.signature] = this.signer.sign(signedEventParts(contract, value));
+    if (contract.authenticated) headers[headerNames.signature] = TO_BE_SIGNED;
     return bounded({ topic: this.names.of(contract), key, value, headers });
+  }
+
+  /** A row of the outbox as it goes to Kafka. */
+  forSending(message: OutgoingMessage): OutgoingMessage {
+    const { topic, value, headers } = message;
+    if (headers[headerNames.signature] !== TO_BE_SIGNED) return message;
+    const signature = this.signer.sign(
+      signedEventParts({ name: this.names.eventIn(topic) }, value),
+    );
+    return { ...message, headers: { ...headers, [headerNames.signature]: signature } };
   }
 }

@@ -29,6 +29,11 @@ export class TopicNames {
     return `${this.prefix}${topic}`;
   }
 
+  /** The name of the domain event that a topic carries. */
+  eventIn(topic: string): string {
+    return topic.slice(this.prefix.length);
+  }
+
   /** The purpose of an outbox row's topic. */
   purposeOf(topic: string): 'state' | 'events' {
     return topic.startsWith(`${this.prefix}state.`) ? 'state' : 'events';
