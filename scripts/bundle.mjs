@@ -105,6 +105,7 @@ function thinOut({ mappings, ...map }) {
 /** `load` loads all code and starts nothing, so that V8 compiles what each start needs. */
 const ENTRY = `
   export const start = async () => (await import('./dist/main.js')).started;
+  export const backup = () => import('./dist/platform/backup/commands.js');
   export const load = async () => {
     const { moduleNames } = await import('./dist/kafka/contracts/module-names.js');
     await import('kafkajs');

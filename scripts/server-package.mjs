@@ -22,6 +22,7 @@ const PROGRAMS = ['broker.cjs', 'encoder-thread.cjs'];
 const COPIED = [
   'LICENSE',
   'scripts/serve.mjs',
+  'scripts/backup.mjs',
   'scripts/node-version.mjs',
   'web/dist',
   'dist/bundle/native.wasm',
@@ -58,7 +59,11 @@ function manifest() {
     license,
     type,
     bin: { millrace: COMMAND },
-    exports: { './serve': './scripts/serve.mjs', './package.json': './package.json' },
+    exports: {
+      './serve': './scripts/serve.mjs',
+      './backup': './scripts/backup.mjs',
+      './package.json': './package.json',
+    },
     engines: { node: engines.node },
     dependencies: locked(['@node-rs/crc32']),
     optionalDependencies: locked(postgres),

@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { link, realpath, rename, rm, stat } from 'node:fs/promises';
+import { chmod, link, realpath, rename, rm, stat } from 'node:fs/promises';
 import { connect, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -92,6 +92,9 @@ export async function lockDataDir(dataDir: string): Promise<DataDirLock> {
   const path = await socketPath(dataDir);
   const draft = `${path}.${randomUUID().slice(0, 8)}`;
   const server = await listenOn(draft);
+  // Otherwise the service could not connect to the lock of root's backup, and would take it for a
+  // stale one. Some shared folders refuse this, and the lock must work there too.
+  await chmod(draft, 0o666).catch(() => undefined);
   const close = () =>
     new Promise<void>((resolve) => {
       server.close(() => resolve());
@@ -100,7 +103,7 @@ export async function lockDataDir(dataDir: string): Promise<DataDirLock> {
     await close();
     await rm(draft, { force: true });
     throw new StartRefused(
-      `Another Millrace is running on the data directory ${dataDir}. Stop it first, or give this one its own MILLRACE_DATA_DIR.`,
+      `Another Millrace is running on the data directory ${dataDir}, or a backup of it. Let that end first, or give this one its own MILLRACE_DATA_DIR.`,
     );
   }
   await rm(draft, { force: true });

@@ -7,7 +7,9 @@ import { describeDatabase, type Session } from '#common/database/session.js';
 import { moduleNames } from '#kafka/contracts/module-names.js';
 
 /** The content of the file `format` in a data directory with embedded servers. */
-const DIRECTORY_FORMAT = '1';
+export const DIRECTORY_FORMAT = '1';
+/** Its content while `millrace restore` fills the directory. */
+export const RESTORING = 'restoring';
 /** No migration has a lower timestamp. */
 export const FIRST_MIGRATION = 1_798_228_800_000;
 
@@ -26,6 +28,10 @@ export async function requireDirectoryFormat(dataDir: string): Promise<void> {
   const hasData = ['postgres', 'kafka'].some((name) => existsSync(join(dataDir, name)));
   const isUnmarked = hasData && !existsSync(join(dataDir, 'format'));
   const mark = isUnmarked ? undefined : await keepSecret(dataDir, 'format', () => DIRECTORY_FORMAT);
+  if (mark?.value === RESTORING)
+    throw new StartRefused(
+      `${dataDir} has an unfinished restore. Unless it still runs, delete the directory and restore again.`,
+    );
   if (mark?.value !== DIRECTORY_FORMAT)
     throw refusal(dataDir, 'move it away, or set MILLRACE_DATA_DIR to another directory');
 }

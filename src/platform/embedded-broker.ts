@@ -105,7 +105,7 @@ function spawnBroker(
   log: number,
 ): ChildProcess {
   // The application needs the broker for its drain, also if a signal goes to all processes.
-  const args = ['--port', String(port), '--host', HOST, '--ignore-signals'];
+  const args = ['--port', String(port), '--host', HOST, '--ignore-signals', '--snapshots'];
   const { external, reserve } = options;
   if (external) args.push(...listenerArguments(external, !isFirst));
   if (reserve) args.push(`--reserve-bytes=${reserve.bytes}`);

@@ -4,6 +4,7 @@ import type { Overrides, RequestedSettings, Settings } from '#common/config/sett
 import { StartRefused } from '#common/config/start-refused.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { defaultReserveOf, diskSpaceOf, inMegabytes } from '#common/health/disk-space.js';
+import { completeRestore } from './backup/after-restore.js';
 import { lockDataDir, type DataDirLock } from './data-dir-lock.js';
 import { dataDirFailure, makeDataDir } from './data-dir.js';
 import { requireDirectoryFormat } from './data-format.js';
@@ -61,6 +62,7 @@ async function databaseOf(
     return database.url;
   }
   started.postgres = await startEmbeddedPostgres(storage.dataDir, log, onSpawned, draining);
+  await completeRestore(storage.dataDir, started.postgres.url, log);
   return started.postgres.url;
 }
 

@@ -3,7 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-const unit = readFileSync(join(import.meta.dirname, '../../deploy/millrace.service'), 'utf8');
+const DEPLOY = join(import.meta.dirname, '../../deploy');
+const unit = readFileSync(join(DEPLOY, 'millrace.service'), 'utf8');
 const { stdout: version } = spawnSync('systemd-analyze', ['--version'], { encoding: 'utf8' });
 /** The first version that has `security --offline`. */
 const hasSystemd = Number(/\d+/.exec(version ?? '')?.[0]) >= 250;
@@ -27,6 +28,12 @@ function analyze(text: string, ...args: readonly string[]) {
   it('is valid', () => {
     expect(analyze(unit, 'verify')).toEqual({ status: 0, faults: [] });
     expect(analyze(unit.replace('KillMode=', 'KilMode='), 'verify').faults).toHaveLength(1);
+  });
+
+  it('has a valid timer for backups beside it', () => {
+    const files = ['service', 'timer'].map((kind) => join(DEPLOY, `millrace-backup.${kind}`));
+    const { status, stderr } = spawnSync('systemd-analyze', ['verify', ...files]);
+    expect([status, String(stderr).includes('millrace')]).toEqual([0, false]);
   });
 
   it('exposes little of the machine', () => {

@@ -194,6 +194,8 @@ async function expectToServe(installed: InstalledServer, receiver: Receiver): Pr
   for (const path of ['/console', '/openapi.json'])
     expect((await fetch(url + path)).status).toBe(200);
 
+  expect(await installed.run('backup', 'backup.tar.gz')).toContain('Wrote');
+
   const pidFiles = ['.millrace/postgres/postmaster.pid', '.millrace/broker.pid'];
   const servers = (await Promise.all(pidFiles.map(read))).map((text) => Number.parseInt(text, 10));
   const commandLine = await commandLineOf(pid);

@@ -17,7 +17,9 @@ export function startCommand(line: string | readonly string[], host: Partial<Hos
   const streams = { stdin: Readable.from([]), stdout: into('stdout'), stderr: into('stderr') };
   const args = typeof line === 'string' ? line.split(' ') : line;
   const serve = () => Promise.reject(new Error('A test must not start the server in its process.'));
-  const code = run(args, { ...streams, env: {}, fetch, signal: interrupt.signal, serve, ...host });
+  const backups = async () => (await import('#platform/backup/commands.js')).commands;
+  const { signal } = interrupt;
+  const code = run(args, { ...streams, env: {}, fetch, signal, serve, backups, ...host });
   const ended = code.then((value) => ({ code: value, ...seen }));
   return { seen, ended, interrupt: () => interrupt.abort() };
 }

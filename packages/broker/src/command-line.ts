@@ -12,6 +12,7 @@ import { MAX_PARTITIONS } from './topics/topic-partitions.js';
 export const USAGE =
   'usage: millrace-broker --data-dir D [--port N] [--host H] [--advertised-host H] ' +
   '[--fsync never|interval|always] [--partitions N] [--no-auto-create] [--ended-client ID] ' +
+  '[--snapshots] ' +
   '[--reserve-bytes N [--reserve-topic-prefix P]...] ' +
   '[--tls-cert FILE --tls-key FILE [--tls-client-ca FILE]] [--sasl-users FILE] ' +
   '[--external H:N --external-users FILE [--external-advertised H:N] [--external-retry]]\n' +
@@ -26,6 +27,7 @@ const OPTIONS = {
   partitions: { type: 'string', default: '1' },
   'no-auto-create': { type: 'boolean', default: false },
   'ended-client': { type: 'string' },
+  snapshots: { type: 'boolean', default: false },
   'reserve-bytes': { type: 'string', default: '0' },
   'reserve-topic-prefix': { type: 'string', multiple: true },
   'tls-cert': { type: 'string' },
@@ -56,6 +58,8 @@ export interface CommandLine {
   readonly defaultPartitions: number;
   readonly autoCreateTopics: boolean;
   readonly endedClient: string | undefined;
+  /** Whether programs on this machine can ask for a snapshot of the data directory. */
+  readonly snapshots: boolean;
   readonly reserveBytes: number;
   readonly reserveTopicPrefixes: readonly string[];
   readonly tls: TlsSettings | undefined;
@@ -85,6 +89,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine | 'help' 
     defaultPartitions: wholeNumber('--partitions', values.partitions, 1, MAX_PARTITIONS),
     autoCreateTopics: !values['no-auto-create'],
     endedClient: values['ended-client'],
+    snapshots: values.snapshots,
     reserveBytes: wholeNumber(
       '--reserve-bytes',
       values['reserve-bytes'],

@@ -5,6 +5,7 @@ import { DataDirectoryLost } from './directory-lock.js';
 import { UnusableUsersFile } from './security/security.errors.js';
 import { ConnectionFailures } from './server/connection-failures.js';
 import { ListenerUnavailable } from './server/server.js';
+import { serveSnapshots } from './snapshots/serve-snapshots.js';
 import { startBroker } from './start-broker.js';
 
 const PACKAGE = new URL('../package.json', import.meta.url);
@@ -16,7 +17,7 @@ async function main(): Promise<void> {
   const commandLine = parseCommandLine(process.argv.slice(2));
   if (commandLine === 'help') return print(USAGE);
   if (commandLine === 'version') return print(`${versionOf(readFileSync(PACKAGE, 'utf8'))}\n`);
-  const { ignoresSignals, ...options } = commandLine;
+  const { ignoresSignals, snapshots, ...options } = commandLine;
   if (ignoresSignals) ignoreSignals();
   // Otherwise, a start that never completes would end with exit code 0 and no message.
   const stuck = (): never => fail(new Error('The start waits for something that never happens.'));
@@ -27,11 +28,14 @@ async function main(): Promise<void> {
     onFailure,
     onConnectionFailure: (error, clientHost) => connections.report(error, clientHost),
   });
+  const report = (error: unknown): void => printError(`Snapshots: ${String(error)}`);
+  const endSnapshots = snapshots ? await serveSnapshots(broker.dataDir, report) : undefined;
   process.off('beforeExit', stuck);
   let stopping = false;
   const stop = (): void => {
     if (stopping) return;
     stopping = true;
+    endSnapshots?.();
     broker.stop().then(
       () => process.exit(0),
       (error: unknown) => fail(error),

@@ -1,6 +1,6 @@
 import { ExitCode } from './failure.js';
 import { run } from './run.js';
-import { findServer } from './server.js';
+import { findServer, type BackupCommands } from './server.js';
 
 const SIGNALS = ['SIGINT', 'SIGTERM'];
 
@@ -13,8 +13,11 @@ async function serve(variables: Readonly<Record<string, string>>): Promise<void>
   // The server handles them. Until it does, it has started nothing, and they may end the process.
   for (const name of SIGNALS) process.off(name, onSignal);
   Object.assign(process.env, variables);
-  await import(findServer());
+  await import(findServer('serve'));
 }
+
+const backups = async (): Promise<BackupCommands> =>
+  ((await import(findServer('backup'))) as { commands: BackupCommands }).commands;
 
 const { stdin, stdout, stderr, env } = process;
 const code = await run(process.argv.slice(2), {
@@ -25,6 +28,7 @@ const code = await run(process.argv.slice(2), {
   fetch,
   signal: interrupt.signal,
   serve,
+  backups,
 });
 // A pipe that nobody reads would keep the process alive.
 if (code === ExitCode.interrupted) process.exit(code);

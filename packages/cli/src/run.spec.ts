@@ -150,6 +150,7 @@ describe('millrace', () => {
     ['tail t --from yesterday', 'Use earliest'],
     ['serve --data-dir=', 'must not be empty'],
     ['serve --url http://localhost:1', 'serve does not take --url'],
+    ['backup file --url http://localhost:1', 'backup does not take --url'],
     ['publish t {', 'not JSON'],
     ['publish t --id 1', 'names one event'],
     ['subscriptions create s --topic t --kind webhook', 'needs --endpoint'],

@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 
 import { addApply } from './commands/apply.js';
 import { addAudit } from './commands/audit.js';
+import { addBackup } from './commands/backup.js';
 import { addCluster } from './commands/cluster.js';
 import { addDeadLetters } from './commands/dead-letters.js';
 import { addDoctor } from './commands/doctor.js';
@@ -71,6 +72,7 @@ export async function run(args: readonly string[], host: Host): Promise<number> 
   for (const stream of [host.stdout, host.stderr]) stream.on('error', () => {});
   const program = programOf(host);
   addServe(program, host);
+  addBackup(program, host);
   let session: Session | undefined;
   for (const add of commands)
     add(program, () => (session ??= new Session(host, program.opts<GlobalOptions>())));

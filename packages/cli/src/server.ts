@@ -4,21 +4,48 @@ import { pathToFileURL } from 'node:url';
 
 import { Failure } from './failure.js';
 
+/** How far a backup or a restore is. */
+export interface BackupProgress {
+  readonly step: string;
+  readonly doneBytes: number;
+  readonly totalBytes: number;
+}
+
+/** The result of a backup, a restore or a check. */
+export interface BackupOutcome {
+  readonly file: string;
+  readonly sizeBytes: number;
+  readonly startedAt: Date;
+  readonly dataDir?: string;
+  readonly warnings: readonly string[];
+}
+
+/** The export `commands` of the server's program `backup`. */
+export type BackupCommands = Record<
+  'backUp' | 'restore' | 'check',
+  (request: {
+    readonly file: string;
+    readonly dataDir?: string;
+    readonly signal: AbortSignal;
+    readonly onProgress: (progress: BackupProgress) => void;
+  }) => Promise<BackupOutcome>
+>;
+
 /**
- * The URL of the program that runs the server. The package `millrace` finds its own. So does
+ * The URL of a program of the server. The package `millrace` finds its own. So does
  * `@millrace/cli` beside it, because either of the two may have got the command's name.
  * @throws Failure if there is no server
  */
-export function findServer(): string {
+export function findServer(program: 'serve' | 'backup'): string {
   // Only a checkout has the sources.
   if (existsSync(new URL('../src/main.ts', import.meta.url)))
-    return new URL('../../../scripts/serve.mjs', import.meta.url).href;
+    return new URL(`../../../scripts/${program}.mjs`, import.meta.url).href;
   try {
-    return pathToFileURL(createRequire(import.meta.url).resolve('millrace/serve')).href;
+    return pathToFileURL(createRequire(import.meta.url).resolve(`millrace/${program}`)).href;
   } catch {
     throw new Failure(
       'usage',
-      'The server is not in @millrace/cli: for `millrace serve`, install the tarball of the package `millrace` instead.',
+      'The server is not in @millrace/cli: for this command, install the tarball of the package `millrace` instead.',
     );
   }
 }

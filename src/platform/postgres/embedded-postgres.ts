@@ -42,7 +42,9 @@ const parameters = {
   maintenance_work_mem: '32MB',
   max_wal_size: '256MB',
   min_wal_size: '32MB',
-  wal_level: 'minimal',
+  // For `millrace backup`. A backup that hangs fails before its log fills the disk.
+  wal_level: 'replica',
+  max_slot_wal_keep_size: '1GB',
   max_wal_senders: '0',
   max_worker_processes: '2',
   max_parallel_workers: '0',

@@ -40,7 +40,7 @@ export class RealMillrace {
   private address: string | undefined;
 
   private constructor(
-    private readonly dataDir: string,
+    readonly dataDir: string,
     private readonly program: string,
     private readonly settings: Readonly<Record<string, string>>,
   ) {}

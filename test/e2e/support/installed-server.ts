@@ -47,6 +47,11 @@ export class InstalledServer {
     await fs.chown(this.home, NOBODY.uid, NOBODY.gid);
   }
 
+  /** Runs a command to its end. @returns its output */
+  async run(...args: string[]): Promise<string> {
+    return (await run(this.command, args, this.options())).stdout;
+  }
+
   /** Starts `millrace serve` on free ports, and waits until it listens. */
   async serve(...options: string[]) {
     const args = ['serve', '--port=0', '--kafka-port=0', ...options];
@@ -65,8 +70,7 @@ export class InstalledServer {
     );
     const url = urlOf();
     if (url === undefined) throw new Error(`It has ended: ${output}`);
-    const millrace = async (line: string): Promise<string> =>
-      (await run(this.command, [...line.split(' '), '--url', url], this.options())).stdout;
+    const millrace = (line: string) => this.run(...line.split(' '), '--url', url);
     return { url, pid: child.pid!, millrace, stop };
   }
 

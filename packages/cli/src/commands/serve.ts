@@ -22,7 +22,7 @@ const SETTINGS = [
 ] as const;
 
 /** The server takes an empty variable for a missing one, and would use its default. */
-function notEmpty(text: string): string {
+export function notEmpty(text: string): string {
   if (text.trim() === '') throw new InvalidArgumentError('It must not be empty.');
   return text;
 }
@@ -39,7 +39,7 @@ export function addServe(program: Command, host: Host): void {
     .configureHelp({ showGlobalOptions: false })
     .addHelpText('after', examples('serve', 'serve --host 0.0.0.0 --data-dir /var/lib/millrace'))
     .action(() => {
-      refuseOptionsOfClients(program);
+      refuseOptionsOfClients(program, 'serve');
       return host.serve(variables);
     });
   for (const [flags, variable, meaning] of SETTINGS) {
@@ -48,9 +48,16 @@ export function addServe(program: Command, host: Host): void {
   }
 }
 
-function refuseOptionsOfClients(program: Command): void {
+/** For a command that uses no API. @param allowed the global options that it takes */
+export function refuseOptionsOfClients(
+  program: Command,
+  name: string,
+  allowed: readonly string[] = [],
+): void {
   const given = program.options.find(
-    (option) => program.getOptionValueSource(option.attributeName()) === 'cli',
+    (option) =>
+      program.getOptionValueSource(option.attributeName()) === 'cli' &&
+      !allowed.includes(option.long!),
   );
-  if (given !== undefined) throw new Failure('usage', `serve does not take ${given.long}.`);
+  if (given !== undefined) throw new Failure('usage', `${name} does not take ${given.long}.`);
 }

@@ -1,0 +1,40 @@
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { withSession } from '#common/database/session.js';
+import { moduleNames } from '#kafka/contracts/module-names.js';
+import type { PlatformLog } from '../supervised-process.js';
+
+/** This file is in a restored data directory until its first start. */
+export const RESTORED = 'restored';
+
+/**
+ * At the first start after a restore, raises the owner epochs to the seconds since 2026. Otherwise
+ * they would repeat those after the backup, and a worker's receipt for a lost event would
+ * acknowledge the new event at its offset (ADR 170). Call it before any module runs.
+ */
+export async function completeRestore(
+  dataDir: string,
+  databaseUrl: string,
+  log: PlatformLog,
+): Promise<void> {
+  const mark = join(dataDir, RESTORED);
+  if (!existsSync(mark)) return;
+  await withSession(databaseUrl, async (session) => {
+    const tables = await session.query<{ name: string }[]>(
+      `SELECT format('%I.%I', schemaname, tablename) AS name FROM pg_tables
+       WHERE schemaname = ANY ($1) AND tablename = 'partition_floors'`,
+      [moduleNames],
+    );
+    for (const { name } of tables)
+      await session.query(
+        `UPDATE ${name} SET owner_epoch =
+           greatest(owner_epoch, extract(epoch FROM now() - timestamptz '2026-01-01Z')::bigint)`,
+      );
+  });
+  await rm(mark);
+  log.warn(
+    'This is the first start after a restore. Later events are gone, later deliveries may come again, and keys that were revoked later work again.',
+  );
+}

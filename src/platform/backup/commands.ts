@@ -1,0 +1,83 @@
+/** What `millrace backup` and `millrace restore` call. They read the settings as a start does. */
+import 'reflect-metadata';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+import { loadEnvFile } from '#common/config/env-file.js';
+import { storageConfig, type StorageSettings } from '#common/config/storage.config.js';
+import { errorCode } from '#common/errors/error-code.js';
+import { backUp, type Backup, type Watch } from './back-up.js';
+import { BackupFailed } from './backup.errors.js';
+import { check, restore } from './restore.js';
+
+const KEYS = { MILLRACE_ADMIN_KEY: 'admin.key', MILLRACE_ENCRYPTION_KEY: 'encryption.key' };
+const OWN_SERVERS = { DATABASE_URL: 'Postgres', KAFKA_BROKERS: 'Kafka' };
+
+/** The arguments of a command. */
+export interface Request extends Watch {
+  readonly file: string;
+  /** Default: `MILLRACE_DATA_DIR`. */
+  readonly dataDir?: string;
+}
+
+/** The result of a command. */
+export interface Outcome extends Backup {
+  readonly dataDir?: string;
+  /** What the archive lacks. */
+  readonly warnings: readonly string[];
+}
+
+async function storageOf({ dataDir }: Request): Promise<StorageSettings> {
+  await loadEnvFile();
+  return storageConfig(process.env, dataDir === undefined ? {} : { dataDir: resolve(dataDir) });
+}
+
+/** For `catch`. Node's own message has no path if a write fails. */
+const explainWritesTo =
+  (place: string) =>
+  (cause: unknown): never => {
+    const code = errorCode(cause) ?? '';
+    if (['ENOSPC', 'EDQUOT', 'EFBIG'].includes(code))
+      throw new BackupFailed(`There is not enough room for ${place} (${code}).`, { cause });
+    if (code !== 'EACCES') throw cause;
+    const { path = place } = cause as NodeJS.ErrnoException;
+    throw new BackupFailed(
+      `This user may not use ${path}: run the command as its owner or as root.`,
+    );
+  };
+
+const keyWarnings = (dataDir: string): string[] =>
+  Object.entries(KEYS)
+    .filter(([variable, name]) => process.env[variable] || !existsSync(join(dataDir, name)))
+    .map(([variable]) => `The archive lacks the key in ${variable}: keep it with the backup.`);
+
+const missingKeys = (dataDir: string): string[] =>
+  Object.entries(KEYS)
+    .filter(([, name]) => !existsSync(join(dataDir, name)))
+    .map(([variable, name]) => `The archive has no ${name}: start with the former ${variable}.`);
+
+const serverWarnings = (): string[] =>
+  Object.entries(OWN_SERVERS)
+    .filter(([variable]) => process.env[variable])
+    .map(([name, server]) => `${name} is set, but the archive has only the embedded ${server}.`);
+
+/** The commands. Each rejects with an error whose message is for the operator. */
+export const commands = {
+  async backUp(request: Request): Promise<Outcome> {
+    const { file } = request;
+    const storage = await storageOf(request);
+    const { dataDir } = storage;
+    const backup = await backUp(file, storage, request).catch(explainWritesTo(file));
+    return { ...backup, dataDir, warnings: [...keyWarnings(dataDir), ...serverWarnings()] };
+  },
+
+  async restore(request: Request): Promise<Outcome> {
+    const { dataDir } = await storageOf(request);
+    const backup = await restore(request.file, dataDir, request).catch(explainWritesTo(dataDir));
+    return { ...backup, dataDir, warnings: missingKeys(dataDir) };
+  },
+
+  async check(request: Request): Promise<Outcome> {
+    return { ...(await check(request.file, request)), warnings: [] };
+  },
+};

@@ -1,0 +1,180 @@
+import { createReadStream } from 'node:fs';
+import {
+  lchown,
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  rmdir,
+  stat,
+  writeFile,
+} from 'node:fs/promises';
+import { dirname, join, resolve, sep } from 'node:path';
+import { Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+
+import { errorCode } from '#common/errors/error-code.js';
+import { syncDirectory } from '#common/files/durable-directory.js';
+import { DIRECTORY_FORMAT, RESTORING } from '../data-format.js';
+import { unprivilegedUser, type SystemUser } from '../postgres/unprivileged-user.js';
+import { RESTORED } from './after-restore.js';
+import { entryOf, readArchive, type Entry, type EntrySink } from './archive.js';
+import type { Backup, Watch } from './back-up.js';
+import { BackupFailed } from './backup.errors.js';
+import { unlessMissing } from './copier.js';
+
+const CHUNK_BYTES = 256 * 1024;
+/** An empty file system has this directory. */
+const LOST_AND_FOUND = 'lost+found';
+
+/** Who must own a restored path; undefined: this process. */
+type Owners = (path: string) => SystemUser | undefined;
+
+/** Root restores for the owner of the directory. If that is root, Postgres runs as another user. */
+async function ownersIn(dataDir: string): Promise<Owners> {
+  if (process.getuid?.() !== 0) return () => undefined;
+  const { uid, gid } = await stat(dataDir);
+  if (uid !== 0) return () => ({ uid, gid });
+  const postgres = await unprivilegedUser();
+  return (path) => (path.split(sep)[0] === 'postgres' ? postgres : undefined);
+}
+
+const notEmpty = (dataDir: string): BackupFailed =>
+  new BackupFailed(
+    `${dataDir} is not empty, and a restore never overwrites: move it away, or choose another --data-dir.`,
+  );
+
+/** A data directory that a restore fills. Until `complete`, its file `format` refuses each start. */
+class NewDirectory {
+  /** Relative to the data directory. */
+  private readonly folders = new Set(['.']);
+  private readonly topNames = new Set<string>();
+  private ownerOf: Owners = () => undefined;
+  private firstCreated: string | undefined;
+  private isClaimed = false;
+
+  constructor(private readonly dataDir: string) {}
+
+  /** Only one restore or start can create `format`. @throws BackupFailed unless it is empty */
+  async claim(): Promise<void> {
+    const { dataDir } = this;
+    const format = join(dataDir, 'format');
+    if ((await readFile(format, 'utf8').catch(unlessMissing)) === RESTORING)
+      throw new BackupFailed(
+        `${dataDir} has an unfinished restore: unless that one still runs, delete the directory.`,
+      );
+    this.firstCreated = await mkdir(dataDir, { recursive: true, mode: 0o700 });
+    if ((await readdir(dataDir)).some((name) => name !== LOST_AND_FOUND)) throw notEmpty(dataDir);
+    this.ownerOf = await ownersIn(dataDir);
+    const handle = await open(format, 'wx', 0o600).catch((error: unknown) => {
+      throw errorCode(error) === 'EEXIST' ? notEmpty(dataDir) : error;
+    });
+    this.isClaimed = true;
+    await handle.close();
+    await writeFile(format, RESTORING, { flush: true });
+    await this.setOwner('format');
+    await syncDirectory(dataDir);
+  }
+
+  async add({ path, mode, modifiedAt, content }: Entry): Promise<void> {
+    this.topNames.add(path.split(sep)[0]!);
+    if (content === undefined) return this.makeFolder(path, mode);
+    await this.makeFolder(dirname(path), 0o700);
+    const handle = await open(join(this.dataDir, path), 'wx', mode);
+    try {
+      for await (const chunk of content.chunks) await handle.appendFile(chunk);
+      await handle.utimes(modifiedAt, modifiedAt);
+      await this.setOwner(path);
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
+  }
+
+  /** Brings all names to the disk, and then allows a start. */
+  async complete(): Promise<void> {
+    const { dataDir } = this;
+    await this.add(entryOf(RESTORED, Buffer.alloc(0)));
+    await this.add(entryOf('format.new', Buffer.from(`${DIRECTORY_FORMAT}\n`)));
+    for (const folder of this.folders) await syncDirectory(join(dataDir, folder));
+    await rename(join(dataDir, 'format.new'), join(dataDir, 'format'));
+    await syncDirectory(dataDir);
+    for (const created of this.createdDirectories()) await syncDirectory(dirname(created));
+  }
+
+  /** Removes all that this restore has created, and nothing else. */
+  async undo(): Promise<void> {
+    if (!this.isClaimed) return;
+    this.topNames.delete(LOST_AND_FOUND);
+    for (const name of [...this.topNames, 'format'])
+      await rm(join(this.dataDir, name), { recursive: true, force: true });
+    for (const created of this.createdDirectories()) await rmdir(created);
+  }
+
+  /** The data directory and its parents, as far as they were missing. */
+  private *createdDirectories(): Generator<string> {
+    const { dataDir, firstCreated } = this;
+    if (firstCreated === undefined) return;
+    for (let path = dataDir; path.startsWith(firstCreated); path = dirname(path)) yield path;
+  }
+
+  private async makeFolder(path: string, mode: number): Promise<void> {
+    if (this.folders.has(path)) return;
+    await this.makeFolder(dirname(path), 0o700);
+    await mkdir(join(this.dataDir, path), { mode: mode | 0o700 });
+    await this.setOwner(path);
+    this.folders.add(path);
+  }
+
+  private async setOwner(path: string): Promise<void> {
+    const owner = this.ownerOf(path);
+    if (owner !== undefined) await lchown(join(this.dataDir, path), owner.uid, owner.gid);
+  }
+}
+
+async function read(file: string, step: string, watch: Watch, sink: EntrySink): Promise<Backup> {
+  const found = await stat(file).catch(unlessMissing);
+  if (!found?.isFile()) throw new BackupFailed(`${file} is not a file.`);
+  const totalBytes = found.size;
+  async function* chunks(): AsyncGenerator<Buffer> {
+    let doneBytes = 0;
+    for await (const chunk of createReadStream(file, { highWaterMark: CHUNK_BYTES })) {
+      watch.signal.throwIfAborted();
+      doneBytes += (chunk as Buffer).length;
+      watch.onProgress({ step, doneBytes, totalBytes });
+      yield chunk as Buffer;
+    }
+  }
+  const startedAt = await readArchive(file, chunks(), sink).finally(() => {
+    // An abort is no damage.
+    watch.signal.throwIfAborted();
+  });
+  return { file: resolve(file), sizeBytes: totalBytes, startedAt };
+}
+
+/** Reads a whole backup, and writes nothing. @throws BackupFailed, and the errors of the file system */
+export const check = (file: string, watch: Watch): Promise<Backup> =>
+  read(file, 'Checking', watch, async ({ content }) => {
+    if (content !== undefined) await finished(Readable.from(content.chunks).resume());
+  });
+
+/**
+ * Checks a backup, and unpacks it into a data directory that is missing or empty. After a failure
+ * or an abort, the directory is as before.
+ * @param dataDir absolute
+ * @throws BackupFailed, and the errors of the file system
+ */
+export async function restore(file: string, dataDir: string, watch: Watch): Promise<Backup> {
+  const directory = new NewDirectory(dataDir);
+  try {
+    await directory.claim();
+    const backup = await read(file, 'Restoring', watch, (entry) => directory.add(entry));
+    await directory.complete();
+    return backup;
+  } catch (error) {
+    await directory.undo();
+    throw error;
+  }
+}
