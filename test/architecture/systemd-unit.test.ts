@@ -1,5 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -40,5 +48,29 @@ function analyze(text: string, ...args: readonly string[]) {
     const security = ['security', '--offline=true', `--threshold=${MAX_EXPOSURE}`];
     expect(analyze(unit, ...security).status).toBe(0);
     expect(analyze(unit.replace('CapabilityBoundingSet=\n', ''), ...security).status).toBe(1);
+  });
+});
+
+describe('the nightly backup', () => {
+  it('deletes old archives, but enters no folder: lost+found would make it fail', () => {
+    const service = readFileSync(join(DEPLOY, 'millrace-backup.service'), 'utf8');
+    const [, args] = /^ExecStart=.* find \/var\/backups\/millrace\/? (.*)$/m.exec(service)!;
+    const folder = mkdtempSync(join(tmpdir(), 'millrace-unit-'));
+    try {
+      mkdirSync(join(folder, 'yearly'));
+      writeFileSync(join(folder, 'millrace-new.tar.gz'), '');
+      for (const old of ['millrace-old.tar.gz', 'yearly/millrace-old.tar.gz']) {
+        writeFileSync(join(folder, old), '');
+        utimesSync(join(folder, old), 1, 1);
+      }
+      expect(spawnSync('find', [folder, ...args!.split(' ')]).status).toBe(0);
+      expect(readdirSync(folder, { recursive: true }).toSorted()).toEqual([
+        'millrace-new.tar.gz',
+        'yearly',
+        'yearly/millrace-old.tar.gz',
+      ]);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
   });
 });

@@ -18,7 +18,7 @@ import { PostgresBackup } from './postgres-backup.js';
 const SERVERS = ['postgres', 'kafka'];
 /** A start or a restore makes these anew. */
 const NO_DATA = new RegExp(
-  `^(format|${RESTORED}|logs|spool|lock(\\.\\w+)?|broker\\.pid|postgres-programs|postgres\\.new|lost\\+found)$`,
+  `^(format|${RESTORED}|logs|spool|lock(\\.\\w+)?|broker\\.pid|postgres-programs|postgres\\.new)$`,
 );
 /** What a killed server leaves behind. */
 const OF_A_PROCESS = /^(?:postgres\/postmaster\.|kafka\/(?:broker\.lock|snapshot))/;

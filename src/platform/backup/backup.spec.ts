@@ -15,6 +15,8 @@ const LOG = 'kafka/topics/1/0/0.log';
 const KEPT = {
   'admin.key': 'mr_admin\n',
   'files/lake/_millrace/marker': '',
+  // Too long for a plain header of tar, and not ASCII.
+  [`files/${'größe '.repeat(25)}/${'x'.repeat(200)}`]: 'file',
   format: '1\n',
   'kafka/broker.json': '{}',
   [LOG]: randomBytes(400_000).toString('base64'),
@@ -22,9 +24,12 @@ const KEPT = {
 };
 const LEFT_OUT = [
   'broker.pid',
+  'files/lost+found/1',
   'kafka/broker.lock',
+  'kafka/lost+found/1',
   'kafka/snapshots/1/0',
   'logs/broker.log',
+  'lost+found/1',
   'postgres-programs/bin/postgres',
   'postgres/postmaster.pid',
   'spool/0/draft',

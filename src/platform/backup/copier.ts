@@ -1,11 +1,13 @@
 import { open, readdir, stat, type FileHandle } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 import { errorCode } from '#common/errors/error-code.js';
 import type { EntrySink } from './archive.js';
 import { BackupFailed } from './backup.errors.js';
 
 const CHUNK_BYTES = 256 * 1024;
+/** A mounted disk has this directory, and only root may read it. */
+export const LOST_AND_FOUND = 'lost+found';
 
 /** How far a backup or a restore is. */
 export interface Progress {
@@ -50,7 +52,7 @@ export class Copier {
 
   /** A file, or a directory with all below it. It follows symbolic links, and leaves sockets out. */
   async list(path: string, skip?: RegExp): Promise<readonly Source[]> {
-    if (skip?.test(path)) return [];
+    if (skip?.test(path) || basename(path) === LOST_AND_FOUND) return [];
     const found = await stat(join(this.dataDir, path)).catch(unlessMissing);
     if (found?.isFile()) return [{ path, sizeBytes: found.size, modifiedMs: found.mtimeMs }];
     if (!found?.isDirectory()) return [];

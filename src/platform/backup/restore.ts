@@ -23,11 +23,9 @@ import { RESTORED } from './after-restore.js';
 import { entryOf, readArchive, type Entry, type EntrySink } from './archive.js';
 import type { Backup, Watch } from './back-up.js';
 import { BackupFailed } from './backup.errors.js';
-import { unlessMissing } from './copier.js';
+import { LOST_AND_FOUND, unlessMissing } from './copier.js';
 
 const CHUNK_BYTES = 256 * 1024;
-/** An empty file system has this directory. */
-const LOST_AND_FOUND = 'lost+found';
 
 /** Who must own a restored path; undefined: this process. */
 type Owners = (path: string) => SystemUser | undefined;

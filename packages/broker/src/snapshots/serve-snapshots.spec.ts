@@ -74,9 +74,10 @@ describe('a snapshot', () => {
     expect(found).toEqual(Object.keys(topics).map(() => ['a=1', 'a=2']));
   });
 
-  it('has no other snapshot and no lock, and ends with its connection', async () => {
+  it('has no other snapshot, lock or lost+found, and ends with its connection', async () => {
     const dataDir = temporaryDirectory();
-    for (const name of ['broker.json', 'broker.lock', 'broker.json.tmp'])
+    mkdirSync(join(dataDir, 'lost+found'));
+    for (const name of ['broker.json', 'broker.lock', 'broker.json.tmp', 'lost+found/1'])
       writeFileSync(join(dataDir, name), '{}');
     await serve(dataDir);
     const [first, second] = [await snapshotOf(dataDir), await snapshotOf(dataDir)];

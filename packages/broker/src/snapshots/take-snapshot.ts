@@ -7,6 +7,8 @@ export const SNAPSHOTS = 'snapshots';
 export const PORT_FILE = 'snapshot.port';
 
 const NO_DATA = [SNAPSHOTS, PORT_FILE, 'broker.lock'];
+/** A mounted disk has this folder, and only root may read it. */
+const LOST_AND_FOUND = 'lost+found';
 /** Recovery would remove these files, and their writers change them in place. */
 const UNFINISHED = /\.(?:tmp|cleaned)$/;
 
@@ -36,6 +38,7 @@ function unlessGone<T>(work: () => T): T | undefined {
 function* filesBelow(dataDir: string, folder: string): Generator<string> {
   const list = () => readdirSync(join(dataDir, folder), { withFileTypes: true });
   for (const entry of unlessGone(list) ?? []) {
+    if (entry.name === LOST_AND_FOUND) continue;
     const path = join(folder, entry.name);
     if (NO_DATA.some((name) => path.startsWith(name)) || UNFINISHED.test(path)) continue;
     const found = entry.isSymbolicLink() ? statSync(join(dataDir, path)) : entry;
