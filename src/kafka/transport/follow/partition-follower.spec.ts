@@ -128,6 +128,21 @@ describe('a follower of a partition', () => {
     await expect(follower.caughtUp()).rejects.toMatchObject({ code: 'TRANSPORT.UNAVAILABLE' });
   });
 
+  it('has caught up if newer records arrive before the response with the end', async () => {
+    await follower.caughtUp();
+    const { offsets } = topic.admin;
+    topic.admin.offsets = async (name, at) => {
+      const ends = await offsets(name, at);
+      topic.append(1);
+      await eventually(
+        () => seen.length,
+        (count) => count === 4,
+      );
+      return ends;
+    };
+    await expect(follower.caughtUp()).resolves.toBeUndefined();
+  });
+
   it('rejects waiting callers when it stops', async () => {
     await follower.caughtUp();
     topic.end = 100;

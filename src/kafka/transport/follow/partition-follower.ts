@@ -85,8 +85,10 @@ export class PartitionFollower implements LoopOwner {
    * @throws TransportUnavailable if the topic was truncated or recreated, or the follower stops
    */
   async caughtUp(): Promise<void> {
+    // Newer records may overtake the response. Only the earlier position shows a truncation.
+    const earlier = this.nextOffset;
     const end = await this.offsetAt('latest');
-    if (this.position !== undefined && end < this.position) throw this.readAgain();
+    if (end < Math.min(earlier, this.nextOffset)) throw this.readAgain();
     await this.reached(end);
   }
 
