@@ -53,7 +53,7 @@ async function sampleSecrets(session: Session): Promise<{ uid: string; secret: s
   if (tables.length === 0) return [];
   return session.query(
     `SELECT uid, secret FROM subscriptions.subscriptions,
-       coalesce(settings #>> '{secrets,0,encrypted}', settings #>> '{s3,encryptedCredentials}') secret
+       coalesce(settings #>> '{secrets,0,encrypted}', settings #>> '{files,s3,encryptedCredentials}') secret
      WHERE secret IS NOT NULL ORDER BY created_at DESC LIMIT ${SAMPLE_SIZE}`,
   );
 }

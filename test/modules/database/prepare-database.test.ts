@@ -240,9 +240,12 @@ describe('the encryption key', () => {
       expect(await readdir(dataDir)).toContain('encryption.key');
     }));
 
-  it('is checked against the stored secrets if the database has no fingerprint', async () => {
+  it.each([
+    ['a webhook', (encrypted: string) => ({ secrets: [{ encrypted }] })],
+    ['S3', (encryptedCredentials: string) => ({ files: { s3: { encryptedCredentials } } })],
+  ])('is checked against the secret of %s if no schema has a fingerprint', async (_, around) => {
     const uid = randomUUID();
-    const settings = { secrets: [{ encrypted: new Cipher(KEY).encrypt('whsec_', uid) }] };
+    const settings = around(new Cipher(KEY).encrypt('secret', uid));
     await database.query(
       `CREATE SCHEMA subscriptions;
        CREATE TABLE subscriptions.subscriptions AS
