@@ -37,6 +37,12 @@ export interface TracedEvent {
 }
 
 const CRC_VALUES = 2 ** 32;
+/** A type may be as long as its event, and thousands of spans and leases wait in memory. */
+const LONGEST_TYPE = 1_024;
+
+/** Copies the start of a long type, because a slice would keep the whole text in memory. */
+const typeOf = ({ type }: CloudEvent): string =>
+  type.length <= LONGEST_TYPE ? type : Buffer.from(type.slice(0, LONGEST_TYPE)).toString();
 
 /** An event's trace context. It decodes no other extension. */
 export function contextOf(event: CloudEvent): TraceContext {
@@ -48,7 +54,7 @@ export function contextOf(event: CloudEvent): TraceContext {
 export const tracedEvent = (event: CloudEvent, messageId: string): TracedEvent => ({
   parent: contextOf(event),
   tenant: event.tenant,
-  attributes: { 'messaging.message.id': messageId, 'cloudevents.event_type': event.type },
+  attributes: { 'messaging.message.id': messageId, 'cloudevents.event_type': typeOf(event) },
 });
 
 /** Makes the spans of events, by OpenTelemetry's messaging conventions. See docs/adr/0171. */

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 
-import type { CloudEvent } from '#common/events/cloud-event.js';
+import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { LogOverloaded } from '#kafka/client/log.errors.js';
 import { recordedSpans, SAMPLED, UNSAMPLED } from '#shared/tracing/testing/recorded-spans.js';
@@ -106,6 +106,14 @@ describe('publishing', () => {
     const contexts = recorded.ended().map((span) => span.spanContext());
     expect(traced).toEqual(contexts.map(({ traceId, spanId }) => `00-${traceId}-${spanId}-01`));
     expect(Math.abs(traced.length - 100)).toBeLessThan(30);
+  });
+
+  it('keeps only the start of a huge type in memory, and stores all of it', async () => {
+    const recorded = recordedSpans();
+    const type = 'x'.repeat(500_000);
+    const [read] = await publish(recorded, [{ ...plainEvent(event('a')), type }]);
+    expect(read?.type.length).toBe(type.length);
+    expect(String(recorded.ended()[0]?.attributes['cloudevents.event_type']).length).toBe(1_024);
   });
 
   it('marks the spans of events that were not stored', async () => {
