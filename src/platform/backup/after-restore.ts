@@ -27,10 +27,12 @@ export async function completeRestore(
        WHERE schemaname = ANY ($1) AND tablename = 'partition_floors'`,
       [moduleNames],
     );
+    const epoch = Math.max(1, Math.floor((Date.now() - Date.UTC(2026, 0)) / 1_000));
+    // The default is for a partition whose first owner came after the backup.
     for (const { name } of tables)
       await session.query(
-        `UPDATE ${name} SET owner_epoch =
-           greatest(owner_epoch, extract(epoch FROM now() - timestamptz '2026-01-01Z')::bigint)`,
+        `UPDATE ${name} SET owner_epoch = greatest(owner_epoch, ${epoch});
+         ALTER TABLE ${name} ALTER COLUMN owner_epoch SET DEFAULT ${epoch}`,
       );
   });
   await rm(mark);

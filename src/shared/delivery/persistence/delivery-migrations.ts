@@ -4,6 +4,7 @@ import { DropEndpointReports1798243220001 } from './migrations/1798243220001-dro
 import { AddDelays1798243230000 } from './migrations/1798243230000-add-delays.js';
 import { OrderByTenant1798243240000 } from './migrations/1798243240000-order-by-tenant.js';
 import { CountExpiredLeases1798243250000 } from './migrations/1798243250000-count-expired-leases.js';
+import { DefaultFirstEpoch1798243370000 } from './migrations/1798243370000-default-first-epoch.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -13,4 +14,5 @@ export const deliveryMigrations = [
   AddDelays1798243230000,
   OrderByTenant1798243240000,
   CountExpiredLeases1798243250000,
+  DefaultFirstEpoch1798243370000,
 ];

@@ -83,8 +83,8 @@ export async function raiseEpochs(
   partitions: readonly PartitionName[],
 ): Promise<readonly RaisedEpoch[]> {
   const rows = await manager.query<EpochRow[]>(
-    `INSERT INTO partition_floors AS f (topic, partition, owner_epoch)
-     SELECT topic, partition, 1 FROM unnest($1::text[], $2::int[]) AS p (topic, partition)
+    `INSERT INTO partition_floors AS f (topic, partition)
+     SELECT topic, partition FROM unnest($1::text[], $2::int[]) AS p (topic, partition)
      ORDER BY topic, partition
      ON CONFLICT (topic, partition)
      DO UPDATE SET owner_epoch = f.owner_epoch + 1, sequence = 0, updated_at = clock_timestamp()
