@@ -183,6 +183,16 @@ describe('a restore', () => {
 
   const asRoot = process.getuid?.() === 0 ? describe : describe.skip;
   asRoot('by root', () => {
+    it("has no file that the directory's owner may not read", async () => {
+      const paths = fs.readdirSync(dataDir, { recursive: true }) as string[];
+      for (const path of ['.', ...paths]) fs.chownSync(join(dataDir, path), 4242, 4242);
+      fs.writeFileSync(join(root, 'notes'), 'of root', { mode: 0o600 });
+      fs.symlinkSync(join(root, 'notes'), join(dataDir, 'notes'));
+      await expect(backUpTo(file)).rejects.toThrow('may not read notes');
+      fs.chmodSync(join(root, 'notes'), 0o644);
+      await expect(backUpTo(file)).resolves.toMatchObject({ file });
+    });
+
     it("gives everything to the directory's owner", async () => {
       await backUpTo(file);
       fs.mkdirSync(target, { recursive: true });

@@ -1,3 +1,4 @@
+import { constants, type Stats } from 'node:fs';
 import { open, readdir, stat, type FileHandle } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
@@ -42,6 +43,18 @@ export function unlessMissing(error: unknown): undefined {
 const changed = (path: string): BackupFailed =>
   new BackupFailed(`${path} changed while it was copied: run the backup again.`);
 
+/**
+ * The directory's owner can link to any file, and gets it at a restore. So root copies only what
+ * that user may read.
+ */
+function requireReadable(path: string, file: Stats, dataDir: Stats): void {
+  if (process.getuid?.() !== 0 || dataDir.uid === 0 || file.uid === dataDir.uid) return;
+  if (file.mode & (file.gid === dataDir.gid ? constants.S_IRGRP : constants.S_IROTH)) return;
+  throw new BackupFailed(
+    `The owner of the data directory may not read ${path}: give it to that user, or move it away.`,
+  );
+}
+
 /** Lists the files of a data directory, and adds them to an archive. */
 export class Copier {
   constructor(
@@ -62,9 +75,10 @@ export class Copier {
     return [{ path }, ...below.flat()];
   }
 
-  /** @throws BackupFailed if a file changes in a way that the step does not tolerate */
+  /** @throws BackupFailed if a file changes beyond the tolerance, or is another user's secret */
   async copy(step: string, sources: readonly Source[], tolerance: Tolerance = {}): Promise<void> {
     const totalBytes = sources.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0);
+    const directory = await stat(this.dataDir);
     let doneBytes = 0;
     const count = (bytes: number): void => {
       doneBytes += bytes;
@@ -75,10 +89,11 @@ export class Copier {
       if (handle === undefined && tolerance.mayVanish) continue;
       if (handle === undefined) throw changed(path);
       try {
-        const { mode, mtime } = await handle.stat();
+        const file = await handle.stat();
+        requireReadable(path, file, directory);
         const chunks = chunksOf(handle, { path, sizeBytes }, tolerance, count);
         const content = sizeBytes === undefined ? undefined : { sizeBytes, chunks };
-        await this.add({ path, mode: mode & 0o777, modifiedAt: mtime, content });
+        await this.add({ path, mode: file.mode & 0o777, modifiedAt: file.mtime, content });
       } finally {
         await handle.close();
       }
