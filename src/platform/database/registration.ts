@@ -3,12 +3,15 @@ import { PeriodicTask } from '#common/async/periodic-task.js';
 import { waitAtMost } from '#common/async/wait.js';
 import type { Settings } from '#common/config/settings.js';
 import { newUid } from '#common/entities/ids.js';
+import { messageOf } from '#common/errors/message-of.js';
 import type { SharedKeys } from '#kafka/transport/installation/installation-log.js';
 import type { PlatformLog } from '../supervised-process.js';
 import { InstallationTopic } from './installation-topic.js';
 import { EncryptionKeyRefused, OwnKeys } from './own-keys.js';
 
 const RETRY_MS = 1_000;
+/** A change of leader or a new topic causes fewer. */
+const FAILURES_BEFORE_WARNING = 3;
 /** A Kafka that takes no writes must not prevent the start: the process may be needed to free space. */
 const REGISTER_WITHIN_MS = 5_000;
 /** A process that cannot sign off only delays the next roll call. */
@@ -27,13 +30,13 @@ export class Registration {
     pauseMs: () => RETRY_MS,
     isNeeded: () => this.hasNews,
     run: async () => this.own.requireCurrent(await this.attend()),
-    onError: (error) => this.failed(error),
+    onError: (error, failures) => this.failed(error, failures),
   });
 
   /** @param onRefused called once if the keys stop fitting, as after a freeze during a rotation */
   constructor(
     private readonly settings: Pick<Settings, 'modules' | 'kafka' | 'keys'>,
-    log: PlatformLog,
+    private readonly log: PlatformLog,
     stopping: AbortSignal,
     private readonly onRefused: (refusal: EncryptionKeyRefused) => void,
   ) {
@@ -76,11 +79,14 @@ export class Registration {
     return keys;
   }
 
-  /** `/readyz` reports an outage of Kafka already. */
-  private failed(error: unknown): void {
+  private failed(error: unknown, failures: number): void {
     this.hasNews = true;
-    if (!(error instanceof EncryptionKeyRefused)) return;
-    void this.task.stop();
-    this.onRefused(error);
+    if (error instanceof EncryptionKeyRefused) {
+      void this.task.stop();
+      this.onRefused(error);
+    } else if (failures === FAILURES_BEFORE_WARNING)
+      this.log.warn(
+        `This process cannot register in Kafka, so a rotation of the encryption key may miss it: ${messageOf(error)}`,
+      );
   }
 }

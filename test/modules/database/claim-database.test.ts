@@ -131,11 +131,12 @@ describe('a new encryption key', () => {
       keys: keysConfig(ring(...keys), { adminKey: '' }),
     };
     const refusals: string[] = [];
-    const registration = new Registration(settings, keptLog(), signal, ({ message }) =>
+    const log = keptLog();
+    const registration = new Registration(settings, log, signal, ({ message }) =>
       refusals.push(message),
     );
     await registration.start();
-    return { refusals, stop: () => registration.stop() };
+    return { refusals, lines: log.lines, stop: () => registration.stop() };
   }
 
   it('is refused while a process lacks it, and then binding for all', async () => {
@@ -148,6 +149,15 @@ describe('a new encryption key', () => {
     expect(await start(first)).toBe('started');
     expect(await start(second, ring(fresh, old))).toBe('started');
     expect(await start(first)).toContain('Stored data may need the encryption key');
+  });
+
+  it('may miss a process that cannot register, which says so', async () => {
+    const log = new KafkaEventLog(kafka());
+    await log.admin.createTopic({ name: new TopicNames(prefix).installation(), partitions: 2 });
+    await log.close();
+    const { lines, stop } = await register(old);
+    await eventually(() => lines.length > 0, Boolean).finally(stop);
+    expect(lines).toEqual([expect.stringContaining('cannot register in Kafka')]);
   });
 
   it('ends a process that has missed the rotation', async () => {
