@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
@@ -67,12 +67,13 @@ describe('the bundle that npm start runs', () => {
 
   it('names sources and lines in stack traces', () =>
     withDataDir(async (dataDir) => {
-      const file = join(dataDir, 'file');
-      await writeFile(file, '');
-      const millrace = MillraceProcess.spawn(dataDir, { MILLRACE_DATA_DIR: join(file, 'data') });
+      // No refusal explains this fault, so the log has the error's stack.
+      const loop = join(dataDir, 'loop');
+      await symlink(loop, loop);
+      const millrace = MillraceProcess.spawn(dataDir, { MILLRACE_DATA_DIR: join(loop, 'data') });
       expect(await millrace.exitCode()).toBe(1);
-      const [, line = 0] = /platform\.ts:(\d+)/.exec(millrace.text) ?? [];
-      const source = await readFile(join(root, 'src/platform/platform.ts'), 'utf8');
+      const [, line = 0] = /data-dir\.ts:(\d+)/.exec(millrace.text) ?? [];
+      const source = await readFile(join(root, 'src/platform/data-dir.ts'), 'utf8');
       expect(source.split('\n')[Number(line) - 1]).toContain('await makeDurableDirectory(');
     }));
 });
