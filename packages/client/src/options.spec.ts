@@ -12,7 +12,7 @@ describe('a mistake in a call', () => {
     ['without /v1', () => new Millrace({ url: 'http://other/v1/' })],
     ['"concurency" is unknown', () => millrace.work('q', () => {}, { concurency: 5 } as never)],
     ['Set timeoutSeconds', () => millrace.work('q', () => {}, { timeoutSeconds: 0 })],
-    ['as an object', () => millrace.subscribe('live', (() => {}) as never)],
+    ['as an object', () => millrace.tail('t', (() => {}) as never)],
     ['"until" is unknown', () => millrace.tail('t', { until: 'latest' } as never)],
     ['"key" is unknown', () => millrace.publish('t', {}, { key: 'k' } as never)],
     ['Pass a topic and an event', () => millrace.publish({} as never, undefined as never)],

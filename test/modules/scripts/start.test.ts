@@ -16,6 +16,7 @@ describe('npm start', () => {
     project = await Project.create();
     await project.write('main.ts', mainThatPrints('one'));
     await project.write('platform/application.ts', 'export {};');
+    await project.write('platform/backup/commands.ts', 'export {};');
     await project.write('modules/batches/pipeline/spool/encoder-thread.ts', 'process.exit();');
     await project.write('app.module.ts', 'export class AppModule { static compose() {} }');
     await project.write('kafka/contracts/module-names.ts', 'export const moduleNames = [];');
