@@ -53,11 +53,15 @@ export const targets = {
   },
   /**
    * The first event of all keys but one fails, and is not retried for a while. The successful
-   * events keep the breaker closed, however long that takes.
+   * events keep the breaker closed, however long that takes. The retries last longer than a test:
+   * a dead letter would free its key, and a restore would rightly repeat its last attempt.
    */
   stuck: {
     name: 'stuck',
-    settings: { ordering: 'key', scheduleSeconds: [5, 5, 5, 5, 5, 5, 5, 5, 5, 5] },
+    settings: {
+      ordering: 'key',
+      scheduleSeconds: Array.from({ length: 32 }, (_, at) => Math.max(5, at)),
+    },
     manner: ({ key, sequence }) => (key > 0 && sequence === 0 ? 500 : 200),
   },
 } satisfies Readonly<Record<string, Character>>;
