@@ -5,9 +5,13 @@ import type { AcceptedEvent } from './accept-event.js';
 import { EventTooLarge, KeyMissing, PartlyStored } from './ingest.errors.js';
 
 /** The position of a stored event. */
-interface Position {
+export interface Position {
   readonly partition: number;
   readonly offset: number;
+  /** The event repeats the one at this position, and was dropped. */
+  readonly duplicate?: true;
+  /** The id of the event at this position, if the duplicate has another one. */
+  readonly id?: string;
 }
 
 /** The position of a stored event, or the error. */

@@ -21,6 +21,7 @@ import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { EventTracer } from '#shared/tracing/event-tracer.js';
 import { acceptAll, type AcceptedEvent, type Admission } from '../domain/accept-event.js';
+import type { Deduplication } from '../domain/deduplication.js';
 import {
   isRejectedWithoutKey,
   storedEvents,
@@ -41,6 +42,8 @@ export interface Publication {
   /** Whether errors contain the event's index. */
   readonly batch: boolean;
   readonly principal: Principal;
+  /** For each event, by index. The topic's `deduplicationSeconds` applies as well. */
+  readonly deduplication?: readonly (Deduplication | undefined)[];
 }
 
 const failuresIn = (outcomes: readonly PublishOutcome[]): number => {
