@@ -2,7 +2,7 @@ import type { MillraceClient } from './client.js';
 
 interface Notification {
   readonly messageId: string;
-  readonly event: { type: string; data: { text: string } };
+  readonly event: { type: string; tenant?: string; data: { text: string } };
 }
 
 /** The notification topic of the test installation with this prefix. */

@@ -12,6 +12,7 @@ import {
 } from './contract.js';
 import * as encryption from './encryption.contracts.js';
 import * as health from './health.contracts.js';
+import * as incidents from './incidents.contracts.js';
 import * as ingest from './ingest.contracts.js';
 import * as queues from './queues.contracts.js';
 import * as streams from './streams.contracts.js';
@@ -30,6 +31,7 @@ export const allContracts: readonly Contract[] = [
   catalog,
   encryption,
   health,
+  incidents,
   ingest,
   queues,
   streams,

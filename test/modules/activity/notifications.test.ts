@@ -1,3 +1,5 @@
+import { randomUUID } from 'node:crypto';
+
 import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import { getDataSourceToken } from '@nestjs/typeorm';
@@ -11,6 +13,7 @@ import {
   webhookHealthReported,
   type HealthReport,
 } from '#kafka/contracts/health.contracts.js';
+import { incidentReported, type ReportedIncident } from '#kafka/contracts/incidents.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
@@ -113,6 +116,42 @@ describe('notifications', () => {
       },
     });
     expect(JSON.stringify(first)).not.toContain('token=hush');
+  });
+
+  it("tell of sources, and once a minute of each tenant's failed scheduled events", async () => {
+    const [uid, id] = [randomUUID(), uniqueName('stripe')];
+    const report = (type: ReportedIncident['type'], second: number, tenant: string | null) => {
+      const reason = type === 'source.recovered' ? undefined : 'SOME.CODE';
+      return { type, at: time(second), uid, id, topic: id, tenant, reason };
+    };
+    await app.app.get<UnitOfWork>(unitOfWorkOf('streams')).run(async (tx) => {
+      for (const incident of [
+        report('scheduled-event.failed', 1, 'blue'),
+        report('scheduled-event.failed', 2, 'blue'),
+        report('scheduled-event.failed', 3, 'red'),
+        report('scheduled-event.failed', 61, 'blue'),
+        report('schedule.failed', 121, null),
+        report('schedule.failed', 122, null),
+        report('source.refusing', 123, 'red'),
+        report('source.recovered', 124, 'red'),
+      ]) {
+        tx.publishEvent(incidentReported, uid, incident);
+      }
+    });
+    const all = await eventually(
+      () => notificationsAbout(app.client, alerts.name, id),
+      (list) => list.some(({ event }) => event.type === 'millrace.source.recovered'),
+    );
+    const failed = `Scheduled events of topic ${id} have failed: SOME.CODE.`;
+    const once = new Map(all.map(({ messageId, event }) => [messageId, event]));
+    expect([...once.values()].map(({ tenant, data }) => [tenant, data.text])).toEqual([
+      ['blue', failed],
+      ['red', failed],
+      ['blue', failed],
+      [undefined, `Schedule ${id} (topic ${id}) could not publish a run: SOME.CODE.`],
+      ['red', `Source ${id} (topic ${id}) refuses every request: SOME.CODE.`],
+      ['red', `Source ${id} (topic ${id}) accepts requests again.`],
+    ]);
   });
 
   it('announce each loss of a stream without a reader once, like the log and the metrics', async () => {

@@ -25,6 +25,7 @@ export const commandNames = [
 export const domainEventNames = [
     "access.key.expiring.v1",
     "activity.action.recorded.v1",
+    "activity.incident.reported.v1",
     "batches.file.written.v1",
     "batches.health.reported.v1",
     "catalog.topic.deleted.v1",
@@ -1300,6 +1301,21 @@ export interface components {
                     /** @description Whether a new job writes files. */
                     readonly isExport?: boolean;
                 };
+            };
+            /** @description Scheduled events have failed, or a source has begun or ceased to refuse requests. */
+            readonly "activity.incident.reported.v1": {
+                /** @enum {string} */
+                readonly type: "scheduled-event.failed" | "schedule.failed" | "schedule.skipped" | "source.refusing" | "source.recovered";
+                /** Format: date-time */
+                readonly at: string;
+                /** @description Of the schedule or the source. For scheduled events, of their topic. */
+                readonly uid: string;
+                /** @description Of the schedule or the source. For scheduled events, of one that failed. */
+                readonly id: string;
+                readonly topic: string;
+                readonly tenant: string | null;
+                /** @description A code such as `CATALOG.TOPIC_NOT_FOUND`, never free text. */
+                readonly reason?: string;
             };
             /** @description A batch subscription has written a file. */
             readonly "batches.file.written.v1": {

@@ -14,6 +14,7 @@ import {
   webhookHealthReported,
   type HealthReport,
 } from '#kafka/contracts/health.contracts.js';
+import { incidentReported, type ReportedIncident } from '#kafka/contracts/incidents.contracts.js';
 import {
   subscriptionBroken,
   subscriptionDisabled,
@@ -94,6 +95,11 @@ export class IncidentsHandlers {
   @HandlesEvent(keyExpiring, 'activity')
   onKeyExpiring(@Payload() key: ExpiringKey, @Ctx() context: MessageContext): Promise<void> {
     return this.raise(context, { ...key, type: 'key-expiring' });
+  }
+
+  @HandlesEvent(incidentReported, 'activity')
+  onReported(@Payload() incident: ReportedIncident, @Ctx() context: MessageContext): Promise<void> {
+    return this.raise(context, incident);
   }
 
   private async raise({ manager }: MessageContext, ...incidents: Incident[]): Promise<void> {

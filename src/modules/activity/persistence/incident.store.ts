@@ -2,9 +2,13 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import { subjectUidOf, type Incident } from '../domain/notifications/notification.js';
+import {
+  identifyingTimeOf,
+  subjectUidOf,
+  type Incident,
+} from '../domain/notifications/notification.js';
 
-const STATES = `('failing', 'stalled', 'recovered')`;
+const STATES = `('failing', 'stalled', 'recovered', 'source.refusing', 'source.recovered')`;
 
 /**
  * A report that was redriven arrives late. A change of state that a later one has overtaken is left
@@ -32,7 +36,12 @@ export class IncidentStore {
     await manager.query(
       `INSERT INTO incidents (subject_uid, at, type, incident) VALUES ($1, $2, $3, $4)
        ON CONFLICT DO NOTHING`,
-      [subjectUidOf(incident), incident.at, incident.type, JSON.stringify(incident)],
+      [
+        subjectUidOf(incident),
+        identifyingTimeOf(incident),
+        incident.type,
+        JSON.stringify(incident),
+      ],
     );
   }
 

@@ -1,8 +1,11 @@
+import { createHash } from 'node:crypto';
+
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { parseJsonEvent } from '#common/events/codec/json-format.js';
 import type { ExpiringKey } from '#kafka/contracts/access.contracts.js';
 import type { DeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import type { HealthAlert, HealthReport } from '#kafka/contracts/health.contracts.js';
+import type { ReportedIncident } from '#kafka/contracts/incidents.contracts.js';
 import type {
   SubscriptionLifecycle,
   SubscriptionState,
@@ -23,11 +26,29 @@ export interface KeyIncident extends ExpiringKey {
 }
 
 /** Something that people should hear of. */
-export type Incident = SubscriptionIncident | KeyIncident;
+export type Incident = SubscriptionIncident | KeyIncident | ReportedIncident;
 
-/** The uid of the subscription or key that an incident is about. */
-export const subjectUidOf = (incident: Incident): string =>
-  incident.type === 'key-expiring' ? incident.uid : incident.subscriptionUid;
+const UUID_DIGITS = 32;
+const MINUTE_MS = 60_000;
+const FREQUENT_TYPES: ReadonlySet<Incident['type']> = new Set([
+  'scheduled-event.failed',
+  'schedule.failed',
+  'schedule.skipped',
+] as const);
+
+/** The uid of what an incident is about. Each tenant's scheduled events of a topic count as one. */
+export function subjectUidOf(incident: Incident): string {
+  if ('subscriptionUid' in incident) return incident.subscriptionUid;
+  if (incident.type !== 'scheduled-event.failed') return incident.uid;
+  const subject = JSON.stringify([incident.uid, incident.tenant]);
+  return createHash('sha256').update(subject).digest('hex').slice(0, UUID_DIGITS);
+}
+
+/** The time that identifies an incident. Failures can come in floods, so those of a minute share one. */
+export function identifyingTimeOf({ type, at }: Incident): string {
+  if (!FREQUENT_TYPES.has(type)) return at;
+  return new Date(Math.floor(Date.parse(at) / MINUTE_MS) * MINUTE_MS).toISOString();
+}
 
 /** An incident for each alert of a report. */
 export const healthIncidents = ({
@@ -108,6 +129,32 @@ export function keyNotificationOf(incident: KeyIncident): CloudEvent {
   const text = `The API key ${keyId} expires at ${expiresAt}. It was last used at ${lastUsedAt}.`;
   const data = { text, keyId, keyUid, tenant, expiresAt, lastUsedAt };
   return eventOf(incident, 'millrace.key.expiring', keyId, data);
+}
+
+/** The CloudEvent about scheduled events, a schedule or a source. */
+export function reportedNotificationOf(incident: ReportedIncident): CloudEvent {
+  const { type, uid, id, topic, tenant, reason } = incident;
+  const end = reason === undefined ? '.' : `: ${reason}.`;
+  const about = (subject: string, text: string, details: object) => {
+    const data = { text, ...details, topic, tenant, reason };
+    return eventOf(incident, `millrace.${type}`, subject, data);
+  };
+  switch (type) {
+    case 'scheduled-event.failed':
+      // An event's id is foreign text, so only the data has it.
+      return about(topic, `Scheduled events of topic ${topic} have failed${end}`, { eventId: id });
+    case 'schedule.failed':
+    case 'schedule.skipped': {
+      const what = type === 'schedule.failed' ? 'could not publish a run' : 'has skipped runs';
+      const text = `Schedule ${id} (topic ${topic}) ${what}${end}`;
+      return about(id, text, { schedule: id, scheduleUid: uid });
+    }
+    default: {
+      const state = type === 'source.refusing' ? 'refuses every request' : 'accepts requests again';
+      const text = `Source ${id} (topic ${topic}) ${state}${end}`;
+      return about(id, text, { source: id, sourceUid: uid });
+    }
+  }
 }
 
 function eventOf(

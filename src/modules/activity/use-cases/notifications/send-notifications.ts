@@ -23,6 +23,7 @@ import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import {
   keyNotificationOf,
   notificationOf,
+  reportedNotificationOf,
   type Incident,
 } from '../../domain/notifications/notification.js';
 import { IncidentStore } from '../../persistence/incident.store.js';
@@ -84,6 +85,7 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
     if (topic === undefined) return this.advise();
     const events = incidents.flatMap((incident) => {
       if (incident.type === 'key-expiring') return [keyNotificationOf(incident)];
+      if (!('subscriptionUid' in incident)) return [reportedNotificationOf(incident)];
       const subscription = this.subscriptions.get(incident.subscriptionUid);
       // A notification about the topic's own subscription would fail there, and raise the next.
       if (subscription === undefined || subscription.topic === topic.name) return [];
@@ -92,7 +94,7 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
     await this.publishMissing(topic.name, events);
   }
 
-  /** Sends each subscription's events from its first missing one, so that they end with the newest. */
+  /** Sends each subject's events from its first missing one, so that they end with the newest. */
   private async publishMissing(topic: string, events: readonly CloudEvent[]): Promise<void> {
     const incomplete = new Set<CloudEvent['subject']>();
     const due = events.filter(({ id, subject }) => {

@@ -1,0 +1,39 @@
+import * as s from '#common/json/schema.js';
+import { defineEvent } from './contract.js';
+import * as sample from './samples.js';
+
+/** It is complete by itself, because `activity` has no table of schedules or sources. */
+const reportedIncident = s.object({
+  type: s.choice([
+    'scheduled-event.failed',
+    'schedule.failed',
+    'schedule.skipped',
+    'source.refusing',
+    'source.recovered',
+  ]),
+  at: s.time(),
+  uid: s.string('Of the schedule or the source. For scheduled events, of their topic.'),
+  id: s.string('Of the schedule or the source. For scheduled events, of one that failed.'),
+  topic: s.string(),
+  tenant: s.nullable(s.string()),
+  reason: s.optional(s.string('A code such as `CATALOG.TOPIC_NOT_FOUND`, never free text.')),
+});
+export type ReportedIncident = s.Infer<typeof reportedIncident>;
+
+/** A module publishes it with the change, and `activity` makes a notification of it (ADR 99). */
+export const incidentReported = defineEvent({
+  name: 'activity.incident.reported.v1',
+  owner: 'activity',
+  description: 'Scheduled events have failed, or a source has begun or ceased to refuse requests.',
+  authenticated: true,
+  schema: reportedIncident,
+  example: {
+    type: 'schedule.failed',
+    at: sample.at,
+    uid: sample.uid,
+    id: 'nightly-report',
+    topic: 'orders',
+    tenant: null,
+    reason: 'CATALOG.TOPIC_NOT_FOUND',
+  },
+});
