@@ -134,6 +134,12 @@ services:
   ingest:
     <<: *module
     environment: { <<: *settings, MILLRACE_MODULES: ingest }
+  scheduler:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: scheduler }
+  sources:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: sources }
   subscriptions:
     <<: *module
     environment: { <<: *settings, MILLRACE_MODULES: subscriptions }
@@ -166,6 +172,8 @@ services:
       access: { condition: service_healthy }
       catalog: { condition: service_healthy }
       ingest: { condition: service_healthy }
+      scheduler: { condition: service_healthy }
+      sources: { condition: service_healthy }
       subscriptions: { condition: service_healthy }
       streams: { condition: service_healthy }
       queues: { condition: service_healthy }

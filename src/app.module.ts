@@ -18,6 +18,8 @@ const domainModules: Readonly<Record<ModuleName, () => Promise<Type>>> = {
   access: async () => (await import('#modules/access/access.module.js')).AccessModule,
   catalog: async () => (await import('#modules/catalog/catalog.module.js')).CatalogModule,
   ingest: async () => (await import('#modules/ingest/ingest.module.js')).IngestModule,
+  scheduler: async () => (await import('#modules/scheduler/scheduler.module.js')).SchedulerModule,
+  sources: async () => (await import('#modules/sources/sources.module.js')).SourcesModule,
   subscriptions: async () =>
     (await import('#modules/subscriptions/subscriptions.module.js')).SubscriptionsModule,
   streams: async () => (await import('#modules/streams/streams.module.js')).StreamsModule,

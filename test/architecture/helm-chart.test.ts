@@ -114,7 +114,7 @@ describe("the Helm chart's files", () => {
     };
     expect(settingsOf(values).slice(0, 2)).toMatchObject([
       { settings: { database: { connections: 2_000_000_000 }, kafka: { ssl: false } } },
-      { settings: { database: { connections: 20 }, kafka: { ssl: true } } },
+      { settings: { database: { connections: 24 }, kafka: { ssl: true } } },
     ]);
     const stopped = ofKind(render(values), 'Deployment').filter(({ spec }) => spec.replicas === 0);
     expect(stopped.map(({ metadata }) => metadata.name)).toEqual(['millrace-access']);

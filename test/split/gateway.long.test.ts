@@ -24,7 +24,7 @@ describe('A process per module', () => {
     new MillraceClient({ ...installation, url: (_, path) => gateways.get(name)!.url + path });
 
   beforeAll(async () => {
-    installation = await startInstallation('split');
+    installation = await startInstallation('split', { eachAlone: true });
     for (const { name, start } of kinds) gateways.set(name, await start(installation.upstreams));
   });
   afterAll(async () => {

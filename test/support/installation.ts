@@ -18,8 +18,17 @@ const ENCRYPTION_KEY = Buffer.alloc(32, 7).toString('base64');
 /** `together`: all modules in one process; `split`: a process, database and role per module. */
 export type Layout = 'together' | 'split';
 
+/** These modules send each other nothing, so one process proves as much as three, and costs less. */
+const STRANGERS: readonly ModuleName[] = ['scheduler', 'sources', 'cluster'];
+const SPLIT_PROCESSES = [
+  ...moduleNames.filter((module) => !STRANGERS.includes(module)),
+  STRANGERS.join(),
+];
+
 /** What differs from one installation to another. */
 export interface InstallationOptions {
+  /** In the layout `split`, no two modules share a process. */
+  readonly eachAlone?: boolean;
   /** MILLRACE_WEBHOOK_ALLOW_CIDRS; receivers of tests listen on 127.0.0.1, so that is allowed. */
   readonly webhookAllowCidrs?: string;
   /** MILLRACE_HTTP_ALLOW_ORIGINS. */
@@ -50,7 +59,7 @@ export interface StartedInstallation extends Installation {
   /** For `startGateway`, in the layout `split`. */
   readonly upstreams: readonly Upstream[];
   /** Drains the process of one module, in the layout `split`. */
-  stopModule(module: string): Promise<void>;
+  stopModule(module: ModuleName): Promise<void>;
 }
 
 interface Process {
@@ -101,15 +110,26 @@ async function stopProcess({ child }: Process): Promise<void> {
  */
 export async function startInstallation(
   layout: Layout,
-  { webhookAllowCidrs = '127.0.0.0/8', allowOrigins = '', kafka, env }: InstallationOptions = {},
+  {
+    webhookAllowCidrs = '127.0.0.0/8',
+    allowOrigins = '',
+    kafka,
+    env,
+    eachAlone,
+  }: InstallationOptions = {},
 ): Promise<StartedInstallation> {
   const name = newDatabaseName();
   const dataDir = await mkdtemp(join(tmpdir(), 'millrace-test-'));
   const prefix = `millrace.${name}.`;
   const broker = kafka ?? process.env['MILLRACE_TEST_KAFKA']!;
-  const sets: readonly string[] = layout === 'together' ? ['all'] : moduleNames;
+  const split = eachAlone === true ? moduleNames : SPLIT_PROCESSES;
+  const sets: readonly string[] = layout === 'together' ? ['all'] : split;
+  const indexOf = (module: ModuleName): number =>
+    sets.findIndex((set) => set === 'all' || set.split(',').includes(module));
   const databases = await Promise.all(
-    sets.map((set) => (set === 'all' ? freshDatabase(name) : privateDatabase(`${name}_${set}`))),
+    sets.map((set) =>
+      set === 'all' ? freshDatabase(name) : privateDatabase(`${name}_${set.split(',')[0]}`),
+    ),
   );
   const processes = await Promise.all(
     sets.map((modules, index) =>
@@ -139,11 +159,13 @@ export async function startInstallation(
     layout,
     adminKey: ADMIN_KEY,
     kafka: { brokers: [broker], prefix },
-    databaseUrlOf: (module) => databases[layout === 'split' ? sets.indexOf(module) : 0]!.url,
+    databaseUrlOf: (module) => databases[indexOf(module)]!.url,
     url: (method, path) => ownerOf(method, path).url + path,
     faults: (exchange) => ownerOf(exchange.method, exchange.path).contract.faults(exchange),
-    upstreams: processes.map(({ url }, index) => ({ module: sets[index]!, url })),
-    stopModule: (module) => stopProcess(processes[sets.indexOf(module)]!),
+    upstreams: processes.flatMap(({ url }, index) =>
+      sets[index]!.split(',').map((module) => ({ module, url })),
+    ),
+    stopModule: (module) => stopProcess(processes[indexOf(module)]!),
     stop: async () => {
       await Promise.all(processes.map(stopProcess));
       await Promise.all([

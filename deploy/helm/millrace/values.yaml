@@ -16,7 +16,7 @@ settings:
   # Required: `host:port`, separated by commas.
   KAFKA_BROKERS: ''
   # For each replica. An upgrade of two runs up to four, and Postgres allows 100 by default.
-  MILLRACE_DATABASE_CONNECTIONS: 20
+  MILLRACE_DATABASE_CONNECTIONS: 24
 
 # Environment variables from Secrets that you create. The chart creates none.
 secrets:
@@ -35,6 +35,8 @@ modules:
   access: {}
   catalog: {}
   ingest: {}
+  scheduler: {}
+  sources: {}
   subscriptions: {}
   streams: {}
   queues: {}

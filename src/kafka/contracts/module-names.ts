@@ -3,6 +3,8 @@ export const moduleNames = [
   'access',
   'catalog',
   'ingest',
+  'scheduler',
+  'sources',
   'subscriptions',
   'streams',
   'queues',

@@ -7,6 +7,8 @@ const WITHOUT_SCHEMA: readonly ModuleName[] = ['cluster'];
 const BUSIEST: readonly ModuleName[] = [
   'queues',
   'webhooks',
+  'ingest',
+  'scheduler',
   'batches',
   'streams',
   'activity',

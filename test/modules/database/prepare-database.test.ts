@@ -66,7 +66,7 @@ describe('a pooler', () => {
     const pooler = await startToyPooler(database.url, 'session');
     afterwards.push(pooler.stop);
     const dataSource = await start(pooler.url);
-    expect(dataSource.options.poolSize).toBe(2);
+    expect(dataSource.options.poolSize).toBe(1);
     expect(await dataSource.query('SHOW statement_timeout')).toEqual([
       { statement_timeout: '10s' },
     ]);
@@ -104,7 +104,7 @@ describe('a restricted user', () => {
   /** Creates a user without any right in the database. @returns its URL */
   async function createUser(): Promise<string> {
     const { name } = database;
-    await database.query(`CREATE ROLE ${name} LOGIN PASSWORD 'secret' CONNECTION LIMIT 20`);
+    await database.query(`CREATE ROLE ${name} LOGIN PASSWORD 'secret' CONNECTION LIMIT 24`);
     afterwards.push(() => database.query(`DROP OWNED BY ${name} CASCADE; DROP ROLE ${name}`));
     return Object.assign(new URL(database.url), { username: name, password: 'secret' }).href;
   }
