@@ -3,6 +3,7 @@ import { Module } from '@nestjs/common';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { EventRoutes } from '#shared/ingest/event-routes.js';
 import { PublishHttpRoute } from './http/publish.controller.js';
 import { SchemaFaultsController } from './http/schema-faults.controller.js';
 import { PublishHandlers } from './kafka/publish.handlers.js';
@@ -30,6 +31,7 @@ import { PublishEvents } from './use-cases/publish-events.js';
     CompiledSchemas,
     PublishMetrics,
     PublishEvents,
+    EventRoutes,
     PublishHttpRoute,
     CountSchemaFaults,
     CountTenantEvents,

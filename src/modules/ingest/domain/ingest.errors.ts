@@ -10,9 +10,6 @@ export class DelayInvalid extends eventErrorClass('INGEST.DELAY_INVALID', 'inval
 /** The request contains too many events. */
 export class BatchTooLarge extends errorClass('INGEST.BATCH_TOO_LARGE', 'too-large') {}
 
-/** The request has no body. Only binary CloudEvents may have none. */
-export class BodyEmpty extends errorClass('INGEST.BODY_EMPTY', 'invalid') {}
-
 /** The topic is compacted, and the event has no key. */
 export class KeyMissing extends eventErrorClass('INGEST.KEY_MISSING', 'invalid') {}
 

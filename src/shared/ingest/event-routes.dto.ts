@@ -1,0 +1,52 @@
+/** The parts of OpenAPI that all routes of `EventRoutes` have. */
+import { problemSchema } from '#common/openapi/problem-schema.js';
+import * as sample from '#kafka/contracts/samples.js';
+
+const query = (name: string, description: string) => ({
+  name,
+  in: 'query' as const,
+  required: false,
+  description: `Plain JSON only: ${description}`,
+  schema: { type: 'string' as const },
+});
+
+/** A response with an error. */
+export const problem = (description: string) => ({
+  description,
+  content: { 'application/problem+json': { schema: problemSchema } },
+});
+
+const document = { schema: { type: 'object' as const } };
+
+/** The parameters and the body. */
+export const eventsInput = {
+  parameters: [
+    { name: 'topic', in: 'path', required: true, schema: { type: 'string' }, example: 'orders' },
+    query('type', 'the event type. Default: the topic.'),
+    query('key', 'events with the same key stay in order.'),
+    query('id', 'must be unique per source. Default: a new UUID.'),
+    query('source', 'the source. Default: /topics/{topic}.'),
+    query('subject', 'the subject of the event.'),
+    query('time', 'when the event happened, in RFC 3339. Default: the time of receipt.'),
+    query('tenant', "the owner of the event. Default: the key's tenant, if it has one."),
+  ],
+  requestBody: {
+    required: false,
+    content: {
+      'application/cloudevents+json': document,
+      'application/cloudevents-batch+json': { schema: { type: 'array', items: document.schema } },
+      'application/json': { schema: {} },
+      'application/octet-stream': { schema: { type: 'string', format: 'binary' } },
+    },
+  },
+};
+
+/** The examples of the body. */
+export const eventsExamples = {
+  request: sample.order,
+  variants: {
+    'application/cloudevents+json': sample.event,
+    'application/cloudevents-batch+json': [sample.event],
+    'application/octet-stream': 'Any bytes, with the attributes in ce- headers.',
+  },
+};

@@ -1,0 +1,127 @@
+import { Injectable } from '@nestjs/common';
+import { HttpAdapterHost } from '@nestjs/core';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+
+import { newUid } from '#common/entities/ids.js';
+import { errorClass } from '#common/errors/millrace-error.js';
+import {
+  parseHttpEvents,
+  type Query,
+  type ReceivedEvents,
+} from '#common/events/codec/http-binding.js';
+import { useRawBodies } from '#common/http/body-parsers.js';
+import { sendProblem } from '#common/http/problem.js';
+import { OpenApiRegistry, type OpenApiOperation } from '#common/openapi/openapi-registry.js';
+import { principalOfCall, rememberPrincipal } from '../auth/current-principal.decorator.js';
+import { KeyUses } from '../auth/key-uses.js';
+import { KeyVerifier } from '../auth/key-verifier.js';
+import { requirePublishing, requireScope } from '../auth/permissions.js';
+import type { Principal } from '../auth/principal.js';
+import { RequestVerifier } from '../auth/request-verifier.js';
+
+/** Maximum size of a body with events. */
+export const MAX_BODY_BYTES = 16 * 1024 * 1024;
+
+const NO_BODY = Buffer.alloc(0);
+
+/** The request has no body. Only binary CloudEvents may have none. */
+export class BodyEmpty extends errorClass('INGEST.BODY_EMPTY', 'invalid') {}
+
+interface EventsRoute {
+  readonly Params: { readonly topic: string };
+  readonly Querystring: Query;
+}
+
+/** A request that brings events for a topic. */
+export type EventsRequest = FastifyRequest<EventsRoute>;
+
+/** Responds to a request whose key may publish to the topic. */
+export type EventsHandler = (
+  request: EventsRequest,
+  reply: FastifyReply,
+  principal: Principal,
+) => Promise<FastifyReply>;
+
+/**
+ * Reads the events of a request, in any format that publishing takes.
+ * @param query without the route's own parameters
+ * @throws BodyEmpty, EventError
+ */
+export function eventsOf(request: EventsRequest, query: Query = request.query): ReceivedEvents {
+  const {
+    headers,
+    params: { topic },
+  } = request;
+  const body = Buffer.isBuffer(request.body) ? request.body : NO_BODY;
+  if (body.length === 0 && headers['ce-specversion'] === undefined) {
+    throw new BodyEmpty('The request has no body. Send an event or a batch.');
+  }
+  const contentType = headers['content-type'];
+  return parseHttpEvents({ contentType, headers, query, body, topic, newId: newUid });
+}
+
+/**
+ * Adds routes that take events. They are registered directly on Fastify, because Nest's guards,
+ * pipes and interceptors would take longer than the publishing itself.
+ */
+@Injectable()
+export class EventRoutes {
+  constructor(
+    private readonly host: HttpAdapterHost,
+    private readonly keys: KeyVerifier,
+    private readonly requests: RequestVerifier,
+    private readonly uses: KeyUses,
+    private readonly openApi: OpenApiRegistry,
+  ) {}
+
+  /** Adds `POST /v1/topics/{topic}/{name}`. Call it before the server listens. */
+  add(name: string, operation: OpenApiOperation, handle: EventsHandler): void {
+    const server = this.host.httpAdapter.getInstance<FastifyInstance>();
+    server.register(async (part) => {
+      useRawBodies(part);
+      part.setErrorHandler((error, _request, reply) => sendProblem(reply, error));
+      part.post<EventsRoute>(
+        `/v1/topics/:topic/${name}`,
+        {
+          bodyLimit: MAX_BODY_BYTES,
+          onRequest: (request, _reply, done) => this.admit(request, done),
+        },
+        (request, reply) => {
+          const principal = principalOfCall(request);
+          if (principal === undefined) throw new Error('A publish request has no principal.');
+          return handle(request, reply, principal);
+        },
+      );
+    });
+    this.openApi.add(`/v1/topics/{topic}/${name}`, 'post', operation);
+  }
+
+  /** Checks the key before the body is read. Avoids a promise if the key is already known. */
+  private admit(request: EventsRequest, done: (error?: Error) => void): void {
+    const { authorization } = request.headers;
+    const principal = this.keys.verifyNow(authorization);
+    if (principal === undefined) void this.admitLater(request, done);
+    else done(this.authorise(request, principal));
+  }
+
+  private async admitLater(request: EventsRequest, done: (error?: Error) => void): Promise<void> {
+    const error = await this.requests.verify(request).then(
+      (principal) => this.authorise(request, principal),
+      (failure: Error) => failure,
+    );
+    done(error);
+  }
+
+  /** Stores the principal of a request, or returns the reason why it may not publish to the topic. */
+  private authorise(request: EventsRequest, principal: Principal): Error | undefined {
+    this.uses.note(principal.keyUid);
+    try {
+      requireScope(principal, 'publish');
+      requirePublishing(principal, request.params.topic);
+      rememberPrincipal(request, principal);
+      return undefined;
+    } catch (error) {
+      return error as Error;
+    }
+  }
+}
