@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 43cee3bfa7a58a4c63ac5399b091533708dc6231eacea8650f63ffdb529e7dd3
+ * Source: 02821b0abc3afcc3d3ecdb97cb3ca9ddc63ecf2ae3a4408c8d5ce3685bf9cd53
  */
 export interface paths {
     "/livez": {
@@ -1665,6 +1665,11 @@ export interface components {
              * @default 1000000
              */
             maxEventBytes?: number;
+            /**
+             * @description For this long, an event with the same tenant, source and id is stored once; 0: off. Publishing then needs Postgres.
+             * @default 0
+             */
+            deduplicationSeconds?: number;
             /** @description Allows more partitions, which breaks the order by key between old and new events. */
             allowReorder?: boolean;
         };
@@ -2412,6 +2417,8 @@ export interface components {
             enforceSchemas: boolean;
             requireSchemas: boolean;
             maxEventBytes: number;
+            /** @description 0: repeated events are stored again. */
+            deduplicationSeconds: number;
             /** Format: date-time */
             createdAt: string;
         };
@@ -3850,6 +3857,7 @@ export interface operations {
                      *           "replicationFactor": 1,
                      *           "retentionBytes": -1,
                      *           "maxEventBytes": 1000000,
+                     *           "deduplicationSeconds": 0,
                      *           "createdAt": "2026-03-02T09:30:00.000Z"
                      *         }
                      *       ],
@@ -3902,6 +3910,7 @@ export interface operations {
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
+                     *       "deduplicationSeconds": 0,
                      *       "createdAt": "2026-03-02T09:30:00.000Z"
                      *     }
                      */
@@ -3965,6 +3974,7 @@ export interface operations {
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
+                     *       "deduplicationSeconds": 0,
                      *       "createdAt": "2026-03-02T09:30:00.000Z"
                      *     }
                      */
@@ -3992,6 +4002,7 @@ export interface operations {
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
+                     *       "deduplicationSeconds": 0,
                      *       "createdAt": "2026-03-02T09:30:00.000Z"
                      *     }
                      */

@@ -6,6 +6,9 @@ import * as sample from './samples.js';
 /** Kafka's rule for topic names: the catalog can adopt any topic. */
 export const TOPIC_NAME = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/;
 
+/** The longest time for which Millrace drops the repeats of an event: seven days. */
+export const MAX_DEDUPLICATION_SECONDS = 604_800;
+
 /** A topic of the catalog. */
 export const topicStateSchema = s.object({
   uid: s.string(),
@@ -17,6 +20,7 @@ export const topicStateSchema = s.object({
   enforceSchemas: s.boolean('Includes `checkSchemas`.'),
   requireSchemas: s.boolean('Includes `enforceSchemas`.'),
   maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),
+  deduplicationSeconds: s.optional(s.integer('How long a repeated event is dropped; 0: never.')),
   retentionSeconds: s.optional(s.integer('How long Kafka keeps events; -1: forever.')),
   retentionBytes: s.optional(s.integer('How many bytes Kafka keeps per partition; -1: all.')),
   createdAt: s.time(),
@@ -118,6 +122,12 @@ export const topicInputSchema = s.closed({
     "Maximum size of an event's key, headers and data together.",
     1_000_000,
   ),
+  deduplicationSeconds: range(
+    0,
+    MAX_DEDUPLICATION_SECONDS,
+    'For this long, an event with the same tenant, source and id is stored once; 0: off. Publishing then needs Postgres.',
+    0,
+  ),
   allowReorder: flag(
     'Allows more partitions, which breaks the order by key between old and new events.',
   ),
@@ -139,6 +149,7 @@ export const topicSchema = s.named('TopicView', {
   enforceSchemas: s.boolean(),
   requireSchemas: s.boolean(),
   maxEventBytes: s.integer(),
+  deduplicationSeconds: s.integer('0: repeated events are stored again.'),
   createdAt: s.time(),
 });
 export type TopicView = s.Infer<typeof topicSchema>;
@@ -159,6 +170,7 @@ export const topicExample: TopicView = {
   replicationFactor: 1,
   retentionBytes: -1,
   maxEventBytes: 1_000_000,
+  deduplicationSeconds: 0,
   createdAt: sample.at,
 };
 

@@ -12,6 +12,7 @@ import { TopicsController } from './http/topics.controller.js';
 import { TopicsHandlers } from './kafka/topics.handlers.js';
 import { CreateCatalog1798228800011 } from './persistence/migrations/1798228800011-create-catalog.js';
 import { PublishRetention1798243230001 } from './persistence/migrations/1798243230001-publish-retention.js';
+import { AddDeduplication1798243390000 } from './persistence/migrations/1798243390000-add-deduplication.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore } from './persistence/schema.store.js';
@@ -42,6 +43,7 @@ import { RefreshTopic } from './use-cases/refresh-topic.js';
         CreateTransport1798228800001,
         CreateCatalog1798228800011,
         PublishRetention1798243230001,
+        AddDeduplication1798243390000,
       ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),

@@ -46,6 +46,7 @@ describe('topics', () => {
       enforceSchemas: false,
       requireSchemas: false,
       maxEventBytes: 1_000_000,
+      deduplicationSeconds: 0,
     });
     expect((await call('GET', name)).body).toEqual(answer.body);
   });
@@ -59,6 +60,15 @@ describe('topics', () => {
     expect(second.body).toEqual(first.body);
     expect(second.headers.get('etag')).toBe(first.headers.get('etag'));
     expect((await call('PUT', name, {})).body).toEqual(first.body);
+  });
+
+  it('keep a window of at most seven days for repeats, and tell every process', async () => {
+    const { name, uid } = await make({ deduplicationSeconds: 604_800 });
+    await catalog.topicKnown(uid, (state) => state?.deduplicationSeconds === 604_800);
+    expect((await call('PUT', name, { deduplicationSeconds: 604_801 })).status).toBe(400);
+    expect((await call('PUT', name, {})).body.deduplicationSeconds).toBe(604_800);
+    await call('PUT', name, { deduplicationSeconds: 0 });
+    await catalog.topicKnown(uid, (state) => state?.deduplicationSeconds === 0);
   });
 
   it('have their retention and event size set in Kafka', async () => {

@@ -70,6 +70,11 @@ export const fileSchema: object = {
             "minimum": 1024,
             "maximum": 67108864
           },
+          "deduplicationSeconds": {
+            "type": "integer",
+            "minimum": 0,
+            "maximum": 604800
+          },
           "schemas": {
             "type": "object",
             "additionalProperties": {

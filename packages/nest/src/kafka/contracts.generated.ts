@@ -109,6 +109,8 @@ export interface components {
                     readonly enforceSchemas: boolean;
                     readonly requireSchemas: boolean;
                     readonly maxEventBytes: number;
+                    /** @description 0: repeated events are stored again. */
+                    readonly deduplicationSeconds: number;
                     /** Format: date-time */
                     readonly createdAt: string;
                 };
@@ -155,6 +157,8 @@ export interface components {
                         readonly enforceSchemas: boolean;
                         readonly requireSchemas: boolean;
                         readonly maxEventBytes: number;
+                        /** @description 0: repeated events are stored again. */
+                        readonly deduplicationSeconds: number;
                         /** Format: date-time */
                         readonly createdAt: string;
                     }[];
@@ -189,6 +193,11 @@ export interface components {
                          * @default 1000000
                          */
                         readonly maxEventBytes?: number;
+                        /**
+                         * @description For this long, an event with the same tenant, source and id is stored once; 0: off. Publishing then needs Postgres.
+                         * @default 0
+                         */
+                        readonly deduplicationSeconds?: number;
                         /** @description Allows more partitions, which breaks the order by key between old and new events. */
                         readonly allowReorder?: boolean;
                     };

@@ -72,6 +72,7 @@ export const newTopicSettings = (
   | 'enforceSchemas'
   | 'requireSchemas'
   | 'maxEventBytes'
+  | 'deduplicationSeconds'
 > => ({
   partitions: input.partitions ?? DEFAULT_PARTITIONS,
   replicationFactor: input.replicationFactor ?? null,
@@ -79,6 +80,7 @@ export const newTopicSettings = (
   retentionBytes: input.retentionBytes ?? null,
   ...schemaSettings(input),
   maxEventBytes: input.maxEventBytes ?? DEFAULT_MAX_EVENT_BYTES,
+  deduplicationSeconds: input.deduplicationSeconds ?? 0,
 });
 
 const kafkaSettings = [

@@ -42,6 +42,8 @@ export interface Topic {
   readonly enforceSchemas: boolean;
   readonly requireSchemas: boolean;
   readonly maxEventBytes: number;
+  /** 0: repeated events are stored again. */
+  readonly deduplicationSeconds: number;
   /** The topic was deleted in Kafka. */
   readonly missing: boolean;
   readonly version: number;

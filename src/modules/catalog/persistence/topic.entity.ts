@@ -50,6 +50,9 @@ export class TopicEntity implements Topic {
   @Column('int', { name: 'max_event_bytes' })
   maxEventBytes!: number;
 
+  @Column('int', { name: 'deduplication_seconds' })
+  deduplicationSeconds!: number;
+
   @Column('boolean')
   missing!: boolean;
 

@@ -152,6 +152,7 @@ const withOwnSettings = (topic: Topic, input: TopicInput): Topic => ({
   ...topic,
   ...schemaSettings(input, topic),
   maxEventBytes: input.maxEventBytes ?? topic.maxEventBytes,
+  deduplicationSeconds: input.deduplicationSeconds ?? topic.deduplicationSeconds,
 });
 
 /** @returns undefined if Kafka has all that the request asks for */
