@@ -63,6 +63,11 @@ export interface RequestContract<Request, Reply> extends ContractBase {
    */
   readonly broadcast?: true;
   /**
+   * Whether an internal request has payloads as an attachment. Its topic then takes large records,
+   * so all internal requests of the owner must have this. The reply may have any size.
+   */
+  readonly carriesEvents?: true;
+  /**
    * A wider schema to check instead of `schema`. The handler checks the rest with the code of the
    * REST route, so both give the same errors.
    */

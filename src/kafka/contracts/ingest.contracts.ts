@@ -1,5 +1,6 @@
 import * as s from '#common/json/schema.js';
-import { defineCommand } from './contract.js';
+import { MAX_DEDUPLICATION_SECONDS } from './catalog.contracts.js';
+import { defineCommand, defineRequest } from './contract.js';
 import { urlText } from './request-schemas.js';
 import * as sample from './samples.js';
 
@@ -61,4 +62,81 @@ export const publishEvents = defineCommand({
     request: { topic: 'orders', events: [sample.event] },
     reply: { events: [{ id: sample.event.id, ...sample.position }] },
   },
+});
+
+/** An event in a module's request. The payloads of all its events are the request's attachment. */
+const attachedEventSchema = s.object({
+  attributes: s.anyObject('CloudEvents attributes, with the extensions.'),
+  dataBytes: s.optional(s.integer({ minimum: 0, description: 'Missing: the event has no data.' })),
+});
+export type AttachedEvent = s.Infer<typeof attachedEventSchema>;
+
+const principal = s.object({ keyUid: s.string(), tenant: s.nullable(s.string()) });
+
+const entrySchema = s.object({
+  topicUid: s.optional(s.string('Set: a later topic of the same name does not get the event.')),
+  principal,
+  event: attachedEventSchema,
+  deduplication: s.object({
+    key: s.string({ minLength: 1 }),
+    // Longer than a request's time limit, so that a replayed request stores nothing.
+    windowSeconds: s.integer({ minimum: 60, maximum: MAX_DEDUPLICATION_SECONDS }),
+  }),
+});
+export type StoreEntry = s.Infer<typeof entrySchema>;
+
+const storedEntrySchema = s.object({
+  partition: s.integer(),
+  offset: s.integer(),
+  duplicate: s.optional(s.confirmed('An earlier event with this key is at the position.')),
+  id: s.optional(s.string('The id of that event, if it has another one.')),
+});
+export type StoredEntry = s.Infer<typeof storedEntrySchema>;
+
+const failedEntrySchema = s.object({
+  error: s.object({
+    code: s.string(),
+    kind: s.string(),
+    message: s.string(),
+    details: s.anyObject(),
+  }),
+});
+
+/** The most entries in one `storeEvents`. */
+export const MAX_STORE_ENTRIES = 1_000;
+
+/** How other modules publish. They send it with `IngestClient`. */
+export const storeEvents = defineRequest({
+  name: 'ingest.events.store.v1',
+  owner: 'ingest',
+  access: 'internal',
+  description: 'Stores events in one topic, in order and each once. Each has its own outcome.',
+  schema: s.closed({
+    topic: s.string(),
+    entries: s.array(entrySchema, { minItems: 1, maxItems: MAX_STORE_ENTRIES }),
+  }),
+  replySchema: s.object({ outcomes: s.array(s.oneOf([storedEntrySchema, failedEntrySchema])) }),
+  carriesEvents: true,
+  // Longer than the 7 s in which the log gives up, so that its error reaches the caller.
+  timeoutMs: 12_000,
+  // A request that waits for a slow topic costs little, and must not hold up other topics.
+  concurrency: 512,
+});
+
+/** How other modules learn whether `ingest` would accept events. */
+export const checkEvents = defineRequest({
+  name: 'ingest.events.check.v1',
+  owner: 'ingest',
+  access: 'internal',
+  description: "Checks events as publishing does, by their topic's rules, and stores nothing.",
+  schema: s.closed({
+    topic: s.string(),
+    principal,
+    events: s.array(attachedEventSchema),
+    batch: s.boolean("Whether errors contain the event's index."),
+  }),
+  replySchema: s.object({ topicUid: s.string() }),
+  carriesEvents: true,
+  timeoutMs: 12_000,
+  concurrency: 128,
 });

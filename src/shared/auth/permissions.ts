@@ -35,7 +35,10 @@ const allows = (names: readonly string[] | null, name: string): boolean =>
  * Call this before events are published to a topic.
  * @throws TopicForbidden
  */
-export function requirePublishing({ publishTopics }: Principal, topic: string): void {
+export function requirePublishing(
+  { publishTopics }: Pick<Principal, 'publishTopics'>,
+  topic: string,
+): void {
   if (!allows(publishTopics, topic)) throw new TopicForbidden(topic);
 }
 

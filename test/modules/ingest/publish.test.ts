@@ -5,6 +5,7 @@ import { LogOverloaded, LogUnavailable } from '#kafka/client/log.errors.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { IngestApp } from './ingest-app.js';
 import { schemaChecks } from './schema-checks.js';
+import { storeRequests } from './store-requests.js';
 
 const structured = 'application/cloudevents+json';
 const batch = 'application/cloudevents-batch+json';
@@ -227,6 +228,13 @@ describe('publishing over REST', () => {
 
   describe('with schemas', () => {
     schemaChecks(() => app);
+  });
+
+  describe('and the requests of other modules', () => {
+    storeRequests(
+      () => app,
+      () => topic,
+    );
   });
 
   it('returns 429 if too many events are waiting for Kafka', async () => {

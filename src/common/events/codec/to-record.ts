@@ -63,6 +63,10 @@ const headersOf = (event: CloudEvent, key: KafkaHeader | undefined): KafkaHeader
   return headers;
 };
 
+/** The bytes whose hash selects an event's partition. */
+export const partitionByOf = ({ partitionkey, source, id }: CloudEvent): Buffer =>
+  Buffer.from(partitionkey ?? `${source.length}:${source}${id}`);
+
 /**
  * Writes an event in binary mode: attributes as `ce_` headers, the payload's bytes as the value,
  * `partitionkey` as the key. Without a key, source and id select the partition, so a repeated event
@@ -74,6 +78,6 @@ export const toRecord = (event: CloudEvent): EventRecord => {
     key: key?.value ?? null,
     value: event.data?.bytes ?? null,
     headers: headersOf(event, key),
-    partitionBy: key?.value ?? Buffer.from(`${event.source.length}:${event.source}${event.id}`),
+    partitionBy: key?.value ?? partitionByOf(event),
   };
 };

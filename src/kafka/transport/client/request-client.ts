@@ -2,6 +2,7 @@ import { newUid } from '#common/entities/ids.js';
 import { errorCode } from '#common/errors/error-code.js';
 import type { HealthState } from '#common/health/health-registry.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
+import { LogRecordTooLarge } from '#kafka/client/log.errors.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { purposeOf, type InternalTopics } from '../connection/internal-topics.js';
@@ -10,6 +11,7 @@ import { TopicListener } from '../follow/topic-listener.js';
 import type { RequestOutcome } from '../metrics/transport-metrics.js';
 import type { TransportCore } from '../transport-core.js';
 import { RemoteError, RequestTimedOut, TransportUnavailable } from '../transport.errors.js';
+import { joinValue } from '../wire/attachment.js';
 import { assertFits } from '../wire/contract-schemas.js';
 import { headerNames, recordHeaders, textHeaders } from '../wire/headers.js';
 import { signedRequestParts } from '../wire/message-signer.js';
@@ -68,6 +70,8 @@ export interface RequestOptions {
   readonly timeoutMs?: number;
   /** `Bearer mr_…` of the caller in whose name a public command is sent. */
   readonly authorization?: string;
+  /** For a contract with `carriesEvents`: bytes that the handler gets joined and unchanged. */
+  readonly attachment?: readonly Buffer[];
 }
 
 const DEFAULT_TIMEOUT_MS = 5_000;
@@ -108,13 +112,15 @@ export class RequestClient {
    * @throws RemoteError the other side's error: same code, kind, message and details
    * @throws RequestTimedOut no reply in time; the request may have been executed
    * @throws TransportUnavailable Kafka did not accept the request
+   * @throws LogRecordTooLarge the attachment exceeds Kafka's limit
    * @throws ContractViolated the request does not fit its contract
    */
   async request<Request, Reply>(
     contract: RequestContract<Request, Reply>,
     payload: Request,
-    { timeoutMs = contract.timeoutMs ?? DEFAULT_TIMEOUT_MS, authorization }: RequestOptions = {},
+    options: RequestOptions = {},
   ): Promise<Reply> {
+    const { timeoutMs = contract.timeoutMs ?? DEFAULT_TIMEOUT_MS, authorization } = options;
     assertFits(contract.name, contract.schema, payload);
     const begun = performance.now();
     const ended = (outcome: RequestOutcome): void => {
@@ -135,7 +141,7 @@ export class RequestClient {
         reply,
         this.send(
           contract,
-          payload,
+          joinValue(JSON.stringify(payload), options.attachment),
           correlationId,
           deadline,
           authorization,
@@ -158,7 +164,7 @@ export class RequestClient {
 
   private async send(
     contract: RequestContract<unknown, unknown>,
-    payload: unknown,
+    value: Buffer,
     correlationId: string,
     deadline: number,
     authorization: string | undefined,
@@ -172,7 +178,7 @@ export class RequestClient {
     if (authorization !== undefined) headers[headerNames.authorization] = authorization;
     if (traceparent !== undefined) headers[headerNames.traceparent] = traceparent;
     await this.replies.listener.listening();
-    await writeRequest(this.core, contract, payload, headers);
+    await writeRequest(this.core, contract, value, headers);
   }
 }
 
@@ -187,24 +193,24 @@ export async function sendWithoutReply<Request>(
 ): Promise<void> {
   assertFits(contract.name, contract.schema, payload);
   const deadline = Date.now() + (contract.timeoutMs ?? DEFAULT_TIMEOUT_MS);
-  await writeRequest(core, contract, payload, { [headerNames.deadline]: String(deadline) });
+  const value = Buffer.from(JSON.stringify(payload));
+  await writeRequest(core, contract, value, { [headerNames.deadline]: String(deadline) });
 }
 
-/** Signs a request and writes it to its topic. @throws TransportUnavailable */
+/** Signs a request and writes it to its topic. @throws TransportUnavailable, LogRecordTooLarge */
 async function writeRequest(
   { names, signer, topics, sender }: TransportCore,
   contract: RequestContract<unknown, unknown>,
-  payload: unknown,
+  value: Buffer,
   headers: Readonly<Record<string, string>>,
 ): Promise<void> {
-  const value = JSON.stringify(payload);
   const signature = signer.sign(signedRequestParts(contract.name, headers, value));
   const topic = names.of(contract);
   try {
     await topics.ensure(new Map([[topic, purposeOf(contract)]]));
     const record = {
       key: null,
-      value: Buffer.from(value),
+      value,
       headers: recordHeaders({
         ...headers,
         [headerNames.contract]: contract.name,
@@ -214,6 +220,7 @@ async function writeRequest(
     };
     await sender.send([{ topic, records: [record] }]);
   } catch (cause) {
+    if (cause instanceof LogRecordTooLarge && contract.carriesEvents) throw cause;
     topics.forget([topic]);
     throw new TransportUnavailable(`Kafka did not accept ${contract.name}.`, {}, { cause });
   }

@@ -1,7 +1,7 @@
 import { Logger } from '@nestjs/common';
 import pLimit from 'p-limit';
 import type { LogAdmin } from '#kafka/client/event-log.js';
-import { LogTopicExists, LogTopicGone } from '#kafka/client/log.errors.js';
+import { LogRequestInvalid, LogTopicExists, LogTopicGone } from '#kafka/client/log.errors.js';
 import type { EventContract, RequestContract } from '#kafka/contracts/contract.js';
 import { InternalTopicMisshapen } from '../transport.errors.js';
 import { sharesTopic } from '../wire/topic-names.js';
@@ -11,6 +11,7 @@ export type TopicPurpose =
   | 'state'
   | 'events'
   | 'requests'
+  | 'requests-with-events'
   | 'management-commands'
   | 'broadcasts'
   | 'replies'
@@ -23,6 +24,7 @@ export function purposeOf(
 ): TopicPurpose {
   if (contract.kind === 'event') return 'events';
   if (contract.broadcast) return 'broadcasts';
+  if (contract.carriesEvents) return 'requests-with-events';
   return sharesTopic(contract) || contract.partitions === 3 ? 'requests' : 'management-commands';
 }
 
@@ -70,6 +72,8 @@ const configsOf: Readonly<Record<TopicPurpose, Readonly<Record<string, string>>>
   },
   events: keptFor(7 * DAY_MS, USUAL_BYTES),
   requests: keptBriefly(USUAL_BYTES),
+  // The largest body of a publish request has 16 MiB.
+  'requests-with-events': keptBriefly(17 * MIB),
   'management-commands': keptBriefly(USUAL_BYTES),
   broadcasts: keptBriefly(USUAL_BYTES),
   // A reply may contain an event, even in base64.
@@ -91,6 +95,7 @@ const configsOf: Readonly<Record<TopicPurpose, Readonly<Record<string, string>>>
 const partitionsOf: Readonly<Partial<Record<TopicPurpose, number>>> = {
   events: 1,
   requests: 3,
+  'requests-with-events': 3,
   'management-commands': 1,
 };
 
@@ -219,6 +224,11 @@ export class InternalTopics {
         configs: configsOf[purpose],
       });
     } catch (error) {
+      if (error instanceof LogRequestInvalid && purpose === 'requests-with-events') {
+        // A hosted Kafka may not allow large records. Then no event topic has them either.
+        this.logger.warn(`${topic} is limited to records of 1 MiB: ${String(error)}`);
+        return this.create(topic, 'requests');
+      }
       if (!(error instanceof LogTopicExists)) throw error;
       await this.check(topic, purpose);
     }

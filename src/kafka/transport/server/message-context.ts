@@ -14,6 +14,8 @@ export interface MessageInfo {
   readonly deadline?: number;
   /** `Bearer …` of a public command. */
   readonly authorization?: string;
+  /** The bytes that a request has beside its JSON. */
+  readonly attachment?: Buffer | undefined;
   readonly transaction?: UnitOfWorkTransaction;
   /** See `MessageContext.claim`. */
   readonly claim?: () => Promise<void>;
@@ -37,6 +39,10 @@ export class MessageContext extends BaseRpcContext<[MessageInfo]> {
   }
   get authorization(): string | undefined {
     return this.info.authorization;
+  }
+  /** Empty if the request has none. */
+  get attachment(): Buffer {
+    return this.info.attachment ?? Buffer.alloc(0);
   }
 
   /** Notes that a request has begun. @throws CommandRepeated, DatabaseUnavailable */

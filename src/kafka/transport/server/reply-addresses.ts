@@ -53,7 +53,7 @@ export class ReplyAddresses {
     const { names } = this.core;
     // A module with another encryption key must learn that from the reply.
     if ((isSigned || contract.access === 'internal') && names.isForModuleReplies(topic)) {
-      return { topic, correlationId, joinsParts: contract.broadcast };
+      return { topic, correlationId, joinsParts: contract.broadcast ?? contract.carriesEvents };
     }
     if (!TOPIC_NAME.test(topic) || !names.isForCallerReplies(topic, contract)) {
       throw new ReplyAddressInvalid(

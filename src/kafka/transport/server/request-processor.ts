@@ -15,6 +15,7 @@ import {
   ReplyAddressInvalid,
   ReplyInvalid,
 } from '../transport.errors.js';
+import { splitValue } from '../wire/attachment.js';
 import { assertFits, payloadOf } from '../wire/contract-schemas.js';
 import { headerNames } from '../wire/headers.js';
 import { signedRequestParts, type MessageSigner } from '../wire/message-signer.js';
@@ -160,12 +161,16 @@ export class RequestProcessor {
     if (contract.access === 'internal' && !isSigned) {
       throw new MessageNotAuthentic(`Only Millrace's modules can send ${contract.name}.`);
     }
-    const payload = payloadOf(contract, record.value);
+    const { json, attachment } = contract.carriesEvents
+      ? splitValue(record.value)
+      : { json: record.value };
+    const payload = payloadOf(contract, json);
     const context = new MessageContext({
       contract: contract.name,
       headers,
       attempt: 1,
       deadline,
+      attachment,
       authorization: headers[headerNames.authorization],
       claim: () => this.claim(record),
     });
@@ -180,7 +185,7 @@ export class RequestProcessor {
   ): boolean {
     const signature = headers[headerNames.signature];
     if (signature === undefined) return false;
-    const parts = signedRequestParts(contract.name, headers, value?.toString('utf8') ?? null);
+    const parts = signedRequestParts(contract.name, headers, value);
     return this.parts.signer.isValid(parts, signature);
   }
 

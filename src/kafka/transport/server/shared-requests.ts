@@ -62,7 +62,7 @@ export class SharedRequests implements Sharing {
   private trustedNameIn(record: ConsumedRecord): string {
     const name = nameIn(record);
     if (this.routes.has(name)) return name;
-    const parts = signedRequestParts(name, record.headers, record.value?.toString('utf8') ?? null);
+    const parts = signedRequestParts(name, record.headers, record.value);
     const isSigned = this.signer.isValid(parts, record.headers[headerNames.signature]);
     return isSigned ? name : `${this.module}.requests`;
   }

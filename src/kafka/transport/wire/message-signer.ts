@@ -1,4 +1,4 @@
-import { createHmac, timingSafeEqual } from 'node:crypto';
+import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 
 import type { KeyRing } from '#common/encryption/key-ring.js';
 import { headerNames } from './headers.js';
@@ -38,15 +38,18 @@ export class MessageSigner {
 const hmac = (key: Buffer, parts: SignedParts): Buffer =>
   createHmac('sha256', key).update(JSON.stringify(parts)).digest();
 
-/** The signed parts of a module's request, which prevent its repetition with other content. */
+/**
+ * The signed parts of a module's request, which prevent its repetition with other content. They
+ * contain the value's hash, because an attachment is no text.
+ */
 export const signedRequestParts = (
   contract: string,
   headers: Readonly<Record<string, string | undefined>>,
-  value: string | null,
+  value: Buffer | string | null,
 ): SignedParts => [
   'request',
   contract,
   headers[headerNames.correlationId],
   headers[headerNames.deadline],
-  value,
+  value === null ? null : createHash('sha256').update(value).digest('base64url'),
 ];

@@ -47,7 +47,7 @@ const resultOf = (
 };
 
 /** Converts an error about a record to one about an event. */
-const asEventError = (error: MillraceError): MillraceError =>
+export const asEventError = (error: MillraceError): MillraceError =>
   error.code === 'LOG.RECORD_TOO_LARGE'
     ? new EventTooLarge("The event exceeds the topic's max.message.bytes in Kafka.")
     : error;

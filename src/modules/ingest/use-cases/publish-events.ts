@@ -1,26 +1,17 @@
 import { Inject, Injectable, Optional } from '@nestjs/common';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import { TopicNotFound } from '#common/events/topic.errors.js';
 import type { Quota } from '#common/quota/quota.js';
 import { Quotas } from '#common/quota/quotas.js';
-import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogOverloaded } from '#kafka/client/log.errors.js';
 import { isCompacted } from '#kafka/client/read/topic-info.js';
-import {
-  schemaCheckingOf,
-  topicsState,
-  type TopicState,
-} from '#kafka/contracts/catalog.contracts.js';
-import type { StateIndex } from '#kafka/transport/state/state-index.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { EventTracer } from '#shared/tracing/event-tracer.js';
-import { acceptAll, type AcceptedEvent, type Admission } from '../domain/accept-event.js';
+import { acceptAll, type AcceptedEvent } from '../domain/accept-event.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import {
   isRejectedWithoutKey,
@@ -29,9 +20,9 @@ import {
   type PublishOutcome,
   type StoredEvents,
 } from '../domain/stored-events.js';
-import { CompiledSchemas } from '../publishing/compiled-schemas.js';
 import { PublishMetrics } from '../publishing/publish-metrics.js';
 import { PublishSpans } from '../publishing/publish-spans.js';
+import { TopicRules } from '../publishing/topic-rules.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 import { CountTenantEvents } from './count-tenant-events.js';
 
@@ -55,28 +46,21 @@ const failuresIn = (outcomes: readonly PublishOutcome[]): number => {
 const bytesOf = (accepted: readonly AcceptedEvent[]): number =>
   accepted.reduce((sum, { bytes }) => sum + bytes, 0);
 
-const typesOf = (events: readonly CloudEvent[]): readonly string[] =>
-  events.map(({ type }) => type);
-
 /** Checks events and publishes them to Kafka if all are valid. */
 @Injectable()
 export class PublishEvents {
-  private readonly topics: StateIndex<TopicState>;
   private readonly buffer: Quota;
 
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
-    @Inject(CLOCK) private readonly clock: Clock,
-    private readonly schemas: CompiledSchemas,
+    private readonly rules: TopicRules,
     private readonly metrics: PublishMetrics,
     private readonly faults: CountSchemaFaults,
     private readonly tenants: CountTenantEvents,
-    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
     quotas: Quotas,
     @Optional() private readonly tracer?: EventTracer,
   ) {
     this.buffer = quotas.of('publish_bytes');
-    this.topics = topics.indexBy(({ name }) => name);
   }
 
   /**
@@ -90,10 +74,23 @@ export class PublishEvents {
   async execute(publication: Publication): Promise<StoredEvents> {
     const { topic: name, events, batch, principal } = publication;
     requirePublishing(principal, name);
-    const topic = this.topics.get(name) ?? (await this.topics.lookup(name));
-    if (topic === undefined) throw new TopicNotFound(name);
-    if (topic.enforceSchemas) await this.schemas.awaitSchemasOf(topic.uid, typesOf(events));
-    const accepted = acceptAll(events, batch, this.admission(topic, principal));
+    const topic = await this.rules.topicFor(name, events);
+    const accepted = acceptAll(events, batch, this.rules.admission(topic, principal.tenant));
+    return storedEvents(name, accepted, await this.storeAccepted(topic, accepted, publication));
+  }
+
+  /**
+   * Stores accepted events in order, and counts them.
+   * @returns the outcome of each event
+   * @throws LogOverloaded if no event was stored
+   */
+  async storeAccepted(
+    topic: TopicState,
+    accepted: readonly AcceptedEvent[],
+    publication: Pick<Publication, 'principal' | 'deduplication'>,
+  ): Promise<readonly PublishOutcome[]> {
+    const { name } = topic;
+    const { principal } = publication;
     const outcomes = await (this.tracer === undefined
       ? this.store(principal, name, accepted)
       : new PublishSpans(this.tracer, name, principal.tenant === null).around(accepted, (traced) =>
@@ -109,7 +106,7 @@ export class PublishEvents {
       failures > 0 &&
       accepted.some((event, index) => isRejectedWithoutKey(event, outcomes[index])) &&
       (await isCompacted(this.log.admin, name));
-    return storedEvents(name, accepted, lacksKeys ? withMissingKeys(accepted, outcomes) : outcomes);
+    return lacksKeys ? withMissingKeys(accepted, outcomes) : outcomes;
   }
 
   /** A partition that Kafka cannot write fills the buffer. One tenant must not fill all of it. */
@@ -120,20 +117,5 @@ export class PublishEvents {
     if (release === undefined)
       throw new LogOverloaded('Too many of your events wait for Kafka. Try again later.');
     return this.log.publisher.publish(topic, records).finally(release);
-  }
-
-  private admission(topic: TopicState, { tenant }: Principal): Admission {
-    const checking = schemaCheckingOf(topic);
-    let receivedAt: string | undefined;
-    return {
-      tenant,
-      maxEventBytes: topic.maxEventBytes,
-      retentionSeconds: topic.retentionSeconds,
-      receivedAt: () => (receivedAt ??= this.clock.now().toISOString()),
-      schemas:
-        checking === 'off'
-          ? undefined
-          : { checking, validatorOf: (type) => this.schemas.validatorOf(topic.uid, type) },
-    };
   }
 }

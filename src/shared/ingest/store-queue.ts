@@ -1,0 +1,118 @@
+import { setImmediate as endOfTurn } from 'node:timers/promises';
+
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import {
+  MAX_STORE_ENTRIES,
+  storeEvents,
+  type StoredEntry,
+  type StoreEntry,
+} from '#kafka/contracts/ingest.contracts.js';
+import { RequestTimedOut } from '#kafka/transport/transport.errors.js';
+import { isFinal } from './is-final.js';
+
+/** Only a single event makes a request larger. A larger one would delay the requests behind it. */
+const MAX_REQUEST_BYTES = 256 * 1024;
+/** A call that waits longer for its request is not sent. */
+const MAX_WAIT_MS = storeEvents.timeoutMs!;
+
+/** A call that waits for its outcome. */
+export interface StoreCall {
+  readonly entry: StoreEntry;
+  readonly event: CloudEvent;
+  /** From `performance.now()`. */
+  readonly madeAt: number;
+  readonly resolve: (stored: StoredEntry) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** Sends calls in one request. @returns the outcome of each */
+export type SendCalls = (calls: readonly StoreCall[]) => Promise<readonly (StoredEntry | Error)[]>;
+
+/** Roughly the bytes that a call adds to a request. */
+function sizeOf({ entry: { event, deduplication } }: StoreCall): number {
+  let bytes = (event.dataBytes ?? 0) + deduplication.key.length;
+  for (const value of Object.values(event.attributes)) bytes += String(value).length;
+  return bytes;
+}
+
+/** Calls with the same text must stay in order; undefined: the event has no key. */
+const orderOf = ({ entry, event }: StoreCall): string | undefined =>
+  event.partitionkey === undefined
+    ? undefined
+    : JSON.stringify([entry.principal.tenant ?? event.tenant, event.partitionkey]);
+
+/**
+ * Calls that go to `ingest` in order. One request is on its way at a time, and meanwhile the next
+ * one collects. So two requests cannot change places in Kafka.
+ */
+export class StoreQueue {
+  private waiting: StoreCall[] = [];
+  private isSending = false;
+
+  /** @param onIdle called when the last call has its outcome */
+  constructor(
+    private readonly send: SendCalls,
+    private readonly onIdle: () => void,
+  ) {}
+
+  add(call: StoreCall): void {
+    this.waiting.push(call);
+    if (!this.isSending) void this.sendAll();
+  }
+
+  private async sendAll(): Promise<void> {
+    this.isSending = true;
+    while (this.waiting.length > 0) {
+      await endOfTurn();
+      this.expire();
+      if (this.waiting.length > 0) await this.settle(this.nextCalls());
+    }
+    this.isSending = false;
+    this.onIdle();
+  }
+
+  private expire(): void {
+    const oldest = performance.now() - MAX_WAIT_MS;
+    const kept = this.waiting.findIndex(({ madeAt }) => madeAt > oldest);
+    if (kept === 0) return;
+    const error = new RequestTimedOut(storeEvents.name, MAX_WAIT_MS);
+    this.fail(this.waiting.splice(0, kept < 0 ? Infinity : kept).map((call) => [call, error]));
+  }
+
+  private nextCalls(): readonly StoreCall[] {
+    const most = Math.min(this.waiting.length, MAX_STORE_ENTRIES);
+    let count = 1;
+    for (let bytes = sizeOf(this.waiting[0]!); count < most; count += 1) {
+      bytes += sizeOf(this.waiting[count]!);
+      if (bytes > MAX_REQUEST_BYTES) break;
+    }
+    return this.waiting.splice(0, count);
+  }
+
+  private async settle(calls: readonly StoreCall[]): Promise<void> {
+    const outcomes = await this.send(calls).catch((error: Error) => calls.map(() => error));
+    const failures: [StoreCall, Error][] = [];
+    calls.forEach((call, index) => {
+      const outcome = outcomes[index]!;
+      if ('offset' in outcome) call.resolve(outcome);
+      else failures.push([call, outcome]);
+    });
+    this.fail(failures);
+  }
+
+  /** A call that its caller will repeat takes the later calls of its key with it. */
+  private fail(failures: readonly (readonly [StoreCall, Error])[]): void {
+    const blocked = new Map<string | undefined, Error>();
+    for (const [call, error] of failures) {
+      call.reject(error);
+      if (call.event.partitionkey !== undefined && !isFinal(error))
+        blocked.set(orderOf(call), error);
+    }
+    if (blocked.size === 0) return;
+    this.waiting = this.waiting.filter((call) => {
+      const error = blocked.get(orderOf(call));
+      if (error !== undefined) call.reject(error);
+      return error === undefined;
+    });
+  }
+}

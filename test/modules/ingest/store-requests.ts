@@ -1,0 +1,141 @@
+import { jest } from '@jest/globals';
+import { randomBytes } from 'node:crypto';
+
+import { newUid } from '#common/entities/ids.js';
+import type { PlainEvent } from '#common/events/cloud-event.js';
+import { EventData } from '#common/events/event-data.js';
+import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { RequestClient } from '#kafka/transport/client/request-client.js';
+import { TransportCore } from '#kafka/transport/transport-core.js';
+import { ADMIN } from '#shared/auth/principal.js';
+import { IngestClient, isFinal, type EventToPublish } from '#shared/ingest/ingest-client.js';
+import type { IngestApp } from './ingest-app.js';
+
+const eventOf = (id: string, more: Partial<PlainEvent> = {}): PlainEvent => ({
+  specversion: '1.0',
+  id,
+  source: '/shop',
+  type: 'order.created',
+  extensions: {},
+  ...more,
+});
+
+const withBytes = (id: string, bytes: Buffer): PlainEvent =>
+  eventOf(id, { datacontenttype: 'image/png', data: EventData.received(bytes, 'image/png') });
+
+/** The code of each failed call with `isFinal`, or the offset. */
+const outcomesOf = (calls: readonly Promise<{ offset: number }>[]) =>
+  Promise.all(
+    calls.map((call) =>
+      call.then(
+        ({ offset }) => offset,
+        (error: { code: string }) => [error.code, isFinal(error)],
+      ),
+    ),
+  );
+
+/** The cases of the requests with which other modules publish. */
+export function storeRequests(app: () => IngestApp, topic: () => TopicState): void {
+  let requests: RequestClient;
+  let client: IngestClient;
+
+  const publish = (event: PlainEvent, more: Partial<EventToPublish> = {}) =>
+    client.publish({
+      topic: topic().name,
+      principal: ADMIN,
+      event,
+      deduplication: { key: newUid(), windowSeconds: 60 },
+      ...more,
+    });
+  const check = (events: PlainEvent[], name = topic().name) =>
+    client.check({ topic: name, principal: ADMIN, events, batch: true });
+  const firstRecordOf = async (name: string) => {
+    const reader = app().log.read({ topic: name, partition: 0, offset: 0 });
+    const { records } = await reader.next({ maxWaitMs: 0 });
+    await reader.close();
+    return records[0]!;
+  };
+
+  beforeAll(() => {
+    const core = app().app.get(TransportCore, { strict: false });
+    requests = new RequestClient('scheduler', core, app().log);
+    requests.start();
+    client = new IngestClient(requests, app().tableOf(topicsState));
+  });
+
+  afterAll(() => requests.stop());
+
+  it('store concurrent calls in order with one request, each with its own outcome', async () => {
+    app().putSchema(topic(), 'strict', { type: 'object' });
+    app().apply(topicsState, topic().uid, { ...topic(), enforceSchemas: true });
+    const sent = jest.spyOn(requests, 'request');
+    const acme = { ...ADMIN, tenant: 'acme' };
+    const data = EventData.received(Buffer.from('{ "total":\n12.50 }'), 'application/json');
+    const outcomes = await outcomesOf([
+      publish(eventOf('a', { data, extensions: { region: 'eu' } }), { principal: acme }),
+      publish(eventOf('no-object', { type: 'strict' })),
+      publish(eventOf('foreign', { tenant: 'other' }), { principal: acme }),
+      publish(eventOf('former-topic'), { topicUid: newUid() }),
+      publish(eventOf('no-time', { time: 'soon' })),
+      publish(eventOf('no-right'), { principal: { ...ADMIN, publishTopics: [] } }),
+      publish(eventOf('b', { tenant: 'acme' }), { topicUid: topic().uid }),
+    ]);
+    expect(outcomes).toEqual([
+      0,
+      ['INGEST.SCHEMA_MISMATCH', true],
+      ['AUTH.TENANT_FORBIDDEN', true],
+      ['CATALOG.TOPIC_NOT_FOUND', true],
+      ['EVENTS.ATTRIBUTE_INVALID', true],
+      ['AUTH.TOPIC_FORBIDDEN', true],
+      1,
+    ]);
+    expect(sent).toHaveBeenCalledTimes(1);
+    expect(await app().stored(topic().name)).toMatchObject([
+      { value: '{ "total":\n12.50 }', headers: { ce_id: 'a', ce_tenant: 'acme', ce_region: 'eu' } },
+      { value: null, headers: { ce_id: 'b' } },
+    ]);
+  });
+
+  it('carry an event that is larger than a usual record, byte for byte', async () => {
+    const name = `${topic().name}-large`;
+    const configs = { 'max.message.bytes': '3100000' };
+    const { id } = await app().log.admin.createTopic({ name, partitions: 1, configs });
+    const large = { ...topic(), uid: newUid(), name, kafkaTopicId: id, maxEventBytes: 3_000_000 };
+    app().apply(topicsState, large.uid, large);
+    const bytes = randomBytes(2_500_000);
+    await publish(withBytes('large', bytes), { topic: name });
+    expect((await firstRecordOf(name)).value?.equals(bytes)).toBe(true);
+    await app().log.admin.deleteTopic(name);
+  });
+
+  it('check a batch, name the event that fails, and store nothing', async () => {
+    expect(await check([eventOf('a')])).toEqual({ topicUid: topic().uid });
+    await expect(check([eventOf('a'), withBytes('b', Buffer.alloc(1e6))])).rejects.toMatchObject({
+      code: 'INGEST.EVENT_TOO_LARGE',
+      details: { index: 1 },
+    });
+    await expect(check([], 'missing')).rejects.toMatchObject({ code: 'CATALOG.TOPIC_NOT_FOUND' });
+    expect(await app().stored(topic().name)).toEqual([]);
+  });
+
+  it('answer for one partition while another one waits for Kafka', async () => {
+    const { name } = await app().createTopic({ partitions: 2 });
+    const { publisher } = app().log;
+    const real = publisher.publish.bind(publisher);
+    let giveUp!: () => void;
+    const givenUp = new Promise<void>((resolve) => (giveUp = resolve));
+    jest.spyOn(publisher, 'publish').mockImplementation(async (to, records) => {
+      if (to !== name || records[0]?.key?.toString() !== 'a') return real(to, records);
+      await givenUp;
+      return records.map(() => new LogUnavailable('Kafka did not acknowledge the record.'));
+    });
+    const slow = outcomesOf([publish(eventOf('1', { partitionkey: 'a' }), { topic: name })]);
+    expect(await publish(eventOf('2', { partitionkey: 'd' }), { topic: name })).toMatchObject({
+      offset: 0,
+    });
+    giveUp();
+    expect(await slow).toEqual([['LOG.UNAVAILABLE', false]]);
+    await app().log.admin.deleteTopic(name);
+  });
+}
