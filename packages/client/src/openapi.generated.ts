@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 02821b0abc3afcc3d3ecdb97cb3ca9ddc63ecf2ae3a4408c8d5ce3685bf9cd53
+ * Source: ad2e8e9deac010f55d24fbaba417ffc96eb906236073cdfd587c1f5aeef6984b
  */
 export interface paths {
     "/livez": {
@@ -6804,7 +6804,10 @@ export interface operations {
                 /** @description Plain JSON only: the owner of the event. Default: the key's tenant, if it has one. */
                 tenant?: string;
             };
-            header?: never;
+            header?: {
+                /** @description For 24 hours, a request with the same key, topic and tenant stores nothing, and gets the first response with `duplicate`. */
+                "Idempotency-Key"?: string;
+            };
             path: {
                 /** @example orders */
                 topic: string;
@@ -6880,6 +6883,8 @@ export interface operations {
                         topic: string;
                         partition: number;
                         offset: number;
+                        /** @description Set if the event was dropped as a repeat. The other fields describe the first one. */
+                        duplicate?: boolean;
                     } | {
                         events: {
                             /** @description The event's CloudEvents id. */
@@ -6889,6 +6894,8 @@ export interface operations {
                             topic: string;
                             partition: number;
                             offset: number;
+                            /** @description Set if the event was dropped as a repeat. The other fields describe the first one. */
+                            duplicate?: boolean;
                         }[];
                     };
                 };
@@ -7043,6 +7050,31 @@ export interface operations {
                     };
                 };
             };
+            /** @description An earlier request had this Idempotency-Key and other content. */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
             /** @description Too many events are waiting for Kafka. See Retry-After. */
             429: {
                 headers: {
@@ -7068,7 +7100,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description Kafka did not acknowledge the events, but may have stored them. See Retry-After. */
+            /** @description Kafka did not acknowledge the events, but may have stored them. Or deduplication is not available. See Retry-After. */
             503: {
                 headers: {
                     [name: string]: unknown;

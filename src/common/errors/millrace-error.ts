@@ -13,6 +13,7 @@ export type ErrorKind =
   | 'precondition-failed'
   | 'too-large'
   | 'unsupported-media-type'
+  | 'unprocessable'
   | 'overloaded'
   | 'unavailable'
   | 'internal';

@@ -25,6 +25,7 @@ const STATUSES: readonly (readonly [ErrorKind, number])[] = [
   ['precondition-failed', 412],
   ['too-large', 413],
   ['unsupported-media-type', 415],
+  ['unprocessable', 422],
   ['overloaded', 429],
   ['internal', 500],
   ['unavailable', 503],

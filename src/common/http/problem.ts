@@ -38,6 +38,7 @@ const STATUS: Readonly<Record<ErrorKind, number>> = {
   'precondition-failed': 412,
   'too-large': 413,
   'unsupported-media-type': 415,
+  unprocessable: 422,
   overloaded: 429,
   internal: 500,
   unavailable: 503,

@@ -14,6 +14,9 @@ export const publishedEventSchema = s.object({
   topic: s.string(),
   partition: s.integer(),
   offset: s.integer(),
+  duplicate: s.optional(
+    s.boolean('Set if the event was dropped as a repeat. The other fields describe the first one.'),
+  ),
 });
 export type PublishedEvent = s.Infer<typeof publishedEventSchema>;
 
@@ -49,6 +52,7 @@ export const publishEvents = defineCommand({
     'INGEST.EVENT_TOO_LARGE',
     'INGEST.KEY_MISSING',
     'INGEST.PARTLY_STORED',
+    'INGEST.REPEAT_UNDECIDED',
     'INGEST.SCHEMA_MISMATCH',
     'INGEST.SCHEMA_MISSING',
     'INGEST.SCHEMA_UNUSABLE',
@@ -57,7 +61,8 @@ export const publishEvents = defineCommand({
     'LOG.RECORD_TOO_LARGE',
     'LOG.TOPIC_GONE',
   ],
-  repeat: 'It stores the events again, with the same `messageId`, by which receivers drop them.',
+  repeat:
+    'It stores the events again, with the same `messageId`, by which receivers drop them. A topic with `deduplicationSeconds` stores them once.',
   example: {
     request: { topic: 'orders', events: [sample.event] },
     reply: { events: [{ id: sample.event.id, ...sample.position }] },

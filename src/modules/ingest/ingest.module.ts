@@ -8,25 +8,30 @@ import { PublishHttpRoute } from './http/publish.controller.js';
 import { SchemaFaultsController } from './http/schema-faults.controller.js';
 import { PublishHandlers } from './kafka/publish.handlers.js';
 import { StoreHandlers } from './kafka/store.handlers.js';
+import { PostgresClaimStore } from './persistence/claim.store.js';
 import { CreateIngest1798228800012 } from './persistence/migrations/1798228800012-create-ingest.js';
+import { AddClaims1798243380000 } from './persistence/migrations/1798243380000-add-claims.js';
 import { SchemaFaultStore } from './persistence/schema-fault.store.js';
 import { CompiledSchemas } from './publishing/compiled-schemas.js';
+import { TopicLogs } from './publishing/deduplication/topic-logs.js';
 import { PublishMetrics } from './publishing/publish-metrics.js';
 import { TopicRules } from './publishing/topic-rules.js';
 import { CheckEvents } from './use-cases/check-events.js';
 import { CountSchemaFaults } from './use-cases/count-schema-faults.js';
 import { CountTenantEvents } from './use-cases/count-tenant-events.js';
+import { ExpireClaims } from './use-cases/expire-claims.js';
 import { ListSchemaFaults } from './use-cases/list-schema-faults.js';
 import { PublishEvents } from './use-cases/publish-events.js';
 import { StoreEntries } from './use-cases/store-entries.js';
+import { StoreOnce } from './use-cases/store-once.js';
 
-/** Publishes events and counts their schema faults. Publishing does not need the database. */
+/** Publishes events and counts their schema faults. Only deduplicated publishing needs the database. */
 @Module({
   imports: [
     DatabaseModule.forModule({
       module: 'ingest',
       entities: [],
-      migrations: [CreateTransport1798228800001, CreateIngest1798228800012],
+      migrations: [CreateTransport1798228800001, CreateIngest1798228800012, AddClaims1798243380000],
     }),
     TransportModule.forModule({ module: 'ingest' }),
   ],
@@ -38,6 +43,10 @@ import { StoreEntries } from './use-cases/store-entries.js';
     StoreEntries,
     PublishMetrics,
     PublishEvents,
+    StoreOnce,
+    TopicLogs,
+    PostgresClaimStore,
+    ExpireClaims,
     EventRoutes,
     PublishHttpRoute,
     CountSchemaFaults,

@@ -29,6 +29,14 @@ export const eventsInput = {
     query('subject', 'the subject of the event.'),
     query('time', 'when the event happened, in RFC 3339. Default: the time of receipt.'),
     query('tenant', "the owner of the event. Default: the key's tenant, if it has one."),
+    {
+      name: 'Idempotency-Key',
+      in: 'header' as const,
+      required: false,
+      description:
+        'For 24 hours, a request with the same key, topic and tenant stores nothing, and gets the first response with `duplicate`.',
+      schema: { type: 'string' as const, pattern: '^[ -~]{1,255}$' },
+    },
   ],
   requestBody: {
     required: false,

@@ -226,6 +226,8 @@ export interface components {
                         readonly topic: string;
                         readonly partition: number;
                         readonly offset: number;
+                        /** @description Set if the event was dropped as a repeat. The other fields describe the first one. */
+                        readonly duplicate?: boolean;
                     }[];
                 };
             };

@@ -1,3 +1,7 @@
+import { hash } from 'node:crypto';
+
+import type { CloudEvent } from '#common/events/cloud-event.js';
+
 /** A caller's own name for an event. The event is stored once for this name, its topic and tenant. */
 export interface Deduplication {
   readonly key: string;
@@ -5,4 +9,94 @@ export interface Deduplication {
   readonly windowSeconds: number;
   /** 16 bytes in hex. If set, a repeat with another fingerprint is refused. */
   readonly fingerprint?: string;
+}
+
+/** One name of an event: its source and id, or a caller's key. */
+export interface Identity extends Deduplication {
+  /** 16 bytes in hex, unique among all topics and tenants. */
+  readonly key: string;
+  /** Set if the name does not contain the id, so that a repeat may have another one. */
+  readonly eventId?: string;
+}
+
+/** Where an event is stored. */
+export interface Place {
+  readonly partition: number;
+  readonly offset: number;
+  /** The record has this leader epoch, or a later one. */
+  readonly leaderEpoch: number;
+}
+
+/** An event that an earlier publication has stored. */
+export interface Original extends Place {
+  /** Undefined: the id of its repeat. */
+  readonly eventId?: string | undefined;
+}
+
+/** What stands for an event in the log: an earlier event, or that with this index in the request. */
+export type Representative = Original | number;
+
+/** Which events of a request to store, and which identities to claim for that. */
+export interface Plan {
+  /** For each event. An event that represents itself is stored. */
+  readonly representatives: readonly Representative[];
+  /** The identities that no earlier event has, each with the index of the event that it names. */
+  readonly claims: readonly { readonly identity: Identity; readonly index: number }[];
+}
+
+const DIGEST_CHARACTERS = 32;
+
+/** The first 16 bytes of SHA-256, in hex. */
+const digestOf = (data: string): string => hash('sha256', data, 'hex').slice(0, DIGEST_CHARACTERS);
+
+/**
+ * The names of an event. The caller's key comes first, because it knows the original's id.
+ * @param topicId of one incarnation of the topic
+ * @param topicSeconds the topic's `deduplicationSeconds`; 0: source and id are no identity
+ */
+export function identitiesOf(
+  topicId: string,
+  topicSeconds: number,
+  { tenant = '', source, id }: CloudEvent,
+  own: Deduplication | undefined,
+): readonly Identity[] {
+  const scope = `${topicId}:${tenant.length}:${tenant}`;
+  const identities: Identity[] = [];
+  if (own !== undefined) {
+    // Keys with a fingerprint come from outside. They must not be able to name a module's event.
+    const kind = own.fingerprint === undefined ? 'key' : 'request';
+    identities.push({ ...own, key: digestOf(`${scope}${kind}:${own.key}`), eventId: id });
+  }
+  if (topicSeconds > 0) {
+    const key = digestOf(`${scope}id:${source.length}:${source}${id}`);
+    identities.push({ key, windowSeconds: topicSeconds });
+  }
+  return identities;
+}
+
+/**
+ * Decides the events in their order. An event repeats the original, or the earlier event of the
+ * request, that has one of its identities. Its identities before that one then name the same event.
+ * @param identities of each event
+ * @param originals by the key of an identity
+ */
+export function planOf(
+  identities: readonly (readonly Identity[])[],
+  originals: ReadonlyMap<string, Original>,
+): Plan {
+  const known = new Map<string, Representative>(originals);
+  const claims: Plan['claims'][number][] = [];
+  const representatives = identities.map((names, own) => {
+    const match = names.find(({ key }) => known.has(key));
+    const representative = match === undefined ? own : known.get(match.key)!;
+    const index = typeof representative === 'number' ? representative : own;
+    for (const identity of names) {
+      if (identity === match) break;
+      const { key, eventId } = identity;
+      known.set(key, typeof representative === 'number' ? index : { ...representative, eventId });
+      claims.push({ identity, index });
+    }
+    return representative;
+  });
+  return { representatives, claims };
 }

@@ -31,3 +31,6 @@ export class SchemaUnusable extends eventErrorClass('INGEST.SCHEMA_UNUSABLE', 'i
  * ones again with the same ids.
  */
 export class PartlyStored extends errorClass('INGEST.PARTLY_STORED', 'unavailable') {}
+
+/** It is not known yet whether an event is a repeat. This request has stored nothing. */
+export class RepeatUndecided extends errorClass('INGEST.REPEAT_UNDECIDED', 'unavailable') {}

@@ -1,4 +1,5 @@
 import { MillraceError } from '#common/errors/millrace-error.js';
+import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { messageId } from '#common/events/message-id.js';
 import type { PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
 import type { AcceptedEvent } from './accept-event.js';
@@ -35,14 +36,23 @@ export interface FailedEvent {
 const isPosition = (outcome: PublishOutcome): outcome is Position =>
   !(outcome instanceof MillraceError);
 
+/** Whether this publication has added the event to the log. */
+export const isNew = (outcome: PublishOutcome | undefined): outcome is Position =>
+  outcome !== undefined && isPosition(outcome) && outcome.duplicate === undefined;
+
+/** The event at a position, as far as its names go: a duplicate gets the id of its original. */
+export const eventAt = ({ id }: Position, event: CloudEvent): CloudEvent =>
+  id === undefined ? event : { ...plainEvent(event), id };
+
 const resultOf = (
   topic: string,
   { event }: AcceptedEvent,
   outcome: PublishOutcome,
 ): PublishedEvent | FailedEvent => {
-  const names = { id: event.id, messageId: messageId(topic, event), topic };
+  const named = isPosition(outcome) ? eventAt(outcome, event) : event;
+  const names = { id: named.id, messageId: messageId(topic, named), topic };
   return isPosition(outcome)
-    ? { ...names, partition: outcome.partition, offset: outcome.offset }
+    ? { ...names, ...outcome }
     : { ...names, error: { code: outcome.code, detail: outcome.message } };
 };
 

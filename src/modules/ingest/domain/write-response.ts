@@ -1,6 +1,6 @@
 import { writeMessageId } from '#common/events/codec/write-event.js';
 import { Fragment, JsonWriter } from '#common/json/json-writer.js';
-import type { StoredEvents } from './stored-events.js';
+import { eventAt, type StoredEvents } from './stored-events.js';
 
 const CLOSE_BRACE = 0x7d;
 const COMMA = 0x2c;
@@ -9,6 +9,7 @@ const MESSAGE_ID = new Fragment(',"messageId":"');
 const TOPIC = new Fragment('","topic":');
 const PARTITION = new Fragment(',"partition":');
 const OFFSET = new Fragment(',"offset":');
+const DUPLICATE = new Fragment(',"duplicate":true');
 
 /**
  * The response to a publish request as JSON: a `PublishedEvent` for each event.
@@ -20,8 +21,9 @@ export function writeResponse(
 ): Buffer {
   const out = new JsonWriter();
   if (batch) out.ascii('{"events":[');
-  positions.forEach(({ partition, offset }, index) => {
-    const { event } = accepted[index]!;
+  positions.forEach((position, index) => {
+    const { partition, offset, duplicate } = position;
+    const event = eventAt(position, accepted[index]!.event);
     if (index > 0) out.byte(COMMA);
     out.fragment(ID);
     out.string(event.id);
@@ -33,6 +35,7 @@ export function writeResponse(
     out.integer(partition);
     out.fragment(OFFSET);
     out.integer(offset);
+    if (duplicate) out.fragment(DUPLICATE);
     out.byte(CLOSE_BRACE);
   });
   if (batch) out.ascii(']}');

@@ -3,9 +3,22 @@ import type { FastifyReply } from 'fastify';
 
 import type { Principal } from '#shared/auth/principal.js';
 import { EventRoutes, eventsOf, type EventsRequest } from '#shared/ingest/event-routes.js';
+import {
+  IDEMPOTENCY_SECONDS,
+  idempotencyOf,
+  type Idempotency,
+} from '#shared/ingest/idempotency-key.js';
+import type { Deduplication } from '../domain/deduplication.js';
 import { writeResponse } from '../domain/write-response.js';
 import { PublishEvents } from '../use-cases/publish-events.js';
 import { publishOperation } from './publish.dto.js';
+
+/** Each event has a key of its own, so that a repeat completes a batch that was partly stored. */
+const keyOf = ({ key, fingerprint }: Idempotency, index: number): Deduplication => ({
+  key: `${index}:${key}`,
+  windowSeconds: IDEMPOTENCY_SECONDS,
+  fingerprint,
+});
 
 /** `POST /v1/topics/{topic}/events`. */
 @Injectable()
@@ -26,7 +39,15 @@ export class PublishHttpRoute implements OnModuleInit {
   ): Promise<FastifyReply> {
     const { topic } = request.params;
     const { events, batch } = eventsOf(request);
-    const stored = await this.publishEvents.execute({ topic, events, batch, principal });
+    const idempotency = idempotencyOf(request, events);
+    const deduplication = idempotency && events.map((_, index) => keyOf(idempotency, index));
+    const stored = await this.publishEvents.execute({
+      topic,
+      events,
+      batch,
+      principal,
+      deduplication,
+    });
     const json = writeResponse(stored, batch);
     // Node joins text to the response's head, but writes bytes as a second chunk.
     return reply

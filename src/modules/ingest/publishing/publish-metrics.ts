@@ -10,18 +10,36 @@ import { faultReasons } from '../domain/check-schema.js';
 
 const events = defineCounter(
   'millrace_ingest_events_total',
-  'Published events by outcome: stored, or not acknowledged by Kafka.',
+  'Published events by outcome: stored, dropped as a duplicate, or not acknowledged by Kafka.',
 );
 const bytes = defineCounter('millrace_ingest_bytes_total', 'Size of the stored events.');
+
+/** The outcomes of events, and the size of the stored ones. */
+export type PublishCounts = Record<'stored' | 'duplicates' | 'failures' | 'bytes', number>;
 
 /** Counts the events published over REST and Kafka. */
 @Injectable()
 export class PublishMetrics {
-  private readonly byTopic = new BoundedLabel(() => ({ stored: 0, failed: 0, bytes: 0 }));
+  private readonly byTopic = new BoundedLabel((): PublishCounts => ({
+    stored: 0,
+    duplicates: 0,
+    failures: 0,
+    bytes: 0,
+  }));
   private readonly faults = new Counter({
     name: 'millrace_ingest_schema_faults_total',
     help: 'Stored events that failed their schema check.',
     labelNames: ['reason'],
+    registers: [],
+  });
+  private readonly undecided = new Counter({
+    name: 'millrace_ingest_deduplication_failures_total',
+    help: 'Publications that failed because Postgres or Kafka could not tell whether they are repeats.',
+    registers: [],
+  });
+  private readonly takeovers = new Counter({
+    name: 'millrace_ingest_claims_taken_over_total',
+    help: 'Claims that a repeat took over, because the log did not have their event.',
     registers: [],
   });
 
@@ -30,7 +48,8 @@ export class PublishMetrics {
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {
     registry.addCollector(() => this.collect());
-    registry.registerMetric(this.faults);
+    for (const metric of [this.faults, this.undecided, this.takeovers])
+      registry.registerMetric(metric);
     for (const reason of faultReasons) this.faults.inc({ reason }, 0);
   }
 
@@ -39,19 +58,31 @@ export class PublishMetrics {
     this.faults.inc({ reason });
   }
 
+  /** Adds a publication that deduplication has refused for now. */
+  countUndecided(): void {
+    this.undecided.inc();
+  }
+
+  /** Adds claims whose event was not in the log. */
+  countTakeovers(claims: number): void {
+    this.takeovers.inc(claims);
+  }
+
   /** Adds the outcome of one call to the log. */
-  count(topic: string, stored: number, failed: number, storedBytes: number): void {
+  count(topic: string, added: Readonly<PublishCounts>): void {
     const counts = this.byTopic.of(topic);
-    counts.stored += stored;
-    counts.failed += failed;
-    counts.bytes += storedBytes;
+    counts.stored += added.stored;
+    counts.duplicates += added.duplicates;
+    counts.failures += added.failures;
+    counts.bytes += added.bytes;
   }
 
   private collect(): readonly Sample[] {
     const names = new Set(Array.from(this.topics.values(), ({ name }) => name));
     return this.byTopic.collect(names).flatMap(([topic, counts]): Sample[] => [
       { metric: events, labels: { topic, outcome: 'stored' }, value: counts.stored },
-      { metric: events, labels: { topic, outcome: 'failed' }, value: counts.failed },
+      { metric: events, labels: { topic, outcome: 'failed' }, value: counts.failures },
+      { metric: events, labels: { topic, outcome: 'duplicate' }, value: counts.duplicates },
       { metric: bytes, labels: { topic }, value: counts.bytes },
     ]);
   }

@@ -12,7 +12,7 @@ import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { AcceptedEvent } from '../domain/accept-event.js';
 import { FaultTally } from '../domain/fault-tally.js';
-import type { PublishOutcome } from '../domain/stored-events.js';
+import { isNew, type PublishOutcome } from '../domain/stored-events.js';
 import { SchemaFaultStore } from '../persistence/schema-fault.store.js';
 import { PublishMetrics } from '../publishing/publish-metrics.js';
 
@@ -55,7 +55,7 @@ export class CountSchemaFaults implements OnApplicationBootstrap, BeforeApplicat
   ): void {
     accepted.forEach(({ event, fault }, index) => {
       const position = outcomes[index];
-      if (fault === undefined || position === undefined || position instanceof Error) return;
+      if (fault === undefined || !isNew(position)) return;
       const now = this.clock.now();
       this.metrics.countFault(fault.reason);
       this.tally.add({

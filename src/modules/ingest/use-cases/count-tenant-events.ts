@@ -4,7 +4,7 @@ import type { TenantCount } from '#kafka/contracts/activity.contracts.js';
 import type { ReportSource } from '#shared/attempt-log/ports.js';
 import { Reporter } from '#shared/attempt-log/reporter.js';
 import type { AcceptedEvent } from '../domain/accept-event.js';
-import type { PublishOutcome } from '../domain/stored-events.js';
+import { isNew, type PublishOutcome } from '../domain/stored-events.js';
 
 /** Publishers choose the tenants. Further pairs of topic and tenant are missing in a report. */
 const MAX_COUNTS = 20_000;
@@ -30,7 +30,7 @@ export class CountTenantEvents implements ReportSource {
   ): void {
     if (!this.reporter.enabled) return;
     accepted.forEach(({ event: { tenant } }, index) => {
-      if (tenant !== undefined && !(outcomes[index] instanceof Error)) this.add(topicUid, tenant);
+      if (tenant !== undefined && isNew(outcomes[index])) this.add(topicUid, tenant);
     });
   }
 

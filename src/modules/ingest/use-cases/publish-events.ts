@@ -14,6 +14,7 @@ import { EventTracer } from '#shared/tracing/event-tracer.js';
 import { acceptAll, type AcceptedEvent } from '../domain/accept-event.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import {
+  isNew,
   isRejectedWithoutKey,
   storedEvents,
   withMissingKeys,
@@ -25,6 +26,7 @@ import { PublishSpans } from '../publishing/publish-spans.js';
 import { TopicRules } from '../publishing/topic-rules.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 import { CountTenantEvents } from './count-tenant-events.js';
+import { StoreOnce } from './store-once.js';
 
 /** Events to publish. */
 export interface Publication {
@@ -57,6 +59,7 @@ export class PublishEvents {
     private readonly metrics: PublishMetrics,
     private readonly faults: CountSchemaFaults,
     private readonly tenants: CountTenantEvents,
+    private readonly once: StoreOnce,
     quotas: Quotas,
     @Optional() private readonly tracer?: EventTracer,
   ) {
@@ -68,6 +71,7 @@ export class PublishEvents {
    * @throws TopicForbidden, TopicNotFound
    * @throws TransportUnavailable if Kafka is not available to look up the topic or a schema
    * @throws BatchTooLarge, EventError, LogOverloaded if no event was stored
+   * @throws IdempotencyKeyReused, RepeatUndecided, DatabaseUnavailable only with deduplication
    * @throws LogError if a single event was not stored; after LogUnavailable, it may have been
    * @throws PartlyStored if some events of a batch were not stored
    */
@@ -82,7 +86,7 @@ export class PublishEvents {
   /**
    * Stores accepted events in order, and counts them.
    * @returns the outcome of each event
-   * @throws LogOverloaded if no event was stored
+   * @throws LogOverloaded, or an error of `StoreOnce`, if no event was stored
    */
   async storeAccepted(
     topic: TopicState,
@@ -92,14 +96,21 @@ export class PublishEvents {
     const { name } = topic;
     const { principal } = publication;
     const outcomes = await (this.tracer === undefined
-      ? this.store(principal, name, accepted)
+      ? this.store(topic, accepted, publication)
       : new PublishSpans(this.tracer, name, principal.tenant === null).around(accepted, (traced) =>
-          this.store(principal, name, traced),
+          this.store(topic, traced, publication),
         ));
     const failures = failuresIn(outcomes);
-    const stored =
-      failures === 0 ? accepted : accepted.filter((_, at) => !(outcomes[at] instanceof Error));
-    this.metrics.count(name, stored.length, failures, bytesOf(stored));
+    const stored = outcomes.every(isNew)
+      ? accepted
+      : accepted.filter((_, at) => isNew(outcomes[at]));
+    const duplicates = accepted.length - stored.length - failures;
+    this.metrics.count(name, {
+      stored: stored.length,
+      duplicates,
+      failures,
+      bytes: bytesOf(stored),
+    });
     this.faults.execute(topic, accepted, outcomes);
     this.tenants.execute(topic.uid, accepted, outcomes);
     const lacksKeys =
@@ -109,8 +120,21 @@ export class PublishEvents {
     return lacksKeys ? withMissingKeys(accepted, outcomes) : outcomes;
   }
 
+  private store(
+    topic: TopicState,
+    accepted: readonly AcceptedEvent[],
+    { principal, deduplication }: Pick<Publication, 'principal' | 'deduplication'>,
+  ): Promise<readonly PublishOutcome[]> {
+    const { name, deduplicationSeconds = 0 } = topic;
+    if (deduplication === undefined && deduplicationSeconds === 0) {
+      return this.send(principal, name, accepted);
+    }
+    const publication = { topic, accepted, deduplication, holder: holderOf(principal) };
+    return this.once.execute(publication, (events) => this.send(principal, name, events));
+  }
+
   /** A partition that Kafka cannot write fills the buffer. One tenant must not fill all of it. */
-  private store(principal: Principal, topic: string, accepted: readonly AcceptedEvent[]) {
+  private send(principal: Principal, topic: string, accepted: readonly AcceptedEvent[]) {
     const records = accepted.map(({ record }) => record);
     if (principal.tenant === null) return this.log.publisher.publish(topic, records);
     const release = this.buffer.take(holderOf(principal), bytesOf(accepted));

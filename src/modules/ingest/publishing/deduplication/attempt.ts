@@ -1,0 +1,90 @@
+import { newUid } from '#common/entities/ids.js';
+import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { partitionFor } from '#kafka/client/publish/batcher.js';
+import type { AcceptedEvent } from '../../domain/accept-event.js';
+import type { Place, Plan } from '../../domain/deduplication.js';
+import type { Position, PublishOutcome } from '../../domain/stored-events.js';
+import { CLAIM_HEADER, markOf } from './claim-terms.js';
+import type { Claim, ClaimId, PartitionEnd, Receipt } from './ports.js';
+
+/** Kafka's outcomes by the index in the request. Repeats were not sent, and have none. */
+export type SentOutcomes = readonly (PublishOutcome | undefined)[];
+
+/** After any other error, the record is surely not in the log. */
+const mayBeStored = (outcome: PublishOutcome | undefined): boolean =>
+  !(outcome instanceof Error) || outcome instanceof LogUnavailable;
+
+const duplicateOf = ({ partition, offset }: Position, id: string | undefined): Position =>
+  id === undefined
+    ? { partition, offset, duplicate: true }
+    : { partition, offset, duplicate: true, id };
+
+/** One attempt to carry out a plan: its claims, its records, and the meaning of their outcomes. */
+export class Attempt {
+  readonly id = newUid();
+  readonly claims: readonly Claim[];
+  /** The indexes of the events to store. */
+  readonly indexes: number[] = [];
+  /** Chosen before the claim, so that a search reads only one partition. */
+  private readonly partitions: readonly number[];
+
+  constructor(
+    private readonly accepted: readonly AcceptedEvent[],
+    private readonly plan: Plan,
+    private readonly ends: readonly PartitionEnd[],
+  ) {
+    this.partitions = accepted.map(({ record }) => partitionFor(record.partitionBy, ends.length));
+    plan.representatives.forEach((representative, index) => {
+      if (representative === index) this.indexes.push(index);
+    });
+    this.claims = plan.claims.map(({ identity, index }) => {
+      const partition = this.partitions[index]!;
+      return { identity, index, partition, fromOffset: ends[partition]!.offset };
+    });
+  }
+
+  /** The events to store, in their order. */
+  events(): readonly AcceptedEvent[] {
+    return this.indexes.map((index) => {
+      const accepted = this.accepted[index]!;
+      const { key, value, headers, partitionBy } = accepted.record;
+      const mark = { name: CLAIM_HEADER, value: Buffer.from(markOf(this.id, index)) };
+      const partition = this.partitions[index];
+      const record = { key, value, headers: [...headers, mark], partitionBy, partition };
+      return { ...accepted, record };
+    });
+  }
+
+  /** The claims whose events are surely not in the log. Before the sending, that is all of them. */
+  unusedClaims(sent?: SentOutcomes): readonly ClaimId[] {
+    return this.claims
+      .filter(({ index }) => sent === undefined || !mayBeStored(sent[index]))
+      .map(({ identity }) => ({ key: identity.key, attempt: this.id }));
+  }
+
+  receipt(sent: SentOutcomes): Receipt {
+    const places = this.plan.representatives.map((representative): Place | undefined => {
+      if (typeof representative !== 'number') return representative;
+      const outcome = sent[representative];
+      if (outcome === undefined || outcome instanceof Error) return undefined;
+      const { partition, offset } = outcome;
+      return { partition, offset, leaderEpoch: this.ends[partition]!.leaderEpoch };
+    });
+    const windowSeconds = Math.max(...this.claims.map(({ identity }) => identity.windowSeconds));
+    return { attempt: this.id, places, windowSeconds };
+  }
+
+  /** The outcome of each event. A repeat within the request fails if its original has failed. */
+  outcomes(sent: SentOutcomes): readonly PublishOutcome[] {
+    return this.plan.representatives.map((representative, index) => {
+      if (representative === index) return sent[index]!;
+      const { id } = this.accepted[index]!.event;
+      const [outcome, originalId] =
+        typeof representative === 'number'
+          ? [sent[representative]!, this.accepted[representative]!.event.id]
+          : [representative, representative.eventId];
+      if (outcome instanceof Error) return outcome;
+      return duplicateOf(outcome, originalId === id ? undefined : originalId);
+    });
+  }
+}

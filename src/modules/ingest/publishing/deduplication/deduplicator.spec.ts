@@ -1,0 +1,315 @@
+import * as fc from 'fast-check';
+
+import { toRecord } from '#common/events/codec/to-record.js';
+import { LogDiskFull, LogOverloaded } from '#kafka/client/log.errors.js';
+import { IdempotencyKeyReused } from '#shared/ingest/idempotency-key.js';
+import { cases } from '../../../../../test/support/property-cases.js';
+import { randomNumbers } from '../../../../../test/support/random-numbers.js';
+import type { AcceptedEvent } from '../../domain/accept-event.js';
+import { identitiesOf, type Deduplication } from '../../domain/deduplication.js';
+import { RepeatUndecided } from '../../domain/ingest.errors.js';
+import type { Position, PublishOutcome } from '../../domain/stored-events.js';
+import { LEASE_MS } from './claim-terms.js';
+import { Deduplicator, type Send } from './deduplicator.js';
+import type { ClaimStore, TopicLog } from './ports.js';
+import { SimulatedWorld, type Fate, type Step } from './testing/simulated-world.js';
+
+const HOUR = 3_600;
+
+interface Ports {
+  readonly store: ClaimStore;
+  readonly log: TopicLog;
+  readonly send: Send;
+}
+
+interface Request {
+  /** Events whose ids begin alike have the same partition key. */
+  readonly ids: readonly string[];
+  readonly keys?: readonly Deduplication[];
+  readonly topicSeconds?: number;
+  readonly fate?: Fate;
+  readonly step?: Step;
+  /** Replaces some of the ports. */
+  readonly change?: (ports: Ports) => Partial<Ports>;
+}
+
+function acceptedOf(id: string): AcceptedEvent {
+  const event = {
+    specversion: '1.0',
+    id,
+    source: '/s',
+    type: 't',
+    partitionkey: id[0],
+    extensions: {},
+  } as const;
+  return { event, record: toRecord(event), bytes: 1 };
+}
+
+/** One request to a process of its own. */
+function publish(world: SimulatedWorld, request: Request): Promise<readonly PublishOutcome[]> {
+  const { ids, keys, topicSeconds = HOUR, fate = 'stores', step = () => world.pause(1) } = request;
+  const send: Send = async (events) => {
+    await step();
+    // A sender only throws if it has sent nothing.
+    const sentStep = () => step().catch(() => undefined);
+    const [outcomes] = await Promise.all([world.produce(events, fate), sentStep()]);
+    await sentStep();
+    return outcomes;
+  };
+  const own = { store: world.store(step), log: world.log(step), send };
+  const ports = { ...own, ...request.change?.(own) };
+  const accepted = ids.map(acceptedOf);
+  return new Deduplicator({
+    store: ports.store,
+    clock: { now: () => new Date(world.now), monotonicMs: () => world.now },
+    pause: world.pause,
+    onTakeover: () => undefined,
+    onReleaseFailed: () => undefined,
+  }).publish({
+    ...ports,
+    accepted,
+    identities: accepted.map(({ event }, at) =>
+      identitiesOf('topic', topicSeconds, event, keys?.[at]),
+    ),
+  });
+}
+
+/** Runs the world until a request has ended. */
+async function answer(world: SimulatedWorld, request: Request) {
+  const [outcomes] = await Promise.all([publish(world, request), world.run()]);
+  return outcomes;
+}
+
+const idsIn = (world: SimulatedWorld): readonly string[] =>
+  world.partitions.flat().map(({ id }) => id);
+
+/** The checker: each event is in the log once, where its answer says. */
+function faultsOf(
+  world: SimulatedWorld,
+  ids: readonly string[],
+  outcomes: readonly PublishOutcome[],
+): readonly string[] {
+  return ids.flatMap((id, at) => {
+    const { partition, offset } = outcomes[at] as Position;
+    if (world.partitions[partition]?.[offset]?.id !== id) return [`lost: ${id}`];
+    return idsIn(world).filter((each) => each === id).length > 1 ? [`twice: ${id}`] : [];
+  });
+}
+
+/** A process that stops at a step, for a time or for good. `stopped` resolves then. */
+function stoppingAt(world: SimulatedWorld, last: number, forMs = Infinity) {
+  let steps = 0;
+  let onStop = (): void => undefined;
+  const stopped = new Promise<void>((resolve) => (onStop = resolve));
+  const step: Step = () => {
+    steps += 1;
+    if (steps === last) onStop();
+    if (steps >= last && forMs === Infinity) return new Promise(() => undefined);
+    return world.pause(steps === last ? forMs : 1);
+  };
+  return { step, stopped };
+}
+
+describe('a publisher that stops at any step', () => {
+  const ids = ['a1', 'a2', 'b1', 'a2', 'a3', 'c1'];
+  const fates: readonly Fate[] = ['stores', 'is slow', 'stores a part, and times out', 'refuses'];
+
+  /** Stops a batch with an old event at each of its steps, and repeats it at once. */
+  async function faultsOfStops(
+    forMs: number,
+    change?: Request['change'],
+  ): Promise<readonly string[]> {
+    const faults: string[] = [];
+    for (const fate of fates) {
+      for (let last = 1; ; last += 1) {
+        const world = new SimulatedWorld();
+        await answer(world, { ids: ['a1'] });
+        const { step, stopped } = stoppingAt(world, last, forMs);
+        void publish(world, { ids, fate, step }).catch((error: unknown) => {
+          if (!(error instanceof RepeatUndecided)) throw error;
+        });
+        let retry: Promise<readonly PublishOutcome[]> | undefined;
+        void stopped.then(() => void (retry = publish(world, { ids, change })));
+        await world.run();
+        if (retry === undefined) break;
+        faults.push(...faultsOf(world, ids, await retry));
+        const order = [...new Set(idsIn(world))].filter((id) => id.startsWith('a')).join();
+        if (order !== 'a1,a2,a3') faults.push(`order: ${order}`);
+      }
+    }
+    return faults;
+  }
+
+  it('by a kill loses no event, stores none twice, and keeps the order', async () => {
+    expect(await faultsOfStops(Infinity)).toEqual([]);
+  });
+
+  it('for longer than its lease may store an event twice, but loses none', async () => {
+    const faults = await faultsOfStops(2 * LEASE_MS);
+    expect(faults.filter((fault) => !fault.startsWith('twice'))).toEqual([]);
+  });
+
+  it.each<[string, string, NonNullable<Request['change']>]>([
+    [
+      'does not search the log',
+      'twice',
+      ({ log }) => ({ log: { ...log, search: async () => new Map() } }),
+    ],
+    [
+      'does not wait for the lease',
+      'twice',
+      ({ store }) => {
+        const find: ClaimStore['find'] = async (keys) =>
+          (await store.find(keys)).map((claim) => ({ ...claim, ageMs: LEASE_MS }));
+        return { store: { ...store, find } };
+      },
+    ],
+    [
+      'takes a claim for its event',
+      'lost',
+      ({ log }) => {
+        const search: TopicLog['search'] = async ({ partition, from }, marks) =>
+          new Map([...marks].map((mark) => [mark, { partition, offset: from, leaderEpoch: 0 }]));
+        return { log: { ...log, search } };
+      },
+    ],
+  ])('fails the checker if the repeat %s', async (_, fault, change) => {
+    expect(await faultsOfStops(Infinity, change)).toContainEqual(expect.stringContaining(fault));
+  });
+});
+
+describe('overlapping batches at the same time', () => {
+  const batch = fc.array(fc.constantFrom('a1', 'a2', 'b1', 'b2', 'c1', 'd1'), {
+    minLength: 1,
+    maxLength: 4,
+  });
+  const FAULTY_TRIES = 3;
+
+  /** Repeats a request until it succeeds. Its first tries meet kills and errors. */
+  async function publishUntilStored(
+    world: SimulatedWorld,
+    ids: readonly string[],
+    random: () => number,
+  ) {
+    const pick = <T>(...choices: T[]): T => choices[Math.floor(random() * choices.length)]!;
+    for (let tries = 0; ; tries += 1) {
+      const isFaulty = tries < FAULTY_TRIES;
+      const life = stoppingAt(world, isFaulty ? 1 + Math.floor(random() * 20) : Infinity);
+      const step: Step = async () => {
+        await life.step();
+        await world.pause(pick(0, 0, 5, 300));
+        if (isFaulty && random() < 0.03) throw new LogOverloaded('A port fails.');
+      };
+      const fate = isFaulty
+        ? pick<Fate>('stores', 'is slow', 'stores a part, and times out', 'refuses')
+        : 'stores';
+      const outcomes = await Promise.race([
+        life.stopped,
+        publish(world, { ids, fate, step }).catch((error: unknown) => {
+          if (!(error instanceof LogOverloaded || error instanceof RepeatUndecided)) throw error;
+        }),
+      ]);
+      if (outcomes?.every((outcome) => !(outcome instanceof Error))) return outcomes;
+    }
+  }
+
+  it('all succeed and store each event once, through kills and errors', async () => {
+    const property = fc.asyncProperty(
+      fc.array(batch, { minLength: 2, maxLength: 5 }),
+      fc.nat(),
+      async (batches, seed) => {
+        const world = new SimulatedWorld();
+        const random = randomNumbers(seed);
+        const answers = Promise.all(batches.map((ids) => publishUntilStored(world, ids, random)));
+        const [outcomes] = await Promise.all([answers, world.run()]);
+        expect(batches.flatMap((ids, at) => faultsOf(world, ids, outcomes[at]!))).toEqual([]);
+      },
+    );
+    await fc.assert(property, { numRuns: cases(300) });
+  });
+});
+
+describe('a repeat', () => {
+  const key = (name: string, fingerprint?: string) => [
+    { key: name, windowSeconds: 24 * HOUR, fingerprint },
+  ];
+  let world: SimulatedWorld;
+  beforeEach(() => void (world = new SimulatedWorld()));
+
+  it('within a batch shares the position or the error of its original', async () => {
+    const errors = await answer(world, { ids: ['a1', 'a1'], fate: 'refuses' });
+    expect(errors).toEqual([expect.any(LogDiskFull), expect.any(LogDiskFull)]);
+    const [first, second] = await answer(world, { ids: ['a1', 'a1'] });
+    expect(first).not.toHaveProperty('duplicate');
+    expect(second).toEqual({ ...first, duplicate: true });
+  });
+
+  it.each<[string, Partial<Request>]>([
+    ['Kafka has refused', { fate: 'refuses' }],
+    [
+      'was never sent',
+      { change: () => ({ send: () => Promise.reject(new LogOverloaded('Full.')) }) },
+    ],
+  ])('of an event that %s does not wait', async (_, failure) => {
+    await Promise.allSettled([publish(world, { ids: ['a1'], ...failure }), world.run()]);
+    await answer(world, { ids: ['a1'] });
+    expect(idsIn(world)).toEqual(['a1']);
+    expect(world.now).toBeLessThan(100);
+  });
+
+  it('is stored again if the log was truncated, also when another event has taken the offset', async () => {
+    await answer(world, { ids: ['a1'] });
+    world.truncate();
+    await answer(world, { ids: ['a2'] });
+    await answer(world, { ids: ['a1'] });
+    expect(idsIn(world)).toEqual(['a2', 'a1']);
+  });
+
+  it('is stored after the window, and a shorter window applies at once', async () => {
+    await answer(world, { ids: ['a1', 'a2'] });
+    world.now += 61_000;
+    await answer(world, { ids: ['a1'] });
+    await answer(world, { ids: ['a2'], topicSeconds: 60 });
+    world.now += HOUR * 1_000;
+    await answer(world, { ids: ['a1'] });
+    expect(idsIn(world)).toEqual(['a1', 'a2', 'a2', 'a1']);
+  });
+
+  it("by key gets its original's id, and leaves its own id free", async () => {
+    const [first] = await answer(world, { ids: ['a1'], keys: key('k') });
+    expect(await answer(world, { ids: ['a2'], keys: key('k') })).toEqual([
+      { ...first, duplicate: true, id: 'a1' },
+    ]);
+    await answer(world, { ids: ['a2'] });
+    expect(idsIn(world)).toEqual(['a1', 'a2']);
+  });
+
+  it("by id keeps its key beyond the topic's window", async () => {
+    const [first] = await answer(world, { ids: ['a1'] });
+    const duplicate = [{ ...first, duplicate: true }];
+    expect(await answer(world, { ids: ['a1'], keys: key('k') })).toEqual(duplicate);
+    world.now += 2 * HOUR * 1_000;
+    expect(await answer(world, { ids: ['a1'], keys: key('k') })).toEqual(duplicate);
+  });
+
+  it('with other content is refused only if the first request was stored', async () => {
+    await answer(world, { ids: ['a1'], keys: key('k', 'one'), fate: 'refuses' });
+    await answer(world, { ids: ['a2'], keys: key('k', 'two') });
+    await expect(answer(world, { ids: ['a3'], keys: key('k', 'one') })).rejects.toThrow(
+      IdempotencyKeyReused,
+    );
+    expect(idsIn(world)).toEqual(['a2']);
+  });
+
+  it("is not made by an Idempotency-Key that looks like a module's key", async () => {
+    await answer(world, { ids: ['a1'], keys: key('k', 'one') });
+    await answer(world, { ids: ['a2'], keys: key('k') });
+    expect(idsIn(world)).toEqual(['a1', 'a2']);
+  });
+
+  it('gives up without sending if its claims always take too long', async () => {
+    const step = () => world.pause(1_500);
+    await expect(answer(world, { ids: ['a1'], step })).rejects.toThrow(RepeatUndecided);
+    expect(idsIn(world)).toEqual([]);
+  });
+});

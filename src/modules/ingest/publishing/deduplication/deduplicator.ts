@@ -1,0 +1,112 @@
+import { backOffMs } from '#common/async/back-off.js';
+import type { Clock } from '#common/time/clock.js';
+import type { AcceptedEvent } from '../../domain/accept-event.js';
+import { planOf, type Identity } from '../../domain/deduplication.js';
+import { RepeatUndecided } from '../../domain/ingest.errors.js';
+import type { PublishOutcome } from '../../domain/stored-events.js';
+import { Attempt } from './attempt.js';
+import { LEASE_MS, SEND_WITHIN_MS } from './claim-terms.js';
+import { Originals } from './originals.js';
+import type { ClaimId, ClaimStore, TopicLog } from './ports.js';
+
+/** Long enough to outlast the lease of a publisher that has died. */
+const DECIDE_WITHIN_MS = LEASE_MS + 5_000;
+const POLLING = { firstMs: 10, longestMs: 250 };
+
+/** Hands events to Kafka. If it throws, it has sent nothing. */
+export type Send = (events: readonly AcceptedEvent[]) => Promise<readonly PublishOutcome[]>;
+
+/** Events to store once. */
+export interface OnceRequest {
+  readonly log: TopicLog;
+  readonly accepted: readonly AcceptedEvent[];
+  /** Of each event. */
+  readonly identities: readonly (readonly Identity[])[];
+  readonly send: Send;
+}
+
+/** What a deduplicator needs, and to whom it reports. */
+export interface DeduplicatorParts {
+  readonly store: ClaimStore;
+  readonly clock: Clock;
+  readonly pause: (ms: number) => Promise<void>;
+  /** Events are stored again, because their claims had no event in the log. */
+  readonly onTakeover: (claims: number) => void;
+  /** Claims stay although they have no event, so repeats wait for the end of the lease. */
+  readonly onReleaseFailed: (error: unknown) => void;
+}
+
+/**
+ * Stores each event once: it claims the event's identities, sends it, and saves a receipt (ADR 178).
+ * A request sends only when it holds all its claims, which keeps the order of its events. It holds
+ * none while it waits, so requests that overlap cannot block each other.
+ */
+export class Deduplicator {
+  constructor(private readonly parts: DeduplicatorParts) {}
+
+  /**
+   * @returns the outcome of each event; a repeat has the position of its original
+   * @throws IdempotencyKeyReused, RepeatUndecided, and the errors of the ports; it has sent nothing
+   */
+  async publish({
+    log,
+    accepted,
+    identities,
+    send,
+  }: OnceRequest): Promise<readonly PublishOutcome[]> {
+    const { store, clock, onTakeover } = this.parts;
+    const arrivedAt = clock.monotonicMs();
+    const originals = new Originals(store, log, onTakeover);
+    for (let round = 0; ; round += 1) {
+      const attempt = new Attempt(accepted, planOf(identities, originals.found), log.ends);
+      if (await this.claimAll(attempt)) return this.carryOut(attempt, send);
+      // The second round is the normal end of a batch with repeats, however long the first took.
+      if (round > 0) await this.pause(round, arrivedAt);
+      const wanted = attempt.claims.map(({ identity }) => identity);
+      let polls = 0;
+      while (!(await originals.decide(wanted, clock.monotonicMs() - arrivedAt))) {
+        await this.pause((polls += 1), arrivedAt);
+      }
+    }
+  }
+
+  /** @returns whether the attempt holds all its claims and may send now; otherwise it holds none */
+  private async claimAll(attempt: Attempt): Promise<boolean> {
+    const { store, clock } = this.parts;
+    if (attempt.claims.length === 0) return true;
+    const { won, sentAt } = await store.claim(attempt.id, attempt.claims);
+    const isInTime = clock.monotonicMs() - sentAt < SEND_WITHIN_MS;
+    if (won === attempt.claims.length && isInTime) return true;
+    if (won > 0) await store.release(attempt.unusedClaims());
+    return false;
+  }
+
+  private async carryOut(attempt: Attempt, send: Send): Promise<readonly PublishOutcome[]> {
+    const sent: PublishOutcome[] = [];
+    try {
+      const outcomes = attempt.indexes.length === 0 ? [] : await send(attempt.events());
+      outcomes.forEach((outcome, at) => (sent[attempt.indexes[at]!] = outcome));
+    } catch (error) {
+      await this.release(attempt.unusedClaims());
+      throw error;
+    }
+    if (attempt.claims.length > 0) this.parts.store.confirm(attempt.receipt(sent));
+    const unused = attempt.unusedClaims(sent);
+    if (unused.length > 0) await this.release(unused);
+    return attempt.outcomes(sent);
+  }
+
+  /** The caller needs Kafka's answer more than this error. */
+  private release(claims: readonly ClaimId[]): Promise<void> {
+    return this.parts.store.release(claims).catch(this.parts.onReleaseFailed);
+  }
+
+  private pause(count: number, arrivedAt: number): Promise<void> {
+    if (this.parts.clock.monotonicMs() - arrivedAt > DECIDE_WITHIN_MS) {
+      throw new RepeatUndecided(
+        'Millrace could not find out in time whether the events are repeats. Send them again.',
+      );
+    }
+    return this.parts.pause(backOffMs(count, POLLING));
+  }
+}

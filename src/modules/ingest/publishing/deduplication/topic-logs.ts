@@ -1,0 +1,145 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { Inject, Injectable } from '@nestjs/common';
+
+import { waitAtMost } from '#common/async/wait.js';
+import type { Holder } from '#common/quota/quota.js';
+import { Quotas } from '#common/quota/quotas.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import { BoundedScan } from '#kafka/client/bounded-scan.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { LogOffsetOutOfRange, LogTopicGone, LogUnavailable } from '#kafka/client/log.errors.js';
+import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { Place } from '../../domain/deduplication.js';
+import { CLAIM_HEADER } from './claim-terms.js';
+import type { PartitionEnd, SearchRange, TopicLog } from './ports.js';
+
+/** An older end is still a lower bound of new offsets, but makes a search longer. */
+const FRESH_MS = 1_000;
+const REFRESH_WAIT_MS = 100;
+/** Brokers learn of a new topic late, so fewer responses without it prove nothing. */
+const TRIES_BEFORE_GONE = 3;
+const RETRY_AFTER_MS = 100;
+/** A record follows its lower bound within seconds. Beyond this size, the event counts as absent. */
+const MAX_SEARCH_BYTES = 256 * 1024 * 1024;
+const SEARCH_WITHIN_MS = 30_000;
+
+interface Ends {
+  /** Kafka's id of the topic. */
+  readonly id: string;
+  readonly ends: readonly PartitionEnd[];
+  readonly askedAt: number;
+}
+
+/** What deduplication needs to know from Kafka. */
+@Injectable()
+export class TopicLogs {
+  /** An entry goes with the topic's state, when the topic changes or is deleted. */
+  private readonly known = new WeakMap<TopicState, Ends>();
+  private readonly asking = new WeakMap<TopicState, Promise<Ends>>();
+
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly quotas: Quotas,
+  ) {}
+
+  /**
+   * @param holder searches count towards its share of the scans
+   * @throws LogTopicGone, LogUnavailable
+   */
+  async open(topic: TopicState, holder: Holder): Promise<TopicLog> {
+    const { id, ends } = await this.endsOf(topic);
+    const { name } = topic;
+    return {
+      id,
+      ends,
+      intactUntil: async (partition, leaderEpoch) =>
+        (await this.log.admin.epochEnd(name, partition, leaderEpoch))?.endOffset ?? 0,
+      search: (range, marks) => {
+        const timeUp = AbortSignal.timeout(SEARCH_WITHIN_MS);
+        return this.quotas.scan(holder, timeUp, () =>
+          this.search({ name, id }, range, marks, timeUp),
+        );
+      },
+    };
+  }
+
+  private async endsOf(topic: TopicState): Promise<Ends> {
+    const former = this.known.get(topic);
+    if (former === undefined) return this.refresh(topic);
+    if (this.clock.monotonicMs() - former.askedAt < FRESH_MS) return former;
+    // One broker that hangs must not stop the other partitions. The sending reports Kafka's faults.
+    const fresh = this.refresh(topic).catch(() => former);
+    return (await waitAtMost(REFRESH_WAIT_MS, fresh)) ?? former;
+  }
+
+  private refresh(topic: TopicState): Promise<Ends> {
+    const asking =
+      this.asking.get(topic) ?? this.ask(topic).finally(() => this.asking.delete(topic));
+    this.asking.set(topic, asking);
+    return asking;
+  }
+
+  private async ask(topic: TopicState): Promise<Ends> {
+    const askedAt = this.clock.monotonicMs();
+    const { id, partitions } = await this.describe(topic.name);
+    const numbers = partitions.map(({ partition }) => partition);
+    const offsets = await this.log.admin.knownOffsets(topic.name, 'latest', numbers);
+    const former = this.known.get(topic);
+    const ends: PartitionEnd[] = [];
+    for (const { partition, leaderEpoch } of partitions) {
+      const formerOffset = former?.id === id ? former.ends[partition]?.offset : undefined;
+      ends[partition] = { offset: offsets.get(partition) ?? formerOffset ?? 0, leaderEpoch };
+    }
+    this.known.set(topic, { id, ends, askedAt });
+    return { id, ends, askedAt };
+  }
+
+  private async describe(name: string) {
+    for (let tries = 1; ; tries += 1) {
+      const description = await this.log.admin.describeTopic(name);
+      if (description !== undefined) return description;
+      if (tries === TRIES_BEFORE_GONE) throw new LogTopicGone(`Topic ${name} does not exist.`);
+      await pause(RETRY_AFTER_MS);
+    }
+  }
+
+  private async search(
+    topic: { readonly name: string; readonly id: string },
+    range: SearchRange,
+    marks: ReadonlySet<string>,
+    timeUp: AbortSignal,
+  ): Promise<ReadonlyMap<string, Place>> {
+    const scan = new BoundedScan(this.log, topic, await this.readablePart(topic.name, range));
+    const found = new Map<string, Place>();
+    try {
+      for (let bytes = 0; found.size < marks.size && bytes < MAX_SEARCH_BYTES; scan.take()) {
+        const record = await scan.peek(timeUp);
+        if (record === undefined) break;
+        const { partition, offset, leaderEpoch, headers } = record;
+        const mark = headers.find(({ name }) => name === CLAIM_HEADER)?.value.toString() ?? '';
+        if (marks.has(mark)) found.set(mark, { partition, offset, leaderEpoch });
+        bytes += record.bytes;
+      }
+      return found;
+    } catch (cause) {
+      // The next search begins with the log's new bounds.
+      if (!timeUp.aborted && !(cause instanceof LogOffsetOutOfRange)) throw cause;
+      throw new LogUnavailable('The search for an earlier event did not finish.', {}, { cause });
+    } finally {
+      await scan.close();
+    }
+  }
+
+  private async readablePart(topic: string, { partition, from, to = Infinity }: SearchRange) {
+    const [starts, ends] = await Promise.all([
+      this.log.admin.offsets(topic, 'earliest', [partition]),
+      this.log.admin.offsets(topic, 'latest', [partition]),
+    ]);
+    return {
+      partition,
+      from: Math.max(from, starts.get(partition) ?? 0),
+      to: Math.min(to, ends.get(partition) ?? 0),
+    };
+  }
+}

@@ -1,0 +1,74 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { Inject, Injectable, Logger } from '@nestjs/common';
+
+import { translateDatabaseError } from '#common/database/database.errors.js';
+import { messageOf } from '#common/errors/message-of.js';
+import { MillraceError } from '#common/errors/millrace-error.js';
+import type { Holder } from '#common/quota/quota.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { Deduplicator, type Send } from '../publishing/deduplication/deduplicator.js';
+import { TopicLogs } from '../publishing/deduplication/topic-logs.js';
+import type { AcceptedEvent } from '../domain/accept-event.js';
+import { identitiesOf, type Deduplication } from '../domain/deduplication.js';
+import type { PublishOutcome } from '../domain/stored-events.js';
+import { PostgresClaimStore } from '../persistence/claim.store.js';
+import { PublishMetrics } from '../publishing/publish-metrics.js';
+
+/** Events that may be repeats. */
+export interface OncePublication {
+  readonly topic: TopicState;
+  readonly accepted: readonly AcceptedEvent[];
+  /** The caller's keys, by the index of the event. */
+  readonly deduplication: readonly (Deduplication | undefined)[] | undefined;
+  readonly holder: Holder;
+}
+
+/** Stores events unless they repeat a caller's key, or an id within the topic's window. */
+@Injectable()
+export class StoreOnce {
+  private readonly logger = new Logger('Deduplication');
+  private readonly deduplicator: Deduplicator;
+
+  constructor(
+    store: PostgresClaimStore,
+    @Inject(CLOCK) clock: Clock,
+    private readonly logs: TopicLogs,
+    private readonly metrics: PublishMetrics,
+  ) {
+    this.deduplicator = new Deduplicator({
+      store,
+      clock,
+      pause,
+      onTakeover: (claims) => metrics.countTakeovers(claims),
+      onReleaseFailed: (error) => this.logger.warn(`Cannot release claims: ${messageOf(error)}`),
+    });
+  }
+
+  /**
+   * @returns the outcome of each event; a repeat has the position of its original
+   * @throws IdempotencyKeyReused, RepeatUndecided, DatabaseUnavailable, LogError; nothing was stored
+   */
+  async execute(
+    { topic, accepted, deduplication, holder }: OncePublication,
+    send: Send,
+  ): Promise<readonly PublishOutcome[]> {
+    try {
+      const log = await this.logs.open(topic, holder);
+      const identities = accepted.map(({ event }, index) =>
+        identitiesOf(
+          topic.uid + log.id,
+          topic.deduplicationSeconds ?? 0,
+          event,
+          deduplication?.[index],
+        ),
+      );
+      return await this.deduplicator.publish({ log, accepted, identities, send });
+    } catch (cause) {
+      const error = translateDatabaseError(cause);
+      if (error instanceof MillraceError && error.kind === 'unavailable')
+        this.metrics.countUndecided();
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,233 @@
+import { getDataSourceToken } from '@nestjs/typeorm';
+import type { DataSource } from 'typeorm';
+
+import { newUid } from '#common/entities/ids.js';
+import { toRecord } from '#common/events/codec/to-record.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import type { PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
+import { stopApp } from '#platform/application.js';
+import { ExpireClaims } from '../../../src/modules/ingest/use-cases/expire-claims.js';
+import { TcpProxy } from '../../crash/support/tcp-proxy.js';
+import { eventually } from '../../support/eventually.js';
+import { startModules } from '../../support/module-app.js';
+import { IngestApp, type PublishOptions } from './ingest-app.js';
+
+const BATCH = 'application/cloudevents-batch+json';
+const eventOf = (id: string) => ({ specversion: '1.0', id, source: '/s', type: 't' }) as const;
+const batchOf = (...ids: string[]): string => JSON.stringify(ids.map(eventOf));
+const keyed = (key: string, more: PublishOptions = {}): PublishOptions => ({
+  ...more,
+  headers: { 'idempotency-key': key, ...more.headers },
+});
+
+// The simulation beside the deduplicator has the crashes. These tests cover its real ports.
+let app: IngestApp;
+/** A second process, which reaches Postgres through the proxy. */
+let other: IngestApp;
+let proxy: TcpProxy;
+
+beforeAll(async () => {
+  app = await IngestApp.start();
+  const url = new URL(app.bed.database.url);
+  proxy = await TcpProxy.start(url.hostname, Number(url.port));
+  url.port = String(proxy.ownPort);
+  other = new IngestApp(
+    await startModules(app.bed, ['ingest'], { database: { url: url.href } }),
+    app.bed,
+  );
+});
+afterAll(async () => {
+  await stopApp(other.app);
+  await proxy.stop();
+  await app.stop();
+});
+
+const sql = (text: string) =>
+  app.app.get<DataSource>(getDataSourceToken('ingest'), { strict: false }).query(text);
+
+async function createTopic(deduplicationSeconds: number) {
+  const topic = await app.createTopic({ deduplicationSeconds });
+  other.apply(topicsState, topic.uid, topic);
+  return topic;
+}
+
+/** Like a client, it repeats after 503: an overloaded machine may not decide in time. */
+const publish = (via: IngestApp, topic: string, body: string, options?: PublishOptions) =>
+  eventually(
+    () => via.publish(topic, body, options),
+    ({ status }) => status !== 503,
+  );
+
+const idsIn = async (topic: string) =>
+  (await app.stored(topic)).map(({ headers }) => headers['ce_id']);
+
+/** Resolves when every claim has its receipt. */
+const receiptsSaved = () =>
+  eventually(
+    () => sql('SELECT key FROM claims WHERE attempt NOT IN (SELECT attempt FROM receipts)'),
+    (rows: unknown[]) => rows.length === 0,
+  );
+
+/** Makes all claims older. */
+const age = (seconds: number) =>
+  sql(`UPDATE claims SET expires_at = expires_at - interval '${seconds} seconds';
+       UPDATE receipts SET expires_at = expires_at - interval '${seconds} seconds'`);
+
+beforeEach(() => sql('DELETE FROM claims'));
+
+describe('a topic with deduplicationSeconds', () => {
+  it('answers a repeat like its original, whatever its data, and counts it apart', async () => {
+    const { name } = await createTopic(3_600);
+    const first = await publish(app, name, '{"n":1}', { query: '?id=a' });
+    const repeat = await publish(app, name, '{"n":2}', { query: '?id=a' });
+    expect(first.body).not.toHaveProperty('duplicate');
+    expect(repeat).toMatchObject({ status: 202, body: { ...first.body, duplicate: true } });
+    expect(await app.stored(name)).toMatchObject([{ value: '{"n":1}' }]);
+    const metrics = await app.metrics();
+    expect(metrics).toContain(`{topic="${name}",outcome="stored"} 1\n`);
+    expect(metrics).toContain(`{topic="${name}",outcome="duplicate"} 1\n`);
+  });
+
+  it('keeps tenants, sources and incarnations of a topic apart', async () => {
+    const topic = await createTopic(3_600);
+    for (const query of ['?id=a', '?id=a&tenant=one', '?id=a&tenant=two', '?id=a&source=/b']) {
+      await publish(app, topic.name, '{}', { query });
+    }
+    expect(await idsIn(topic.name)).toHaveLength(4);
+    const successor = { ...topic, uid: newUid() };
+    app.apply(topicsState, topic.uid, null);
+    app.apply(topicsState, successor.uid, successor);
+    await publish(app, topic.name, '{}', { query: '?id=a' });
+    expect(await idsIn(topic.name)).toHaveLength(5);
+  });
+
+  it('stores each event once when two processes get overlapping batches at once', async () => {
+    const { name } = await createTopic(3_600);
+    const batches = [['a', 'b', 'a'], ['b', 'a'], ['c', 'b'], ['d', 'c', 'a'], ['a'], ['d']];
+    const answers = await Promise.all(
+      [app, other].flatMap((via) =>
+        batches.map((ids) => publish(via, name, batchOf(...ids), { type: BATCH })),
+      ),
+    );
+    const stored = await idsIn(name);
+    expect([...stored].sort()).toEqual(['a', 'b', 'c', 'd']);
+    const events = answers.flatMap(({ body }) => body['events'] as PublishedEvent[]);
+    expect(events.map(({ offset }) => stored[offset])).toEqual([...batches, ...batches].flat());
+  });
+
+  it('finds an event in the log if its receipt is lost', async () => {
+    const { name } = await createTopic(3_600);
+    const first = await publish(app, name, batchOf('a', 'b'), { type: BATCH });
+    await receiptsSaved();
+    await sql('DELETE FROM receipts');
+    const repeat = await publish(other, name, '{}', { query: '?id=b&source=/s' });
+    expect(repeat.body).toEqual({ ...(first.body['events'] as object[])[1], duplicate: true });
+  });
+
+  it("takes over a claim without an event, although a foreign record has the event's id", async () => {
+    const { name } = await createTopic(3_600);
+    await publish(app, name, batchOf('a'), { type: BATCH });
+    await receiptsSaved();
+    await sql('UPDATE claims SET attempt = gen_random_uuid()');
+    await app.log.publisher.publish(name, [toRecord({ ...eventOf('a'), extensions: {} })]);
+    await age(60);
+    const { body } = await publish(app, name, '{}', { query: '?id=a&source=/s' });
+    expect(body).toMatchObject({ offset: 2 });
+    expect(body).not.toHaveProperty('duplicate');
+    expect(await app.metrics()).toMatch(/^millrace_ingest_claims_taken_over_total [1-9]/m);
+  });
+
+  it('does not trust a receipt for an offset that the log has lost', async () => {
+    const { name } = await createTopic(3_600);
+    await publish(app, name, '{}', { query: '?id=a' });
+    await receiptsSaved();
+    await sql(`UPDATE receipts SET places = '[[0, 7, 0]]'`);
+    await publish(app, name, '{}', { query: '?id=a' });
+    expect(await idsIn(name)).toEqual(['a', 'a']);
+  });
+
+  it('stores a repeat after the window, and removes only expired claims', async () => {
+    const { name } = await createTopic(3_600);
+    await publish(app, name, batchOf('a', 'b'), { type: BATCH });
+    await receiptsSaved();
+    await age(2 * 3_600);
+    await publish(app, name, batchOf('a'), { type: BATCH });
+    expect(await idsIn(name)).toEqual(['a', 'b', 'a']);
+    await app.app.get(ExpireClaims, { strict: false }).execute(new AbortController().signal);
+    await eventually(
+      () => sql('SELECT key FROM claims'),
+      (rows: unknown[]) => rows.length === 1,
+    );
+    expect(await app.metrics()).toMatch(/^millrace_ingest_claims_bytes [1-9]/m);
+  });
+});
+
+describe('Idempotency-Key', () => {
+  it("gives a repeat the first request's generated id, also with another trace", async () => {
+    const { name } = await createTopic(0);
+    const traceparent = `00-${'1'.repeat(32)}-${'2'.repeat(16)}-01`;
+    const first = await publish(app, name, '{"n":1}', keyed('k'));
+    const repeat = await publish(other, name, '{"n":1}', keyed('k', { headers: { traceparent } }));
+    expect(repeat.body).toEqual({ ...first.body, duplicate: true });
+    expect(await idsIn(name)).toEqual([first.body['id']]);
+  });
+
+  it('refuses other data, other attributes and a longer batch, and stores nothing of them', async () => {
+    const { name } = await createTopic(0);
+    await publish(app, name, '{"n":1}', keyed('k', { query: '?id=a' }));
+    await publish(app, name, batchOf('b'), keyed('batch', { type: BATCH }));
+    for (const [body, options] of [
+      ['{"n":2}', keyed('k', { query: '?id=a' })],
+      ['{"n":1}', keyed('k', { query: '?id=b' })],
+      [batchOf('c'), keyed('batch', { type: BATCH })],
+      [batchOf('b', 'c'), keyed('batch', { type: BATCH })],
+    ] as const) {
+      expect(await publish(app, name, body, options)).toMatchObject({
+        status: 422,
+        body: { code: 'INGEST.IDEMPOTENCY_KEY_REUSED' },
+      });
+    }
+    expect(await idsIn(name)).toEqual(['a', 'b']);
+  });
+
+  it('belongs to one topic and tenant', async () => {
+    const topics = [await createTopic(0), await createTopic(0)];
+    for (const { name } of topics) {
+      for (const tenant of ['one', 'two']) {
+        await publish(app, name, '{}', keyed('k', { key: app.createKey({ tenant }).key }));
+      }
+      expect(await idsIn(name)).toHaveLength(2);
+    }
+  });
+
+  it.each(['', 'k'.repeat(256), 'ké'])(
+    'is refused if it is empty, long or not ASCII (%#)',
+    async (key) => {
+      const { name } = await createTopic(0);
+      expect(await publish(app, name, '{}', keyed(key))).toMatchObject({
+        status: 400,
+        body: { code: 'INGEST.IDEMPOTENCY_KEY_INVALID' },
+      });
+    },
+  );
+});
+
+describe('without Postgres', () => {
+  it('only deduplicated events get 503, and none of them is stored', async () => {
+    const [plain, once] = [await createTopic(0), await createTopic(3_600)];
+    const unavailable = { status: 503, body: { code: 'DATABASE.UNAVAILABLE' } };
+    await publish(other, once.name, '{}', { query: '?id=a' });
+    await proxy.goAway('refuses');
+    try {
+      expect(await other.publish(once.name, '{}', { query: '?id=b' })).toMatchObject(unavailable);
+      expect(await other.publish(plain.name, '{}', keyed('k'))).toMatchObject(unavailable);
+      await publish(other, plain.name, '{}', { query: '?id=c' });
+    } finally {
+      await proxy.comeBack('refuses');
+    }
+    expect([await idsIn(once.name), await idsIn(plain.name)]).toEqual([['a'], ['c']]);
+    expect(await other.metrics()).toMatch(/^millrace_ingest_deduplication_failures_total [1-9]/m);
+    const repeat = await publish(other, once.name, '{}', { query: '?id=a' });
+    expect(repeat.body).toMatchObject({ duplicate: true });
+  });
+});
