@@ -177,6 +177,8 @@ describe('the encryption key', () => {
     await a.client.must('PUT', '/v1/subscriptions/lake', { json: { topic, kind: 'batch', batch } });
     await a.client.must('POST', '/v1/batch-jobs', { json: { id: 'export', topic, files } });
     const queue = `/v1/queues/${await a.client.createQueue(topic)}`;
+    const source = { topic: await a.client.createTopic(), provider: 'token', secrets: [SECRET] };
+    await a.client.must('PUT', '/v1/sources/form', { json: source });
     const apiKey = await a.client.createKey({ scopes: ['manage'] });
     const flowing = flow();
     await b.reaches('idle');
@@ -209,7 +211,7 @@ describe('the encryption key', () => {
     await b.restart(NEW, OLD);
     const { modules } = await a.reaches('reencrypting');
     expect(modules.filter(({ remaining }) => remaining! > 0).map(({ module }) => module)).toEqual(
-      expect.arrayContaining(['access', 'subscriptions', 'batches']),
+      expect.arrayContaining(['access', 'subscriptions', 'batches', 'sources']),
     );
     const json = { receipts: messages.map(({ receipt }) => receipt) };
     expect(await untilPasses(() => a.client.must('POST', `${queue}/ack`, { json }))).toMatchObject({
@@ -260,6 +262,7 @@ describe('the encryption key', () => {
     await a.client.as(apiKey).must('GET', '/v1/topics');
     expect((await a.client.as(revoked).call('GET', '/v1/topics')).status).toBe(401);
     expect(await a.client.must('GET', hook)).toMatchObject({ name: 'kept' });
+    await untilPasses(() => a.client.must('POST', '/in/form', { key: SECRET, json: {} }));
     await a.client.must('POST', '/v1/topics/orders/events', { json: { label: 'last' } });
     ended.abort();
 

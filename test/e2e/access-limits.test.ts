@@ -17,7 +17,12 @@ const millrace = useMillrace();
 const SCOPES = ['publish', 'consume', 'manage'] as const;
 
 /** Errors for missing entities, or for entities that the key must not see. */
-const HIDDEN = ['SUBSCRIPTIONS.NOT_FOUND', 'JOBS.NOT_FOUND', 'SUBSCRIPTIONS.OPERATION_NOT_FOUND'];
+const HIDDEN = [
+  'SUBSCRIPTIONS.NOT_FOUND',
+  'JOBS.NOT_FOUND',
+  'SOURCES.NOT_FOUND',
+  'SUBSCRIPTIONS.OPERATION_NOT_FOUND',
+];
 
 const CLOSED = [
   ...HIDDEN,
@@ -37,8 +42,11 @@ describe('the access table', () => {
     const webhook = await millrace().createWebhook(topic, endpoint, { tenant });
     const redrive = `/v1/subscriptions/${webhook}/dead-letters/redrive`;
     const { id: operation } = await millrace().must<{ id: string }>('POST', redrive);
+    const json = { topic, tenant, provider: 'github', secrets: [] };
+    const { id: source } = await millrace().must<{ id: string }>('POST', '/v1/sources', { json });
     return {
       topic,
+      source,
       webhook,
       operation,
       job: (await BatchJob.create(millrace(), { topic, tenant })).id,
@@ -58,6 +66,7 @@ describe('the access table', () => {
       away: await makeTarget(far, null),
       nowhere: {
         topic: uniqueName('topic'),
+        source: uniqueName('source'),
         job: uniqueName('job'),
         spareJob: uniqueName('job'),
         queue: uniqueName('queue'),
@@ -81,7 +90,7 @@ describe('the access table', () => {
   const allSay = (asked: typeof entries, code: string) =>
     Object.fromEntries(asked.map(({ name }) => [name, code]));
 
-  it('allows only the probes and the API documents without a key', async () => {
+  it('allows only the probes, the API documents and the URLs of sources without a key', async () => {
     const keyed = entries.filter(({ scope }) => scope !== 'open');
     const answers = await answersOf(keyed, ({ ask }) => ask(null, targets.own));
     expect(answers).toEqual(allSay(keyed, 'AUTH.KEY_MISSING'));

@@ -10,6 +10,7 @@ export interface Target {
   readonly job: string;
   /** A job that may be deleted. */
   readonly spareJob: string;
+  readonly source: string;
   /** Of the webhook. */
   readonly operation: string;
 }
@@ -53,6 +54,7 @@ type Route = Access<CallOptions & { readonly query?: string }>;
 const stale = (): CallOptions => ({ headers: { 'if-match': '"stale"' } });
 const json = (body: unknown) => (): CallOptions => ({ json: body });
 const webhook = { url: 'http://127.0.0.1:9/' };
+const source = { provider: 'github', secrets: [] };
 
 const publish = 'publish';
 const consume = 'consume';
@@ -105,6 +107,25 @@ export const routes: Readonly<Record<string, Route>> = {
     limit: 'topic',
     request: ({ topic }) => ({ query: `?topic=${topic}` }),
   },
+
+  // Writes need the scope `publish` too: see the module tests of sources.
+  'GET /v1/sources': { scope: manage, limit: 'list' },
+  'POST /v1/sources': {
+    scope: manage,
+    limit: 'topic',
+    request: ({ topic }) => ({ query: '?dryRun=true', json: { ...source, topic } }),
+  },
+  'GET /v1/sources/{id}': { scope: manage, limit: 'job' },
+  'PUT /v1/sources/{id}': {
+    scope: manage,
+    limit: 'job',
+    request: ({ topic }) => ({ ...stale(), json: { ...source, topic } }),
+  },
+  'DELETE /v1/sources/{id}': { scope: manage, limit: 'job', request: stale },
+  'GET /v1/sources/{id}/refusals': { scope: manage, limit: 'job' },
+  // The provider's signature replaces the key.
+  'POST /in/{id}': { scope: 'open', limit: 'none' },
+  'GET /in/{id}': { scope: 'open', limit: 'none' },
 
   'GET /v1/subscriptions': { scope: manage, limit: 'list' },
   'POST /v1/subscriptions': {

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: ad2e8e9deac010f55d24fbaba417ffc96eb906236073cdfd587c1f5aeef6984b
+ * Source: 32954d442a5c63f5bca1d680a0026256c35ad9d930b74e7df4d11da25036d076
  */
 export interface paths {
     "/livez": {
@@ -367,6 +367,78 @@ export interface paths {
          * @description Counts stored events that failed their schema check, by type, tenant and reason. Returns up to 1,000 groups, the most recent first. A tenant's key gets only its own.
          */
         get: operations["SchemaFaultsController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sources": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List sources
+         * @description Returns the sources that the key may see, sorted by id.
+         */
+        get: operations["SourcesController_list"];
+        put?: never;
+        /**
+         * Create a source
+         * @description Without `id`, Millrace generates one: this is how a tenant's key creates a source. Returns 409 if the id is taken. The key also needs the right to publish to the topic.
+         */
+        post: operations["SourcesController_create"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sources/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a source
+         * @description Returns its definition, URL and health, with an `ETag` for `If-Match`.
+         */
+        get: operations["SourcesController_get"];
+        /**
+         * Create or replace a source
+         * @description Opens `/in/{id}` for a provider's webhooks. The key also needs the right to publish to the topic. A repeat is safe. It returns 409 unless it names the tenant that the source has.
+         */
+        put: operations["SourcesController_put"];
+        post?: never;
+        /**
+         * Delete a source
+         * @description Closes its URL, and deletes its secrets and refusals. The topic keeps its events.
+         */
+        delete: operations["SourcesController_delete"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sources/{id}/refusals": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List a source's last refusals
+         * @description Returns the last ten refused requests of each reason, newest first. A refusal appears within a second.
+         */
+        get: operations["SourcesController_refusals"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1607,6 +1679,30 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/in/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Receive a provider's webhook in a query
+         * @description For Twilio, which can call with GET.
+         */
+        get: operations["receiveWebhookByGet"];
+        put?: never;
+        /**
+         * Receive a provider's webhook
+         * @description The provider's signature replaces the API key. Responds when the event is in the source's topic. A repeat within four days gets the same response, and is dropped.
+         */
+        post: operations["receiveWebhook"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
 }
 export type webhooks = Record<string, never>;
 export interface components {
@@ -1684,6 +1780,119 @@ export interface components {
              * @enum {string}
              */
             compatibility?: "NONE" | "BACKWARD" | "BACKWARD_LENIENT" | "FORWARD" | "FULL";
+        };
+        HmacBody: {
+            /** @description The header with the signature. */
+            header: string;
+            /** @description The text before each signature, such as `sha256=`. */
+            prefix?: string;
+            /**
+             * @description Default: `sha256`.
+             * @enum {string}
+             */
+            algorithm?: "sha1" | "sha256" | "sha512";
+            /**
+             * @description Of the signature. Default: `hex`.
+             * @enum {string}
+             */
+            encoding?: "hex" | "base64";
+            /**
+             * @description Default: `text`.
+             * @enum {string}
+             */
+            secretEncoding?: "text" | "hex" | "base64";
+            /** @description A template with `{body}`, and maybe `{time}`, `{id}` and `{url}`. Default: `{body}`. */
+            signedText?: string;
+            /** @description The time of signing: `header:NAME` or `body:PATH`, or `signature:PREFIX`. */
+            timeFrom?: string;
+        };
+        CreateSourceBody: {
+            /** @enum {string} */
+            provider: "stripe" | "github" | "shopify" | "slack" | "twilio" | "paddle" | "standard" | "hmac" | "token";
+            /** @description The URL that the provider calls. Required if the provider signs it, as Twilio does. */
+            publicUrl?: string;
+            /** @description How far a signed time may be from now. Default: 300. */
+            toleranceSeconds?: number;
+            /** @description Headers to keep as extension attributes, beside the provider's usual ones. */
+            keepHeaders?: string[];
+            /** @description For `hmac` and `token`, the event's id: `header:NAME` or `body:PATH`. */
+            idFrom?: string;
+            /** @description The event's type, if not the provider's: `header:NAME` or `body:PATH`. */
+            typeFrom?: string;
+            /** @description The event's partition key: `header:NAME` or `body:PATH`. */
+            keyFrom?: string;
+            /** @description For `token`, its header. Default: `Authorization`, or the parameter `token`. */
+            tokenHeader?: string;
+            /**
+             * @description The largest body. The topic's `maxEventBytes` holds too.
+             * @default 1048576
+             */
+            maxBodyBytes?: number | null;
+            /**
+             * @description The time in which a body must arrive.
+             * @default 10
+             */
+            timeoutSeconds?: number | null;
+            /**
+             * @description Verified requests, in each process. Forged ones do not count.
+             * @default 1000
+             */
+            maxRequestsPerSecond?: number | null;
+            /** @description A name for people. */
+            name?: string | null;
+            /** @description The topic that gets the events. */
+            topic: string;
+            /** @description The owner of the source and its events. Default: the key's. */
+            tenant?: string | null;
+            /** @description A request is valid with any of them. Omit the field to keep the present ones. A new source needs it: send `[]` if the provider tells the secret later. */
+            secrets?: string[];
+            /** @description How the sender signs. Required for the provider `hmac`. */
+            hmac?: components["schemas"]["HmacBody"] | null;
+            /** @description Default: generated. A tenant's key cannot choose it. */
+            id?: string;
+        };
+        SourceBody: {
+            /** @enum {string} */
+            provider: "stripe" | "github" | "shopify" | "slack" | "twilio" | "paddle" | "standard" | "hmac" | "token";
+            /** @description The URL that the provider calls. Required if the provider signs it, as Twilio does. */
+            publicUrl?: string;
+            /** @description How far a signed time may be from now. Default: 300. */
+            toleranceSeconds?: number;
+            /** @description Headers to keep as extension attributes, beside the provider's usual ones. */
+            keepHeaders?: string[];
+            /** @description For `hmac` and `token`, the event's id: `header:NAME` or `body:PATH`. */
+            idFrom?: string;
+            /** @description The event's type, if not the provider's: `header:NAME` or `body:PATH`. */
+            typeFrom?: string;
+            /** @description The event's partition key: `header:NAME` or `body:PATH`. */
+            keyFrom?: string;
+            /** @description For `token`, its header. Default: `Authorization`, or the parameter `token`. */
+            tokenHeader?: string;
+            /**
+             * @description The largest body. The topic's `maxEventBytes` holds too.
+             * @default 1048576
+             */
+            maxBodyBytes?: number | null;
+            /**
+             * @description The time in which a body must arrive.
+             * @default 10
+             */
+            timeoutSeconds?: number | null;
+            /**
+             * @description Verified requests, in each process. Forged ones do not count.
+             * @default 1000
+             */
+            maxRequestsPerSecond?: number | null;
+            /** @description A name for people. */
+            name?: string | null;
+            /** @description The topic that gets the events. */
+            topic: string;
+            /** @description The owner of the source and its events. Default: the key's. */
+            tenant?: string | null;
+            /** @description A request is valid with any of them. Omit the field to keep the present ones. A new source needs it: send `[]` if the provider tells the secret later. */
+            secrets?: string[];
+            /** @description How the sender signs. Required for the provider `hmac`. */
+            hmac?: components["schemas"]["HmacBody"] | null;
         };
         QueueBody: {
             /**
@@ -2472,6 +2681,116 @@ export interface components {
             /** @description Explains `checking` to people; may change. */
             notice: string;
         };
+        SourceView: {
+            /** Format: uuid */
+            uid: string;
+            id: string;
+            name: string | null;
+            /** @description Give it to the provider: `publicUrl`, or else `/in/{id}` at this request's host. */
+            url: string;
+            /** @description The topic that gets the events. */
+            topic: string;
+            /** @description The owner of the source and its events. Default: the key's. */
+            tenant: string | null;
+            /** @enum {string} */
+            provider: "stripe" | "github" | "shopify" | "slack" | "twilio" | "paddle" | "standard" | "hmac" | "token";
+            /** @description No response shows the secrets themselves. */
+            secretCount: number;
+            /** @description The URL that the provider calls. Required if the provider signs it, as Twilio does. */
+            publicUrl?: string;
+            /** @description How far a signed time may be from now. Default: 300. */
+            toleranceSeconds?: number;
+            /** @description Headers to keep as extension attributes, beside the provider's usual ones. */
+            keepHeaders?: string[];
+            /** @description For `hmac` and `token`, the event's id: `header:NAME` or `body:PATH`. */
+            idFrom?: string;
+            /** @description The event's type, if not the provider's: `header:NAME` or `body:PATH`. */
+            typeFrom?: string;
+            /** @description The event's partition key: `header:NAME` or `body:PATH`. */
+            keyFrom?: string;
+            /** @description For `token`, its header. Default: `Authorization`, or the parameter `token`. */
+            tokenHeader?: string;
+            hmac?: {
+                /** @description The header with the signature. */
+                header: string;
+                /** @description The text before each signature, such as `sha256=`. */
+                prefix?: string;
+                /**
+                 * @description Default: `sha256`.
+                 * @enum {string}
+                 */
+                algorithm?: "sha1" | "sha256" | "sha512";
+                /**
+                 * @description Of the signature. Default: `hex`.
+                 * @enum {string}
+                 */
+                encoding?: "hex" | "base64";
+                /**
+                 * @description Default: `text`.
+                 * @enum {string}
+                 */
+                secretEncoding?: "text" | "hex" | "base64";
+                /** @description A template with `{body}`, and maybe `{time}`, `{id}` and `{url}`. Default: `{body}`. */
+                signedText?: string;
+                /** @description The time of signing: `header:NAME` or `body:PATH`, or `signature:PREFIX`. */
+                timeFrom?: string;
+            };
+            /** @description The largest body. The topic's `maxEventBytes` holds too. */
+            maxBodyBytes: number;
+            /** @description The time in which a body must arrive. */
+            timeoutSeconds: number;
+            /** @description Verified requests, in each process. Forged ones do not count. */
+            maxRequestsPerSecond: number;
+            health: {
+                /**
+                 * @description `waiting`: it has not accepted a request yet.
+                 * @enum {string}
+                 */
+                state: "waiting" | "healthy" | "failing";
+                /**
+                 * @description Null unless it fails.
+                 * @enum {string|null}
+                 */
+                reason: "method-not-allowed" | "compressed" | "signature-missing" | "signature-malformed" | "signature-mismatch" | "time-out-of-range" | "secret-missing" | "incomplete" | "flooded" | "too-large" | "rate-limited" | "rejected" | "unavailable" | null;
+                /** @description The reason in words. */
+                message: string | null;
+                /**
+                 * Format: date-time
+                 * @description When this state began.
+                 */
+                since: string;
+            };
+            /** Format: date-time */
+            lastAcceptedAt: string | null;
+            /** Format: date-time */
+            lastRefusedAt: string | null;
+            /** @description The number of refused requests by reason, since its creation. */
+            refused: {
+                [key: string]: number;
+            };
+            /** Format: date-time */
+            createdAt: string;
+        };
+        SourcePageView: {
+            data: components["schemas"]["SourceView"][];
+            nextCursor: string | null;
+        };
+        RefusalView: {
+            /** Format: date-time */
+            at: string;
+            /** @enum {string} */
+            reason: "method-not-allowed" | "compressed" | "signature-missing" | "signature-malformed" | "signature-mismatch" | "time-out-of-range" | "secret-missing" | "incomplete" | "flooded" | "too-large" | "rate-limited" | "rejected" | "unavailable";
+            /** @description What was wrong. It has no secret, and no text of an unverified request. */
+            detail: string;
+            /** @description Only of a verified request. */
+            eventId: string | null;
+            /** @description Only of a verified request. */
+            eventType: string | null;
+        };
+        RefusalPageView: {
+            data: components["schemas"]["RefusalView"][];
+            nextCursor: string | null;
+        };
         QueueView: {
             /** @description How long a worker has a message, unless it asks for another time. */
             leaseSeconds: number;
@@ -2898,7 +3217,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted";
+            action: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key. */
@@ -2908,7 +3227,7 @@ export interface components {
             } | null;
             subject: {
                 /** @enum {string} */
-                type: "key" | "topic" | "subscription" | "job" | "encryption-key";
+                type: "key" | "topic" | "subscription" | "source" | "job" | "encryption-key";
                 uid: string;
                 /** @description For a topic, its name. For an encryption key, its fingerprint. */
                 id: string;
@@ -4503,6 +4822,427 @@ export interface operations {
                             offset: number;
                         }[];
                     };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SourcesController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Only the sources of this topic. */
+                topic?: string;
+                /** @description Only the sources of this tenant. */
+                tenant?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "id": "stripe",
+                     *           "name": null,
+                     *           "url": "https://events.example.com/in/stripe",
+                     *           "topic": "payments",
+                     *           "tenant": null,
+                     *           "provider": "stripe",
+                     *           "secretCount": 1,
+                     *           "maxBodyBytes": 1048576,
+                     *           "timeoutSeconds": 10,
+                     *           "maxRequestsPerSecond": 1000,
+                     *           "health": {
+                     *             "state": "healthy",
+                     *             "reason": null,
+                     *             "message": null,
+                     *             "since": "2026-03-02T09:30:30.000Z"
+                     *           },
+                     *           "lastAcceptedAt": "2026-03-02T09:30:30.000Z",
+                     *           "lastRefusedAt": "2026-03-02T09:30:00.000Z",
+                     *           "refused": {
+                     *             "signature-mismatch": 1
+                     *           },
+                     *           "createdAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SourcePageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SourcesController_create: {
+        parameters: {
+            query?: {
+                /** @description Checks the request and returns its result with 200, but stores nothing. */
+                dryRun?: boolean;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "topic": "payments",
+                 *       "provider": "stripe",
+                 *       "secrets": [
+                 *         "whsec_example"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["CreateSourceBody"];
+            };
+        };
+        responses: {
+            /** @description With `dryRun`. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "stripe",
+                     *       "name": null,
+                     *       "url": "https://events.example.com/in/stripe",
+                     *       "topic": "payments",
+                     *       "tenant": null,
+                     *       "provider": "stripe",
+                     *       "secretCount": 1,
+                     *       "maxBodyBytes": 1048576,
+                     *       "timeoutSeconds": 10,
+                     *       "maxRequestsPerSecond": 1000,
+                     *       "health": {
+                     *         "state": "healthy",
+                     *         "reason": null,
+                     *         "message": null,
+                     *         "since": "2026-03-02T09:30:30.000Z"
+                     *       },
+                     *       "lastAcceptedAt": "2026-03-02T09:30:30.000Z",
+                     *       "lastRefusedAt": "2026-03-02T09:30:00.000Z",
+                     *       "refused": {
+                     *         "signature-mismatch": 1
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SourceView"];
+                };
+            };
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "stripe",
+                     *       "name": null,
+                     *       "url": "https://events.example.com/in/stripe",
+                     *       "topic": "payments",
+                     *       "tenant": null,
+                     *       "provider": "stripe",
+                     *       "secretCount": 1,
+                     *       "maxBodyBytes": 1048576,
+                     *       "timeoutSeconds": 10,
+                     *       "maxRequestsPerSecond": 1000,
+                     *       "health": {
+                     *         "state": "healthy",
+                     *         "reason": null,
+                     *         "message": null,
+                     *         "since": "2026-03-02T09:30:30.000Z"
+                     *       },
+                     *       "lastAcceptedAt": "2026-03-02T09:30:30.000Z",
+                     *       "lastRefusedAt": "2026-03-02T09:30:00.000Z",
+                     *       "refused": {
+                     *         "signature-mismatch": 1
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SourceView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SourcesController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example stripe */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "stripe",
+                     *       "name": null,
+                     *       "url": "https://events.example.com/in/stripe",
+                     *       "topic": "payments",
+                     *       "tenant": null,
+                     *       "provider": "stripe",
+                     *       "secretCount": 1,
+                     *       "maxBodyBytes": 1048576,
+                     *       "timeoutSeconds": 10,
+                     *       "maxRequestsPerSecond": 1000,
+                     *       "health": {
+                     *         "state": "healthy",
+                     *         "reason": null,
+                     *         "message": null,
+                     *         "since": "2026-03-02T09:30:30.000Z"
+                     *       },
+                     *       "lastAcceptedAt": "2026-03-02T09:30:30.000Z",
+                     *       "lastRefusedAt": "2026-03-02T09:30:00.000Z",
+                     *       "refused": {
+                     *         "signature-mismatch": 1
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SourceView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SourcesController_put: {
+        parameters: {
+            query?: {
+                /** @description Checks the request and returns its result with 200, but stores nothing. */
+                dryRun?: boolean;
+            };
+            header?: never;
+            path: {
+                /** @example stripe */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "topic": "payments",
+                 *       "provider": "stripe",
+                 *       "secrets": [
+                 *         "whsec_example"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["SourceBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "stripe",
+                     *       "name": null,
+                     *       "url": "https://events.example.com/in/stripe",
+                     *       "topic": "payments",
+                     *       "tenant": null,
+                     *       "provider": "stripe",
+                     *       "secretCount": 1,
+                     *       "maxBodyBytes": 1048576,
+                     *       "timeoutSeconds": 10,
+                     *       "maxRequestsPerSecond": 1000,
+                     *       "health": {
+                     *         "state": "healthy",
+                     *         "reason": null,
+                     *         "message": null,
+                     *         "since": "2026-03-02T09:30:30.000Z"
+                     *       },
+                     *       "lastAcceptedAt": "2026-03-02T09:30:30.000Z",
+                     *       "lastRefusedAt": "2026-03-02T09:30:00.000Z",
+                     *       "refused": {
+                     *         "signature-mismatch": 1
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SourceView"];
+                };
+            };
+            /** @description Created. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "stripe",
+                     *       "name": null,
+                     *       "url": "https://events.example.com/in/stripe",
+                     *       "topic": "payments",
+                     *       "tenant": null,
+                     *       "provider": "stripe",
+                     *       "secretCount": 1,
+                     *       "maxBodyBytes": 1048576,
+                     *       "timeoutSeconds": 10,
+                     *       "maxRequestsPerSecond": 1000,
+                     *       "health": {
+                     *         "state": "healthy",
+                     *         "reason": null,
+                     *         "message": null,
+                     *         "since": "2026-03-02T09:30:30.000Z"
+                     *       },
+                     *       "lastAcceptedAt": "2026-03-02T09:30:30.000Z",
+                     *       "lastRefusedAt": "2026-03-02T09:30:00.000Z",
+                     *       "refused": {
+                     *         "signature-mismatch": 1
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SourceView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SourcesController_delete: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example stripe */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SourcesController_refusals: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /** @example stripe */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "at": "2026-03-02T09:30:00.000Z",
+                     *           "reason": "signature-mismatch",
+                     *           "detail": "No secret of the source gives this signature.",
+                     *           "eventId": null,
+                     *           "eventType": null
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["RefusalPageView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -7345,7 +8085,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted";
+                action?: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only about the key, topic, subscription or job with this id. */
@@ -10210,6 +10950,496 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["SliceView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    receiveWebhookByGet: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example stripe */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Stored now or earlier, or a handshake. The body is empty for most providers. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /** @example <Response/> */
+                    "text/xml": string;
+                };
+            };
+            /** @description A handshake of Standard Webhooks. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description The signature or token is missing, wrong or too old. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description No source has this id. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The provider does not use this method. */
+            405: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The body did not arrive within the source's `timeoutSeconds`. */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The body exceeds the source's `maxBodyBytes`. */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The body is compressed. */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The source's budget is used up. See Retry-After. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The event may not be stored. Send it again. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    receiveWebhook: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example stripe */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "id": "evt_1",
+                 *       "type": "invoice.paid"
+                 *     }
+                 */
+                "application/json": unknown;
+            };
+        };
+        responses: {
+            /** @description Stored now or earlier, or a handshake. The body is empty for most providers. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /** @example <Response/> */
+                    "text/xml": string;
+                };
+            };
+            /** @description A handshake of Standard Webhooks. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description The signature or token is missing, wrong or too old. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description No source has this id. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The provider does not use this method. */
+            405: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The body did not arrive within the source's `timeoutSeconds`. */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The body exceeds the source's `maxBodyBytes`. */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The body is compressed. */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The source's budget is used up. See Retry-After. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The event may not be stored. Send it again. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

@@ -32,7 +32,15 @@ function pollutesPrototypes(value: unknown): boolean {
 /** A route's options for parsing bodies. */
 interface BodyConfig {
   readonly exactNumbers?: boolean;
+  readonly readsOwnBody?: boolean;
 }
+
+/** The `config` of a route that limits and checks bodies itself, and needs no key for large ones. */
+export const READS_OWN_BODY: BodyConfig = { readsOwnBody: true };
+
+/** Whether the route of a request has `READS_OWN_BODY`. */
+export const readsOwnBody = ({ routeOptions }: FastifyRequest): boolean =>
+  (routeOptions.config as BodyConfig | undefined)?.readsOwnBody === true;
 
 /** Keeps all digits of the numbers in a handler's body: see `parseExactly`. */
 export const ExactNumbers = (): MethodDecorator =>

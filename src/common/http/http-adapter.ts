@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import type { MillraceError } from '#common/errors/millrace-error.js';
-import { useJsonBodies } from './body-parsers.js';
+import { readsOwnBody, useJsonBodies } from './body-parsers.js';
 import { answerClientError } from './client-errors.js';
 import { DEFAULT_HTTP_LIMITS, type HttpLimits } from './http-limits.js';
 import { closeWithConnection } from './pipelined-responses.js';
@@ -47,12 +47,13 @@ function urlFault(url: string): MalformedUrl | undefined {
  * Checks a request's headers after the parser. Node would reject a missing Host (RFC 9112, section
  * 3.2) without an error body. A compressed body (RFC 9110, section 8.4) is not supported.
  */
-function headerFault({ raw, headers }: FastifyRequest): MillraceError | undefined {
+function headerFault(request: FastifyRequest): MillraceError | undefined {
+  const { raw, headers } = request;
   if (headers.host === undefined && raw.httpVersion === '1.1') {
     return new MalformedHttp('An HTTP/1.1 request needs a Host header.');
   }
   const encoding = headers['content-encoding'];
-  return encoding === undefined || encoding === 'identity'
+  return encoding === undefined || encoding === 'identity' || readsOwnBody(request)
     ? undefined
     : new UnsupportedContentEncoding('Send the body without compression and Content-Encoding.');
 }

@@ -46,6 +46,8 @@ export function capacitiesOf(limits: ProcessLimits) {
     body_bytes: between(32, mebibytes / 16, 96) * MIB,
     /** The buffer of the Kafka client. */
     publish_bytes: 64 * MIB,
+    /** A tenant's source gets 27/64 of it, which is enough for the largest body. */
+    source_bytes: 64 * MIB,
     scans: between(16, mebibytes / 64, 64),
     /** Each has a connection, and the end of each scan looks at all of them. */
     waiting_scans: Math.min(files(limits, 1 / 48), 1_024),

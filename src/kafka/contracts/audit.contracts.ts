@@ -15,6 +15,7 @@ export const auditActions = [
   ...(['subscription.redriven', 'subscription.resent', 'subscription.retried'] as const),
   'subscription.flushed',
   ...(['secret.read', 'secret.rotated'] as const),
+  ...(['source.created', 'source.changed', 'source.deleted'] as const),
   ...(['job.created', 'job.retried', 'job.cancelled', 'job.deleted'] as const),
 ] as const;
 export type AuditAction = (typeof auditActions)[number];
@@ -27,7 +28,7 @@ export const auditActorSchema = s.object({
 });
 
 const subject = s.object({
-  type: s.choice(['key', 'topic', 'subscription', 'job', 'encryption-key']),
+  type: s.choice(['key', 'topic', 'subscription', 'source', 'job', 'encryption-key']),
   uid: s.string(),
   id: s.string('For a topic, its name. For an encryption key, its fingerprint.'),
   topic: s.nullable(s.string(), 'Null for a key.'),

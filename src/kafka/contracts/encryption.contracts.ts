@@ -35,6 +35,10 @@ export const reencryptJobs = reencryption(
   'batches',
   'Encrypts the credentials of exports with the present key.',
 );
+export const reencryptSources = reencryption(
+  'sources',
+  'Encrypts the secrets of sources with the present key.',
+);
 export const awaitMessages = reencryption(
   'activity',
   'Waits until the reports and audit entries are stored that a former key may have signed.',

@@ -15,6 +15,7 @@ import * as health from './health.contracts.js';
 import * as incidents from './incidents.contracts.js';
 import * as ingest from './ingest.contracts.js';
 import * as queues from './queues.contracts.js';
+import * as sources from './sources.contracts.js';
 import * as streams from './streams.contracts.js';
 import * as subscriptionCommands from './subscription-commands.contracts.js';
 import * as subscriptions from './subscriptions.contracts.js';
@@ -34,6 +35,7 @@ export const allContracts: readonly Contract[] = [
   incidents,
   ingest,
   queues,
+  sources,
   streams,
   subscriptionCommands,
   subscriptions,

@@ -1,18 +1,66 @@
 import { Module } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
+import { keysConfig } from '#common/config/keys.config.js';
 import { DatabaseModule } from '#common/database/database.module.js';
+import { Cipher } from '#common/encryption/cipher.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
+import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
+import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { ingestClientFor } from '#shared/ingest/ingest-client.js';
+import { sourceStateOf } from './domain/source.js';
+import { InboundHttpRoute } from './http/inbound.controller.js';
+import { SourcesController } from './http/sources.controller.js';
+import { EncryptionHandlers } from './kafka/encryption.handlers.js';
+import { ActivityStore } from './persistence/activity.store.js';
+import { CreateSources1798243420000 } from './persistence/migrations/1798243420000-create-sources.js';
+import { SourceEntity } from './persistence/source.entity.js';
+import { SourceStore } from './persistence/source.store.js';
+import { OpenSources } from './receiving/open-sources.js';
+import { SourceMetrics } from './receiving/source-metrics.js';
+import { DeleteSource } from './use-cases/delete-source.js';
+import { GetSource } from './use-cases/get-source.js';
+import { ListRefusals } from './use-cases/list-refusals.js';
+import { ListSources } from './use-cases/list-sources.js';
+import { PutSource } from './use-cases/put-source.js';
+import { ReceiveRequest } from './use-cases/receive-request.js';
+import { RecordActivity } from './use-cases/record-activity.js';
+import { ReencryptSources } from './use-cases/reencrypt-sources.js';
 
 /** Receives the webhooks of providers, verifies them, and publishes them as events. */
 @Module({
   imports: [
     DatabaseModule.forModule({
       module: 'sources',
-      entities: [],
-      migrations: [CreateTransport1798228800001],
+      entities: [SourceEntity],
+      migrations: [CreateTransport1798228800001, CreateSources1798243420000],
     }),
     TransportModule.forModule({ module: 'sources', sendsRequests: true }),
+  ],
+  controllers: [SourcesController, EncryptionHandlers],
+  providers: [
+    DeleteSource,
+    GetSource,
+    ListRefusals,
+    ListSources,
+    PutSource,
+    ReceiveRequest,
+    RecordActivity,
+    ReencryptSources,
+    ActivityStore,
+    InboundHttpRoute,
+    OpenSources,
+    SourceMetrics,
+    SourceStore,
+    ingestClientFor('sources'),
+    tableSource(sourcesState, SourceEntity, sourceStateOf),
+    {
+      provide: Cipher,
+      useFactory: (keys: ConfigType<typeof keysConfig>) => new Cipher(...keyRingOf(keys)),
+      inject: [keysConfig.KEY],
+    },
   ],
 })
 export class SourcesModule {}

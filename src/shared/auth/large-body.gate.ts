@@ -4,6 +4,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { IncomingHttpHeaders } from 'node:http';
 
 import { BodyBudget } from '#common/http/body-budget.js';
+import { readsOwnBody } from '#common/http/body-parsers.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { holderOf } from './holder.js';
 import type { Principal } from './principal.js';
@@ -36,7 +37,7 @@ export class LargeBodyGate implements OnModuleInit {
   onModuleInit(): void {
     const server = this.host.httpAdapter.getInstance() as FastifyInstance;
     server.addHook('onRequest', (request, reply, done) => {
-      if (isLarge(request.headers)) void this.admit(request, reply, done);
+      if (isLarge(request.headers) && !readsOwnBody(request)) void this.admit(request, reply, done);
       else done();
     });
   }

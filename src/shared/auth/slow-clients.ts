@@ -15,6 +15,12 @@ const CHECK_EVERY_MS = 1_000;
 const SLOW_AT_CHECK = 3;
 const WITHOUT_KEY: Holder = ['requests without a valid key'];
 
+const attributed = new WeakMap<IncomingMessage, Holder>();
+
+/** Names the holder of a request that needs no key, so that it does not share with all of those. */
+export const attribute = (request: IncomingMessage, holder: Holder): void =>
+  void attributed.set(request, holder);
+
 /** A request that has waited for its client. */
 interface Lateness {
   checks: number;
@@ -83,9 +89,9 @@ export class SlowClients implements OnModuleInit, OnModuleDestroy {
 
   private async count(response: ServerResponse, lateness: Lateness): Promise<void> {
     const { method = '', headers, socket } = response.req;
-    const holder = await this.verifier
-      .verify({ method, headers })
-      .then(holderOf, () => WITHOUT_KEY);
+    const holder =
+      attributed.get(response.req) ??
+      (await this.verifier.verify({ method, headers }).then(holderOf, () => WITHOUT_KEY));
     if (!waitsForClient(response)) return;
     lateness.release = this.quotas.of('slow_requests').take(holder);
     if (lateness.release === undefined) socket.destroy();

@@ -34,6 +34,7 @@ function pathOf(method: string, template: string, target: Target): string {
     streams: stream,
     queues: queue,
     operations: operation,
+    sources: target.source,
     'batch-jobs': method === 'DELETE' ? spareJob : job,
   };
   const id = ids[template.split('/')[2]!] ?? webhook;

@@ -8,6 +8,7 @@ import { keysState } from '#kafka/contracts/access.contracts.js';
 import {
   awaitMessages,
   reencryptJobs,
+  reencryptSources,
   reencryptSubscriptions,
 } from '#kafka/contracts/encryption.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
@@ -23,7 +24,7 @@ import { RotationNotReady } from '../domain/access.errors.js';
 import { judge, type ModuleProgress, type Rotation } from '../domain/key-rotation.js';
 
 /** The other modules that store something with the encryption key. */
-const REQUESTS = [reencryptSubscriptions, reencryptJobs, awaitMessages];
+const REQUESTS = [reencryptSubscriptions, reencryptJobs, reencryptSources, awaitMessages];
 /** Twice the time that a roll call waits for a silent process. */
 const KAFKA_WITHIN_MS = 20_000;
 

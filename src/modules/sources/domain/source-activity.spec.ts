@@ -1,0 +1,93 @@
+import { judge, KEPT_PER_REASON, noActivity, Tally, type Reason } from './source-activity.js';
+
+const MINUTE = 60_000;
+
+type Request = Reason | 'accepted';
+
+function tallyOf(requests: readonly Request[], atMs: number): Tally {
+  const tally = new Tally();
+  for (const reason of requests) {
+    if (reason === 'accepted') tally.accept(atMs);
+    else tally.refuse({ at: new Date(atMs), reason, detail: '', eventId: null, eventType: null });
+  }
+  return tally;
+}
+
+/** The state, reason and news after each save. */
+function history(...saves: (readonly [minute: number, ...Request[]])[]): readonly string[] {
+  let activity = noActivity(new Date(0));
+  return saves.map(([minute, ...requests]) => {
+    const judged = judge(activity, tallyOf(requests, minute * MINUTE), minute * MINUTE);
+    activity = judged.activity;
+    return [activity.state, activity.reason, judged.news].filter(Boolean).join(' ');
+  });
+}
+
+const thrice = (reason: Reason): Reason[] => [reason, reason, reason];
+const wrong = 'signature-mismatch';
+
+describe('the health of a source', () => {
+  it('fails at the third refusal, and says so once, until it accepts a request', () => {
+    expect(history([0, wrong], [1, wrong], [2, wrong], [30, wrong], [31, 'accepted'])).toEqual([
+      'waiting',
+      'waiting',
+      `failing ${wrong} source.refusing`,
+      `failing ${wrong}`,
+      'healthy source.recovered',
+    ]);
+  });
+
+  it('counts unsigned requests only until the source has accepted one', () => {
+    const scans = thrice('signature-missing');
+    expect(history([0, ...scans])).toEqual(['failing signature-missing source.refusing']);
+    expect(history([0, 'accepted'], [999, ...scans])).toEqual(['healthy', 'healthy']);
+  });
+
+  it('bears forged requests while the provider gets through', () => {
+    expect(
+      history(
+        [0, 'accepted'],
+        [4, ...thrice(wrong)],
+        [6, ...thrice(wrong), 'accepted'],
+        [12, wrong],
+      ),
+    ).toEqual(['healthy', 'healthy', 'healthy', 'healthy']);
+  });
+
+  it('fails if a secret that worked no longer does, and names that before noise', () => {
+    expect(history([0, 'accepted'], [1, ...thrice(wrong)], [6, wrong])[2]).toBe(
+      `failing ${wrong} source.refusing`,
+    );
+    expect(history([0, wrong, wrong, 'signature-missing'])[0]).toContain(wrong);
+  });
+
+  it.each(['too-large', 'rate-limited', 'rejected', 'unavailable'] as const)(
+    'fails at one loss by %s, also among accepted requests',
+    (loss) => {
+      expect(history([0, 'accepted', loss, 'accepted'])).toEqual([
+        `failing ${loss} source.refusing`,
+      ]);
+    },
+  );
+
+  it('announces a source that flaps once in 15 minutes', () => {
+    expect(
+      history([0, 'rejected'], [1, 'accepted'], [2, 'rejected'], [3, 'accepted'], [15, 'rejected']),
+    ).toEqual([
+      'failing rejected source.refusing',
+      'healthy source.recovered',
+      'failing rejected',
+      'healthy',
+      'failing rejected source.refusing',
+    ]);
+  });
+});
+
+describe('a tally', () => {
+  it('counts a flood, and keeps only the last refusals of each reason', () => {
+    const tally = tallyOf(['rejected', ...Array<Reason>(1_000).fill(wrong)], 0);
+    expect(tally.refusals).toHaveLength(1 + KEPT_PER_REASON);
+    const { refused } = judge(noActivity(new Date(0)), tally, 0).activity;
+    expect(refused).toEqual({ rejected: 1, [wrong]: 1_000 });
+  });
+});

@@ -1,0 +1,177 @@
+/** What a source has accepted and refused, and the health that follows from it (ADR 182). */
+
+/**
+ * What a refusal says about a source.
+ * - `noise`: any scanner causes it. It counts only until the source has accepted a request.
+ * - `suspect`: the sender knows how the provider signs, so it may be the provider.
+ * - `loss`: an event of the provider was not stored.
+ */
+type Weight = 'noise' | 'suspect' | 'loss';
+
+const REASONS = {
+  'method-not-allowed': ['noise', 'Its requests have another method than the provider uses.'],
+  compressed: ['noise', 'Its requests are compressed.'],
+  'signature-missing': ['noise', 'Its requests have no signature or token.'],
+  'signature-malformed': ['noise', 'Its requests have a signature of another form.'],
+  'signature-mismatch': ['suspect', 'No secret matches its requests.'],
+  'time-out-of-range': ['suspect', 'Its requests were signed too long ago, or a clock is wrong.'],
+  'secret-missing': ['suspect', 'It has no secret to verify its requests with.'],
+  incomplete: ['suspect', 'The bodies of its requests do not arrive in time.'],
+  flooded: ['suspect', 'Forged requests have used up its budget for large bodies.'],
+  // It cannot be verified. But it has the provider's header, and GitHub would not send it again.
+  'too-large': ['loss', 'A request was larger than maxBodyBytes.'],
+  'rate-limited': ['loss', 'The provider has sent more than maxRequestsPerSecond.'],
+  rejected: ['loss', 'Its topic is gone, or has rejected an event.'],
+  unavailable: ['loss', 'An event could not be stored in time.'],
+} as const satisfies Record<string, readonly [Weight, message: string]>;
+
+/** Why a source has refused a request. docs/sources.md explains each reason. */
+export type Reason = keyof typeof REASONS;
+export const reasons = Object.keys(REASONS) as readonly Reason[];
+
+/** Why a source fails, in words. */
+export const healthMessageOf = (reason: Reason): string => REASONS[reason][1];
+
+/** Each reason has its own places in the list, so that noise cannot push out a loss. */
+export const KEPT_PER_REASON = 10;
+/** Fewer may be somebody's test with curl. */
+const FAILING_AT_REFUSALS = 3;
+/** A source that has accepted a request this recently does not only refuse. */
+const QUIET_MS = 5 * 60_000;
+/** Strangers can make a source fail again and again, but not notify more often than this. */
+const ANNOUNCE_EVERY_MS = 15 * 60_000;
+
+/** A refused request. It has no text of a request that was not verified. */
+export interface Refusal {
+  readonly at: Date;
+  readonly reason: Reason;
+  readonly detail: string;
+  /** Of a verified request, so that the provider can be asked for it again. */
+  readonly eventId: string | null;
+  readonly eventType: string | null;
+}
+
+/** `waiting`: it has not accepted a request yet. */
+export const sourceStates = ['waiting', 'healthy', 'failing'] as const;
+
+/** The stored summary of a source's requests. Times are Unix milliseconds. */
+export interface Activity {
+  readonly state: (typeof sourceStates)[number];
+  /** Set while it fails. */
+  readonly reason: Reason | null;
+  readonly since: number;
+  readonly lastAcceptedAt: number | null;
+  readonly lastRefusedAt: number | null;
+  readonly refused: Readonly<Partial<Record<Reason, number>>>;
+  /** The refusals that count, since the last accepted request. */
+  readonly refusedInARow: number;
+  /** When its last failure was announced, and whether its recovery is yet to be. */
+  readonly announced: { readonly at: number; readonly isOpen: boolean } | null;
+}
+
+/** The activity of a new source. */
+export const noActivity = (now: Date): Activity => ({
+  state: 'waiting',
+  reason: null,
+  since: now.getTime(),
+  lastAcceptedAt: null,
+  lastRefusedAt: null,
+  refused: {},
+  refusedInARow: 0,
+  announced: null,
+});
+
+interface OfReason {
+  count: number;
+  sinceAccepted: number;
+  /** Oldest first. */
+  readonly last: Refusal[];
+}
+
+/** What one process has seen of a source since it last saved. Its size is bounded. */
+export class Tally {
+  acceptedAt: number | null = null;
+  readonly byReason = new Map<Reason, OfReason>();
+
+  accept(atMs: number): void {
+    this.acceptedAt = atMs;
+    for (const each of this.byReason.values()) each.sinceAccepted = 0;
+  }
+
+  refuse(refusal: Refusal): void {
+    const each = this.byReason.get(refusal.reason) ?? { count: 0, sinceAccepted: 0, last: [] };
+    // The newest reason comes last.
+    this.byReason.delete(refusal.reason);
+    this.byReason.set(refusal.reason, each);
+    each.count += 1;
+    each.sinceAccepted += 1;
+    if (each.last.push(refusal) > KEPT_PER_REASON) each.last.shift();
+  }
+
+  /** The kept refusals, oldest first. */
+  get refusals(): readonly Refusal[] {
+    const all = [...this.byReason.values()].flatMap(({ last }) => last);
+    return all.sort((a, b) => a.at.getTime() - b.at.getTime());
+  }
+}
+
+const latest = (a: number | null, b: number | null): number | null =>
+  a === null || b === null ? (a ?? b) : Math.max(a, b);
+
+const weightOf = (reason: Reason): Weight => REASONS[reason][0];
+
+/** The reasons of a tally that count, each with its refusals since the last accepted request. */
+const counted = ({ byReason }: Tally, hasEverAccepted: boolean) =>
+  [...byReason].filter(
+    ([reason, { sinceAccepted }]) =>
+      sinceAccepted > 0 && !(hasEverAccepted && weightOf(reason) === 'noise'),
+  );
+
+function withCounts(before: Activity, tally: Tally): Activity {
+  const refused = { ...before.refused };
+  for (const [reason, { count }] of tally.byReason)
+    refused[reason] = (refused[reason] ?? 0) + count;
+  const lastAcceptedAt = latest(before.lastAcceptedAt, tally.acceptedAt);
+  const lastRefusedAt = latest(before.lastRefusedAt, tally.refusals.at(-1)?.at.getTime() ?? null);
+  const refusedInARow = counted(tally, lastAcceptedAt !== null).reduce(
+    (sum, [, { sinceAccepted }]) => sum + sinceAccepted,
+    tally.acceptedAt === null ? before.refusedInARow : 0,
+  );
+  return { ...before, refused, lastAcceptedAt, lastRefusedAt, refusedInARow };
+}
+
+/** The reason why a tally makes its source fail, if it does. */
+function failureIn(tally: Tally, activity: Activity, nowMs: number): Reason | undefined {
+  const loss = [...tally.byReason.keys()].findLast((reason) => weightOf(reason) === 'loss');
+  if (loss !== undefined) return loss;
+  const { refusedInARow, lastAcceptedAt } = activity;
+  const isQuiet = lastAcceptedAt === null || nowMs - lastAcceptedAt >= QUIET_MS;
+  if (!isQuiet || refusedInARow < FAILING_AT_REFUSALS) return undefined;
+  const found = counted(tally, lastAcceptedAt !== null).map(([reason]) => reason);
+  return found.findLast((reason) => weightOf(reason) === 'suspect') ?? found.at(-1);
+}
+
+/** An activity, and what people should hear of it. */
+export interface Judged {
+  readonly activity: Activity;
+  readonly news?: 'source.refusing' | 'source.recovered';
+}
+
+/** Adds a tally to a source's activity. A source fails until it accepts a request again. */
+export function judge(before: Activity, tally: Tally, nowMs: number): Judged {
+  const counts = withCounts(before, tally);
+  const reason = failureIn(tally, counts, nowMs) ?? null;
+  if (reason === null && tally.acceptedAt === null) return { activity: counts };
+  const state = reason === null ? 'healthy' : 'failing';
+  const since = state === before.state ? before.since : nowMs;
+  const activity: Activity = { ...counts, state, reason, since };
+  const { at = -Infinity, isOpen = false } = before.announced ?? {};
+  if (state === 'healthy' && isOpen)
+    return {
+      activity: { ...activity, announced: { at, isOpen: false } },
+      news: 'source.recovered',
+    };
+  if (state === 'healthy' || isOpen || nowMs - at < ANNOUNCE_EVERY_MS) return { activity };
+  const announced = { at: nowMs, isOpen: true };
+  return { activity: { ...activity, announced }, news: 'source.refusing' };
+}

@@ -1,0 +1,185 @@
+import {
+  Body,
+  Controller,
+  Delete,
+  Get,
+  Headers,
+  HttpCode,
+  Param,
+  Post,
+  Put,
+  Query,
+  Res,
+} from '@nestjs/common';
+import { ApiResponse, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
+
+import { mapPage, type Page } from '#common/collections/paging.js';
+import { etagOf } from '#common/entities/etag.js';
+import { DryRunQuery } from '#common/http/dry-run-query.js';
+import { EntityIdPipe } from '#common/http/entity-id.js';
+import { PageQuery } from '#common/http/page-query.js';
+import * as s from '#common/json/schema.js';
+import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { isOverTls } from '#shared/auth/sessions/browser-request.js';
+import type { Source } from '../domain/source.js';
+import { DeleteSource } from '../use-cases/delete-source.js';
+import { GetSource } from '../use-cases/get-source.js';
+import { ListRefusals } from '../use-cases/list-refusals.js';
+import { ListSources } from '../use-cases/list-sources.js';
+import { PutSource } from '../use-cases/put-source.js';
+import {
+  bodyExample,
+  CreateSourceBody,
+  inputOf,
+  refusalExample,
+  refusalSchema,
+  refusalView,
+  SourceBody,
+  sourceExample,
+  SourceListQuery,
+  sourceSchema,
+  sourceView,
+  type RefusalView,
+  type SourceView,
+} from './source.dto.js';
+
+const originOf = ({ request }: FastifyReply): string =>
+  `${isOverTls(request) ? 'https' : 'http'}://${request.host}`;
+
+/** The result of a dry run does not exist, so it has no ETag. */
+function show(reply: FastifyReply, source: Source, dryRun = false): SourceView {
+  if (dryRun) reply.code(200);
+  else reply.header('etag', etagOf(source));
+  return sourceView(source, originOf(reply));
+}
+
+/** The REST routes for the definitions of sources. */
+@ApiTags('sources')
+@PathExamples({ id: 'stripe' })
+@Controller('sources')
+export class SourcesController {
+  constructor(
+    private readonly putSource: PutSource,
+    private readonly getSource: GetSource,
+    private readonly listSources: ListSources,
+    private readonly listRefusals: ListRefusals,
+    private readonly deleteSource: DeleteSource,
+  ) {}
+
+  @Post()
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Create a source',
+    description:
+      "Without `id`, Millrace generates one: this is how a tenant's key creates a source. Returns 409 if the id is taken. The key also needs the right to publish to the topic.",
+    request: bodyExample,
+    response: sourceExample,
+  })
+  @ApiResponse({ status: 201, schema: sourceSchema })
+  @ApiResponse({ status: 200, schema: sourceSchema, description: 'With `dryRun`.' })
+  async create(
+    @CurrentPrincipal() principal: Principal,
+    @Body() body: CreateSourceBody,
+    @Query() { dryRun = false }: DryRunQuery,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<SourceView> {
+    const options = { id: body.id, isNew: true, dryRun };
+    const { source } = await this.putSource.execute(principal, inputOf(body), options);
+    return show(reply, source, dryRun);
+  }
+
+  @Get()
+  @RequireScope('manage')
+  @Explain({
+    summary: 'List sources',
+    description: 'Returns the sources that the key may see, sorted by id.',
+    response: sample.page(sourceExample),
+  })
+  @ApiResponse({ status: 200, schema: s.page(sourceSchema) })
+  async list(
+    @CurrentPrincipal() principal: Principal,
+    @Query() query: SourceListQuery,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<Page<SourceView>> {
+    const page = await this.listSources.execute(principal, query);
+    return mapPage(page, (source) => sourceView(source, originOf(reply)));
+  }
+
+  @Get(':id')
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Read a source',
+    description: 'Returns its definition, URL and health, with an `ETag` for `If-Match`.',
+    response: sourceExample,
+  })
+  @ApiResponse({ status: 200, schema: sourceSchema })
+  async get(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<SourceView> {
+    return show(reply, await this.getSource.execute(principal, id));
+  }
+
+  @Put(':id')
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Create or replace a source',
+    description:
+      "Opens `/in/{id}` for a provider's webhooks. The key also needs the right to publish to the topic. A repeat is safe. It returns 409 unless it names the tenant that the source has.",
+    request: bodyExample,
+    response: sourceExample,
+  })
+  @ApiResponse({ status: 201, schema: sourceSchema, description: 'Created.' })
+  @ApiResponse({ status: 200, schema: sourceSchema })
+  async put(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id', EntityIdPipe) id: string,
+    @Body() body: SourceBody,
+    @Query() { dryRun = false }: DryRunQuery,
+    @Headers('if-match') ifMatch: string | undefined,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<SourceView> {
+    const result = await this.putSource.execute(principal, inputOf(body), { id, ifMatch, dryRun });
+    reply.code(result.created ? 201 : 200);
+    return show(reply, result.source, dryRun);
+  }
+
+  @Delete(':id')
+  @HttpCode(204)
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Delete a source',
+    description:
+      'Closes its URL, and deletes its secrets and refusals. The topic keeps its events.',
+  })
+  async delete(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Headers('if-match') ifMatch: string | undefined,
+  ): Promise<void> {
+    await this.deleteSource.execute(principal, id, ifMatch);
+  }
+
+  @Get(':id/refusals')
+  @RequireScope('manage')
+  @Explain({
+    summary: "List a source's last refusals",
+    description:
+      'Returns the last ten refused requests of each reason, newest first. A refusal appears within a second.',
+    response: sample.page(refusalExample),
+  })
+  @ApiResponse({ status: 200, schema: s.page(refusalSchema) })
+  async refusals(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Query() query: PageQuery,
+  ): Promise<Page<RefusalView>> {
+    return mapPage(await this.listRefusals.execute(principal, id, query), refusalView);
+  }
+}

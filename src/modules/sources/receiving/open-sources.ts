@@ -1,0 +1,76 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import { Cipher } from '#common/encryption/cipher.js';
+import { ENTITY_ID } from '#common/entities/ids.js';
+import { ownedBy, type Holder } from '#common/quota/quota.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import { sourcesState, type SourceState } from '#kafka/contracts/sources.contracts.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { Allowance } from '../domain/allowance.js';
+import { receiverOf } from '../domain/receiver.js';
+import type { Receiver } from '../domain/reception.js';
+import type { ProviderName } from '../domain/source-settings.js';
+import { SourceNotFound } from '../domain/source.errors.js';
+
+/** Reading and hashing this much takes a few hundredths of a core. */
+const FORGED_BYTES_PER_SECOND = 8 * 1024 * 1024;
+/** Scanners try ids without end, and each wait for an unknown one asks Kafka. */
+const LOOKUPS_PER_SECOND = 20;
+
+/** A source in this process, with what it has left of its budget. */
+export interface OpenSource extends SourceState {
+  readonly receiver: Receiver;
+  /** Only verified requests spend it, so strangers cannot use it up. */
+  readonly requests: Allowance;
+  /** The bytes of large bodies that were read in vain. */
+  readonly forgedBytes: Allowance;
+  /** Bodies before and after their verification have separate shares of the memory. */
+  readonly unverified: Holder;
+  readonly verified: Holder;
+}
+
+/** The sources in memory. A change or a deletion holds as soon as the state topic brings it. */
+@Injectable()
+export class OpenSources {
+  private readonly byId: StateIndex<SourceState>;
+  private readonly opened = new WeakMap<SourceState, OpenSource>();
+  private readonly lookups = new Allowance(LOOKUPS_PER_SECOND);
+
+  constructor(
+    @InjectStateTable(sourcesState) table: StateTable<SourceState>,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly cipher: Cipher,
+  ) {
+    this.byId = table.indexBy(({ id }) => id);
+  }
+
+  /** @throws SourceNotFound, TransportUnavailable */
+  async find(id: string): Promise<OpenSource> {
+    let state = this.byId.get(id);
+    if (state === undefined && ENTITY_ID.test(id) && this.lookups.take(this.clock.monotonicMs()))
+      state = await this.byId.lookup(id);
+    if (state === undefined) throw new SourceNotFound();
+    return this.opened.get(state) ?? this.open(state);
+  }
+
+  private open(state: SourceState): OpenSource {
+    const { uid, id, tenant, options, budget } = state;
+    // A secret whose key was abandoned counts as missing.
+    const secrets = state.encryptedSecrets
+      .filter((each) => this.cipher.canDecrypt(each, uid))
+      .map((each) => this.cipher.decrypt(each, uid));
+    const settings = { ...options, provider: state.provider as ProviderName, secrets };
+    const source: OpenSource = {
+      ...state,
+      receiver: receiverOf(id, settings),
+      requests: new Allowance(budget.maxRequestsPerSecond),
+      forgedBytes: new Allowance(FORGED_BYTES_PER_SECOND),
+      unverified: ownedBy(tenant, `source ${id}`, 'unverified requests'),
+      verified: ownedBy(tenant, `source ${id}`, 'verified requests'),
+    };
+    this.opened.set(state, source);
+    return source;
+  }
+}

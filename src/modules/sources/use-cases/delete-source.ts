@@ -1,0 +1,29 @@
+import { Injectable } from '@nestjs/common';
+
+import { requireIfMatch } from '#common/entities/etag.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { SourceStore } from '../persistence/source.store.js';
+import { requireVisible } from './get-source.js';
+
+/** Deletes a source, which closes its URL in every process. */
+@Injectable()
+export class DeleteSource {
+  constructor(
+    @InjectUnitOfWork('sources') private readonly unitOfWork: UnitOfWork,
+    private readonly store: SourceStore,
+  ) {}
+
+  /** @throws SourceNotFound, PreconditionFailed */
+  async execute(principal: Principal, id: string, ifMatch: string | undefined): Promise<void> {
+    await this.unitOfWork.run(async (tx) => {
+      const source = requireVisible(principal, await this.store.lockId(tx.manager, id));
+      requireIfMatch(ifMatch, source);
+      await this.store.remove(tx, source);
+      recordAction(tx, auditEntry(principal, 'source.deleted', subjectOf('source', source)));
+    });
+  }
+}

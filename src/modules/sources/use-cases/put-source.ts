@@ -1,0 +1,174 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { isDeepStrictEqual } from 'node:util';
+
+import { Cipher } from '#common/encryption/cipher.js';
+import { requireIfMatch } from '#common/entities/etag.js';
+import { newUid } from '#common/entities/ids.js';
+import { TopicNotFound } from '#common/events/topic.errors.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
+import {
+  requireChoiceOfId,
+  requireScope,
+  requireTopic,
+  tenantFor,
+} from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { settingsFault } from '../domain/check-settings.js';
+import { noActivity } from '../domain/source-activity.js';
+import {
+  SourceIdTaken,
+  SourceInvalid,
+  TenantImmutable,
+  TooManySources,
+} from '../domain/source.errors.js';
+import { changedFields, type Source, type SourceInput } from '../domain/source.js';
+import { SourceStore } from '../persistence/source.store.js';
+import { requireVisible } from './get-source.js';
+
+/** Every process holds all sources in memory. The operator's keys have no such limit. */
+const MAX_SOURCES_OF_TENANT = 100;
+
+interface PutOptions {
+  /** Undefined: Millrace generates one. */
+  readonly id: string | undefined;
+  /** Whether a source with this id is an error. */
+  readonly isNew?: boolean;
+  readonly ifMatch?: string | undefined;
+  /** Whether to check the source without storing it. */
+  readonly dryRun: boolean;
+}
+
+/** A source after a write, and whether the write created it. */
+export interface PutResult {
+  readonly source: Source;
+  readonly created: boolean;
+}
+
+/** Creates a source, or changes it to the given definition. Idempotent, if it names an id. */
+@Injectable()
+export class PutSource {
+  private readonly topics: StateIndex<TopicState>;
+
+  constructor(
+    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
+    @InjectUnitOfWork('sources') private readonly unitOfWork: UnitOfWork,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly cipher: Cipher,
+    private readonly store: SourceStore,
+  ) {
+    this.topics = topics.indexBy(({ name }) => name);
+  }
+
+  /**
+   * @throws ScopeMissing, TopicForbidden, TenantForbidden, IdForbidden, TopicNotFound,
+   * SourceNotFound, SourceIdTaken, SourceInvalid, TenantImmutable, TooManySources, PreconditionFailed
+   */
+  async execute(principal: Principal, input: SourceInput, options: PutOptions): Promise<PutResult> {
+    const { topic } = input.definition;
+    // Whoever chooses the secret can publish through the source.
+    requireScope(principal, 'publish');
+    requireTopic(principal, topic);
+    const hasTopic = (await this.topics.lookup(topic)) !== undefined;
+    const write = async (tx: UnitOfWorkTransaction): Promise<PutResult> => {
+      const present = await this.lockPresent(tx, principal, options);
+      const source = await (present === undefined
+        ? this.create(tx, principal, input, options.id)
+        : this.change(tx, principal, input, present));
+      // Last, so that a dry run checks the definition also for a topic that does not exist yet.
+      if (!hasTopic) throw new TopicNotFound(topic);
+      return { source, created: present === undefined };
+    };
+    return options.dryRun ? this.unitOfWork.rehearse(write) : this.unitOfWork.run(write);
+  }
+
+  /** All tenants share the ids, so a tenant's key chooses none: it could take another's URL. */
+  private async lockPresent(
+    { manager }: UnitOfWorkTransaction,
+    principal: Principal,
+    { id, isNew, ifMatch }: PutOptions,
+  ): Promise<Source | undefined> {
+    if (id === undefined) return undefined;
+    if (isNew) requireChoiceOfId(principal, id);
+    const present = await this.store.lockId(manager, id);
+    if (isNew && present !== undefined) throw new SourceIdTaken(id);
+    if (present !== undefined || principal.tenant !== null) requireVisible(principal, present);
+    requireIfMatch(ifMatch, present);
+    return present;
+  }
+
+  private async create(
+    tx: UnitOfWorkTransaction,
+    principal: Principal,
+    input: SourceInput,
+    id: string | undefined,
+  ): Promise<Source> {
+    const tenant = tenantFor(principal, input.tenant);
+    if (input.secrets === undefined)
+      throw new SourceInvalid('A new source needs secrets. Send [] to add them later.');
+    requireValid(input, input.secrets);
+    if (principal.tenant !== null) {
+      const count = await this.store.lockAndCount(tx.manager, principal.tenant);
+      if (count >= MAX_SOURCES_OF_TENANT) throw new TooManySources(MAX_SOURCES_OF_TENANT);
+    }
+    const [uid, createdAt] = [newUid(), this.clock.now()];
+    const source: Source = {
+      ...input.definition,
+      uid,
+      id: id ?? `src-${uid}`,
+      tenant,
+      encryptedSecrets: input.secrets.map((secret) => this.cipher.encrypt(secret, uid)),
+      activity: noActivity(createdAt),
+      createdAt,
+      version: 1,
+    };
+    await this.store.save(tx, source);
+    recordAction(tx, auditEntry(principal, 'source.created', subjectOf('source', source)));
+    return source;
+  }
+
+  private async change(
+    tx: UnitOfWorkTransaction,
+    principal: Principal,
+    input: SourceInput,
+    present: Source,
+  ): Promise<Source> {
+    if (tenantFor(principal, input.tenant) !== present.tenant)
+      throw new TenantImmutable(present.tenant);
+    const encryptedSecrets = this.secretsAfter(input, present);
+    const version = present.version + 1;
+    const source: Source = { ...present, ...input.definition, encryptedSecrets, version };
+    const fields = changedFields(present, source);
+    if (fields.length === 0) return present;
+    await this.store.save(tx, source);
+    const subject = subjectOf('source', source);
+    recordAction(tx, auditEntry(principal, 'source.changed', subject, { fields }));
+    return source;
+  }
+
+  /** Secrets that stay keep their encrypted form, so that a repeat changes nothing. */
+  private secretsAfter(input: SourceInput, { uid, encryptedSecrets }: Source): readonly string[] {
+    const isReadable = encryptedSecrets.every((each) => this.cipher.canDecrypt(each, uid));
+    const present = isReadable
+      ? encryptedSecrets.map((each) => this.cipher.decrypt(each, uid))
+      : undefined;
+    const secrets = input.secrets ?? present;
+    if (secrets === undefined)
+      throw new SourceInvalid('The key of the stored secrets is lost. Send the secrets again.');
+    requireValid(input, secrets);
+    if (isDeepStrictEqual(secrets, present)) return encryptedSecrets;
+    return secrets.map((secret) => this.cipher.encrypt(secret, uid));
+  }
+}
+
+function requireValid({ definition }: SourceInput, secrets: readonly string[]): void {
+  const fault = settingsFault({ ...definition.options, provider: definition.provider, secrets });
+  if (fault !== undefined) throw new SourceInvalid(fault);
+}

@@ -1,0 +1,100 @@
+import { Inject, Injectable, Logger, type BeforeApplicationShutdown } from '@nestjs/common';
+
+import { PeriodicTask } from '#common/async/periodic-task.js';
+import { waitAtMost } from '#common/async/wait.js';
+import { messageOf } from '#common/errors/message-of.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { healthMessageOf, judge, Tally, type Judged } from '../domain/source-activity.js';
+import type { Source } from '../domain/source.js';
+import { ActivityStore } from '../persistence/activity.store.js';
+import { SourceStore } from '../persistence/source.store.js';
+
+const SAVE_EVERY_MS = 1_000;
+const LAST_SAVE_WITHIN_MS = 2_000;
+
+type Tallies = Map<string, Tally>;
+
+/**
+ * Counts the requests of sources in memory. One transaction a second saves them all, so a flood
+ * costs Postgres no more than a trickle. It also announces that a source fails or has recovered.
+ */
+@Injectable()
+export class RecordActivity implements BeforeApplicationShutdown {
+  private readonly logger = new Logger('Sources');
+  private counting: Tallies = new Map();
+  /** After a failure, these come first, so that tallies are judged in their order. */
+  private saving: Tallies = new Map();
+  private readonly task = new PeriodicTask({
+    pauseMs: () => SAVE_EVERY_MS,
+    run: () => this.saveAll(),
+    isNeeded: () => this.counting.size + this.saving.size > 0,
+    onError: (error, failures) => {
+      if (failures === 1) this.logger.warn(`Refusals are stored later: ${messageOf(error)}`);
+    },
+  });
+
+  constructor(
+    @InjectUnitOfWork('sources') private readonly unitOfWork: UnitOfWork,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly sources: SourceStore,
+    private readonly store: ActivityStore,
+  ) {}
+
+  /** The tally of a source. Use it at once: the next save takes it away. */
+  tallyOf(uid: string): Tally {
+    let tally = this.counting.get(uid);
+    if (tally === undefined) {
+      this.counting.set(uid, (tally = new Tally()));
+      this.task.start();
+    }
+    return tally;
+  }
+
+  /** Tries to save all that was counted before this call. Never rejects. */
+  async flush(): Promise<void> {
+    await this.task.idle();
+    await this.task.run();
+  }
+
+  beforeApplicationShutdown(): Promise<void> {
+    const lastSave = this.task.stop().then(() => this.flush());
+    return waitAtMost(LAST_SAVE_WITHIN_MS, lastSave);
+  }
+
+  private async saveAll(): Promise<void> {
+    await this.save();
+    [this.saving, this.counting] = [this.counting, this.saving];
+    await this.save();
+  }
+
+  private async save(): Promise<void> {
+    const { saving } = this;
+    if (saving.size === 0) return;
+    await this.unitOfWork.runWithoutWaiting(async (tx) => {
+      const sources = await this.sources.lockAll(tx.manager, [...saving.keys()]);
+      const now = this.clock.now();
+      const changes = sources.map((source) => {
+        const tally = saving.get(source.uid)!;
+        const judged = judge(source.activity, tally, now.getTime());
+        this.announce(tx, source, judged, now);
+        return { uid: source.uid, activity: judged.activity, refusals: tally.refusals };
+      });
+      await this.store.save(tx.manager, changes);
+    });
+    saving.clear();
+  }
+
+  private announce(tx: UnitOfWorkTransaction, source: Source, judged: Judged, now: Date): void {
+    if (judged.news === undefined) return;
+    const { uid, id, topic, tenant } = source;
+    const reason = judged.activity.reason ?? undefined;
+    const incident = { type: judged.news, at: now.toISOString(), uid, id, topic, tenant, reason };
+    tx.publishEvent(incidentReported, uid, incident);
+    if (reason === undefined) this.logger.log(`The source ${id} accepts requests again.`);
+    else this.logger.warn(`The source ${id} fails. ${healthMessageOf(reason)}`);
+  }
+}
