@@ -30,8 +30,9 @@ export type SendCalls = (calls: readonly StoreCall[]) => Promise<readonly (Store
 
 /** Roughly the bytes that a call adds to a request. */
 function sizeOf({ entry: { event, deduplication } }: StoreCall): number {
-  let bytes = (event.dataBytes ?? 0) + deduplication.key.length;
-  for (const value of Object.values(event.attributes)) bytes += String(value).length;
+  const { attributes, dataBytes = 0 } = event;
+  let bytes = dataBytes + deduplication.key.length;
+  for (const name of Object.keys(attributes)) bytes += name.length + String(attributes[name]).length;
   return bytes;
 }
 

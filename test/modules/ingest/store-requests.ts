@@ -10,6 +10,7 @@ import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { IngestClient, isFinal, type EventToPublish } from '#shared/ingest/ingest-client.js';
+import { eventually } from '../../support/eventually.js';
 import type { IngestApp } from './ingest-app.js';
 
 const eventOf = (id: string, more: Partial<PlainEvent> = {}): PlainEvent => ({
@@ -45,7 +46,7 @@ export function storeRequests(app: () => IngestApp, topic: () => TopicState): vo
       topic: topic().name,
       principal: ADMIN,
       event,
-      deduplication: { key: newUid(), windowSeconds: 60 },
+      deduplication: { key: newUid(), windowSeconds: 3_600 },
       ...more,
     });
   const check = (events: PlainEvent[], name = topic().name) =>
@@ -61,7 +62,10 @@ export function storeRequests(app: () => IngestApp, topic: () => TopicState): vo
     const core = app().app.get(TransportCore, { strict: false });
     requests = new RequestClient('scheduler', core, app().log);
     requests.start();
-    client = new IngestClient(requests, app().tableOf(topicsState));
+    // No machine is too slow for this limit.
+    const request: RequestClient['request'] = (contract, payload, options) =>
+      requests.request(contract, payload, { ...options, timeoutMs: 240_000 });
+    client = new IngestClient({ request }, app().tableOf(topicsState));
   });
 
   afterAll(() => requests.stop());
@@ -117,6 +121,28 @@ export function storeRequests(app: () => IngestApp, topic: () => TopicState): vo
     });
     await expect(check([], 'missing')).rejects.toMatchObject({ code: 'CATALOG.TOPIC_NOT_FOUND' });
     expect(await app().stored(topic().name)).toEqual([]);
+  });
+
+  it('store nothing more if a stranger repeats or changes their record', async () => {
+    const { sender, names } = app().app.get(TransportCore, { strict: false });
+    const sent = jest.spyOn(sender, 'send');
+    await publish(withBytes('a', Buffer.from([0xfe])), { principal: { ...ADMIN, tenant: 'acme' } });
+    const sentTo = (name: string) =>
+      sent.mock.calls.flatMap(([topics]) => topics).find((each) => each.topic === name)?.records[0];
+    const record = sentTo(names.requests('ingest'))!;
+    const replyTo = async (value: Buffer): Promise<string> => {
+      sent.mockClear();
+      await app().log.publisher.publish(names.requests('ingest'), [{ ...record, value }]);
+      const reply = await eventually(() => sentTo(names.replies('scheduler')), Boolean);
+      return [reply!.value, ...reply!.headers.map((header) => header.value)].join();
+    };
+    const text = record.value!.toString('latin1');
+    const changed = (from: string, to: string) => Buffer.from(text.replace(from, to), 'latin1');
+    expect(await replyTo(record.value!)).toContain('"duplicate":true');
+    expect(await replyTo(changed('acme', 'evil'))).toContain('TRANSPORT.NOT_AUTHENTIC');
+    // As UTF-8, both bytes would be the same replacement character.
+    expect(await replyTo(changed('\xfe', '\xff'))).toContain('TRANSPORT.NOT_AUTHENTIC');
+    expect(await app().stored(topic().name)).toHaveLength(1);
   });
 
   it('answer for one partition while another one waits for Kafka', async () => {

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import type { LogAdmin } from '#kafka/client/event-log.js';
-import { LogUnavailable } from '#kafka/client/log.errors.js';
+import { LogRequestInvalid, LogUnavailable } from '#kafka/client/log.errors.js';
 import { InternalTopics, type TopicPurpose } from './internal-topics.js';
 
 type Configs = Readonly<Record<string, string>>;
@@ -67,7 +67,7 @@ describe('topics between modules', () => {
     await expect(topics.ensure(new Map([['t', 'state']]))).resolves.toBeUndefined();
   });
 
-  it.each<TopicPurpose>(['requests', 'management-commands', 'broadcasts', 'replies'])(
+  it.each<TopicPurpose>(['requests', 'requests-with-events', 'management-commands', 'broadcasts', 'replies'])(
     'for %s keep records for an hour, in segments that end sooner',
     async (purpose) => {
       expect(await ensured(purpose)).toMatchObject({
@@ -84,6 +84,17 @@ describe('topics between modules', () => {
     expect(await ensured('requests', { 'retention.ms': '5' })).toMatchObject({
       'retention.ms': '5',
     });
+  });
+
+  it('for requests with events take usual records if Kafka allows no large ones', async () => {
+    const admin = new FakeAdmin(new Map());
+    jest.spyOn(admin, 'createTopic').mockRejectedValueOnce(new LogRequestInvalid('At most 8 MB.'));
+    const warn = jest.spyOn(Logger.prototype, 'warn').mockImplementation(() => undefined);
+    await new InternalTopics(admin as unknown as LogAdmin).ensure(
+      new Map([['t', 'requests-with-events']]),
+    );
+    warn.mockRestore();
+    expect(admin.topics.get('t')).toEqual(await ensured('requests'));
   });
 
   it('may have more partitions only if a group reads them', async () => {
