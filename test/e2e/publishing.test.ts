@@ -118,6 +118,34 @@ describe('publishing', () => {
     expect(second.messageId).toBe(first.messageId);
     expect(second.offset).toBe(first.offset + 1);
   });
+
+  it('stores an event once if its topic has a window, also for requests at one moment', async () => {
+    const topic = await millrace().createTopic({ partitions: 1, deduplicationSeconds: 86_400 });
+    const path = `/v1/topics/${topic}/events?id=a`;
+    const answers = await Promise.all(
+      [1, 2, 3].map((json) => millrace().must<Published>('POST', path, { json })),
+    );
+    expect(answers).toMatchObject([{ offset: 0 }, { offset: 0 }, { offset: 0 }]);
+    expect(answers.filter((answer) => 'duplicate' in answer)).toHaveLength(2);
+    await millrace().publish(topic, 2, { id: 'b' });
+    const { events } = await readBack(topic, 2);
+    expect(events.map(({ event }) => event['id'])).toEqual(['a', 'b']);
+  });
+
+  it('answers a repeated Idempotency-Key like its first request, and refuses another body', async () => {
+    const path = `/v1/topics/${await millrace().createTopic()}/events`;
+    const headers = { 'idempotency-key': 'checkout-1' };
+    const click = (total: number) => millrace().call('POST', path, { json: { total }, headers });
+    const first = await click(12);
+    expect(await click(12)).toMatchObject({
+      status: 202,
+      body: { ...first.body, duplicate: true },
+    });
+    expect(await click(13)).toMatchObject({
+      status: 422,
+      body: { code: 'INGEST.IDEMPOTENCY_KEY_REUSED' },
+    });
+  });
 });
 
 interface Case {

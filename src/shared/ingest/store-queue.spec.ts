@@ -34,7 +34,14 @@ class TestQueue {
   );
 
   add(id: string, more: Partial<PlainEvent> = {}): void {
-    const event: PlainEvent = { specversion: '1.0', id, source: '/', type: 't', extensions: {}, ...more };
+    const event: PlainEvent = {
+      specversion: '1.0',
+      id,
+      source: '/',
+      type: 't',
+      extensions: {},
+      ...more,
+    };
     this.queue.add({
       event,
       entry: {
@@ -52,7 +59,7 @@ class TestQueue {
   async next(): Promise<Request | undefined> {
     await endOfTurn();
     await endOfTurn();
-    expect(this.requests.length).toBeLessThanOrEqual(1);
+    if (this.requests.length > 1) throw new Error('Two requests are on their way.');
     return this.requests.shift();
   }
 }

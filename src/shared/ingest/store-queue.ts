@@ -32,7 +32,8 @@ export type SendCalls = (calls: readonly StoreCall[]) => Promise<readonly (Store
 function sizeOf({ entry: { event, deduplication } }: StoreCall): number {
   const { attributes, dataBytes = 0 } = event;
   let bytes = dataBytes + deduplication.key.length;
-  for (const name of Object.keys(attributes)) bytes += name.length + String(attributes[name]).length;
+  for (const name of Object.keys(attributes))
+    bytes += name.length + String(attributes[name]).length;
   return bytes;
 }
 

@@ -60,6 +60,14 @@ export const commandCases: { readonly [Name in CommandName]: CommandCase<Name> }
       { id: '1', topic, partition: 0, offset: 0 },
       { id: '2', topic, partition: 0, offset: 1 },
     ]);
+    const once = await rest.createTopic({ partitions: 1, deduplicationSeconds: 86_400 });
+    await rest.publish(once, 1, { id: '1', source: '/s' });
+    expect(await send({ topic: once, events: [event, { ...event, id: '2' }] })).toMatchObject({
+      events: [
+        { id: '1', offset: 0, duplicate: true },
+        { id: '2', offset: 1 },
+      ],
+    });
   },
 
   'queues.messages.receive.v1': async (send, rest) => {

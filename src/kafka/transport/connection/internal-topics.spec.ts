@@ -67,15 +67,18 @@ describe('topics between modules', () => {
     await expect(topics.ensure(new Map([['t', 'state']]))).resolves.toBeUndefined();
   });
 
-  it.each<TopicPurpose>(['requests', 'requests-with-events', 'management-commands', 'broadcasts', 'replies'])(
-    'for %s keep records for an hour, in segments that end sooner',
-    async (purpose) => {
-      expect(await ensured(purpose)).toMatchObject({
-        'retention.ms': '3600000',
-        'segment.ms': '600000',
-      });
-    },
-  );
+  it.each<TopicPurpose>([
+    'requests',
+    'requests-with-events',
+    'management-commands',
+    'broadcasts',
+    'replies',
+  ])('for %s keep records for an hour, in segments that end sooner', async (purpose) => {
+    expect(await ensured(purpose)).toMatchObject({
+      'retention.ms': '3600000',
+      'segment.ms': '600000',
+    });
+  });
 
   it("for commands lose the seven days of an earlier version, but not an operator's", async () => {
     const week = { 'retention.ms': '604800000' };
