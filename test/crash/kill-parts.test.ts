@@ -1,4 +1,5 @@
 import { RealMillrace, type Part } from './support/real-millrace.js';
+import { scheduledThroughKill } from './support/scheduler-kills.js';
 import { faultsOfStreams } from './support/stream-kills.js';
 import { faultsOfQueues } from './support/workers.js';
 
@@ -24,6 +25,11 @@ describe('kill -9 under load', () => {
       await millrace.start();
     });
     expect(faults).toEqual([]);
+  });
+
+  it('publishes each scheduled event exactly once, in the order of its key', async () => {
+    const { scheduled, stored } = await scheduledThroughKill(millrace);
+    expect(stored).toEqual(scheduled);
   });
 
   it('is not needed after a SIGTERM to all processes, which restarts and loses nothing', async () => {

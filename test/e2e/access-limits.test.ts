@@ -99,7 +99,7 @@ describe('the access table', () => {
   it.each([...SCOPES, 'admin'])('allows nothing of %s to the other scopes', async (wanted) => {
     const scopes = SCOPES.filter((scope) => scope !== wanted);
     const key = await millrace().createKey({ scopes });
-    const closed = entries.filter(({ scope }) => scope === wanted);
+    const closed = entries.filter(({ scope, orManage }) => scope === wanted && !orManage);
     const answers = await answersOf(closed, ({ ask }) => ask(key, targets.own));
     expect(answers).toEqual(allSay(closed, 'AUTH.SCOPE_MISSING'));
   });

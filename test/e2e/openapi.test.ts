@@ -30,6 +30,8 @@ const ROUTES = [
   'GET /v1/topics/{topic}/schema-faults',
   'POST /v1/topics/{topic}/try-filter',
   'POST GET /v1/topics/{topic}/events',
+  'POST GET /v1/topics/{topic}/scheduled-events',
+  'GET PATCH DELETE /v1/topics/{topic}/scheduled-events/{id}',
   'GET /v1/topics/{topic}/events/{partition}/{offset}',
   'GET /v1/topics/{topic}/events/{partition}/{offset}/fate',
   'GET /v1/events/{messageId}',

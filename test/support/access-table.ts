@@ -43,6 +43,8 @@ export interface Access<Request> {
   readonly scope: 'publish' | 'consume' | 'manage' | 'admin' | 'any' | 'open';
   /** Whether the scope `read` is enough too. */
   readonly orRead?: boolean | undefined;
+  /** Whether the scope `manage` is enough too. */
+  readonly orManage?: boolean;
   readonly limit: Limit;
   /** A request that gets past the limits where they allow it, and breaks nothing there. */
   readonly request?: (target: Target) => Request;
@@ -66,6 +68,8 @@ const settle: Route = {
   limit: 'subscription',
   request: json({ receipts: ['none'] }),
 };
+
+const scheduled: Route = { scope: publish, orManage: true, limit: 'publish' };
 
 const withLease: Route = { scope: consume, limit: 'job', request: json({ lease: 'none' }) };
 
@@ -99,6 +103,15 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/topics/{topic}/schema-faults': { scope: manage, limit: 'topic' },
   'POST /v1/topics/{topic}/try-filter': { scope: consume, limit: 'topic', request: json({}) },
   'POST /v1/topics/{topic}/events': { scope: publish, limit: 'publish', request: json(1) },
+  'POST /v1/topics/{topic}/scheduled-events': {
+    scope: publish,
+    limit: 'publish',
+    request: json(1),
+  },
+  'GET /v1/topics/{topic}/scheduled-events': scheduled,
+  'GET /v1/topics/{topic}/scheduled-events/{id}': scheduled,
+  'PATCH /v1/topics/{topic}/scheduled-events/{id}': { ...scheduled, request: json({}) },
+  'DELETE /v1/topics/{topic}/scheduled-events/{id}': scheduled,
   'GET /v1/topics/{topic}/events': { scope: consume, limit: 'topic' },
   'GET /v1/topics/{topic}/events/{partition}/{offset}': { scope: consume, limit: 'topic' },
   'GET /v1/topics/{topic}/events/{partition}/{offset}/fate': { scope: manage, limit: 'topic' },

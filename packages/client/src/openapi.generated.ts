@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 32954d442a5c63f5bca1d680a0026256c35ad9d930b74e7df4d11da25036d076
+ * Source: cdd9d71540d3ecdb20dd2cc3cf27ff10d15343e9d26f8406c4119e0e9282b951
  */
 export interface paths {
     "/livez": {
@@ -373,6 +373,58 @@ export interface paths {
         options?: never;
         head?: never;
         patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/scheduled-events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List a topic's scheduled events
+         * @description Lists the events that are not published yet: the failed ones first, then by time. A deleted topic has a list as long as it has such events.
+         */
+        get: operations["ScheduledEventsController_list"];
+        put?: never;
+        /**
+         * Publish one event or a batch later
+         * @description Takes what publishing takes, and either `publishAt` or `delaySeconds`. Checks rights, size and schema now, and responds when Postgres has every event. At its time, each is published once. A repeat with the same id, content and time adds nothing.
+         */
+        post: operations["scheduleEvents"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/topics/{topic}/scheduled-events/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a scheduled event
+         * @description Finds it by the event's id. A published event is remembered for 24 hours after its time.
+         */
+        get: operations["ScheduledEventsController_get"];
+        put?: never;
+        post?: never;
+        /**
+         * Cancel a scheduled event
+         * @description Deletes an event that waits or has failed. After a 204 it will not be published. Responds with 409 if it is too late.
+         */
+        delete: operations["ScheduledEventsController_cancel"];
+        options?: never;
+        head?: never;
+        /**
+         * Give a scheduled event another time
+         * @description Send either `publishAt` or `delaySeconds`. A failed event is tried again at that time. Responds with 409 if it is too late.
+         */
+        patch: operations["ScheduledEventsController_reschedule"];
         trace?: never;
     };
     "/v1/sources": {
@@ -1781,6 +1833,15 @@ export interface components {
              */
             compatibility?: "NONE" | "BACKWARD" | "BACKWARD_LENIENT" | "FORWARD" | "FULL";
         };
+        RescheduleBody: {
+            /**
+             * Format: date-time
+             * @description At most ten years ahead. A time in the past means now.
+             */
+            publishAt?: string;
+            /** @description From now. */
+            delaySeconds?: number;
+        };
         HmacBody: {
             /** @description The header with the signature. */
             header: string;
@@ -2681,6 +2742,47 @@ export interface components {
             /** @description Explains `checking` to people; may change. */
             notice: string;
         };
+        ScheduledEventView: {
+            /** @description The event's CloudEvents id. */
+            id: string;
+            source: string;
+            type: string;
+            /** @description The event's `partitionkey`. */
+            key: string | null;
+            tenant: string | null;
+            topic: string;
+            /** @description Every delivery of the event will have this id. */
+            messageId: string;
+            /**
+             * @description From `publishing` on, it is too late for a change.
+             * @enum {string}
+             */
+            status: "waiting" | "publishing" | "published" | "failed";
+            /** @description Why it has failed. */
+            error: {
+                code: string;
+                message: string;
+            } | null;
+            /** Format: date-time */
+            publishAt: string;
+            /** Format: date-time */
+            createdAt: string;
+            /** @description The API key that has scheduled it. */
+            keyId: string;
+            /**
+             * @description Only from POST: an earlier request has scheduled it.
+             * @enum {boolean}
+             */
+            duplicate?: true;
+            /** @description Only from GET by id, with the scope `consume`, until it is published: CloudEvents 1.0, JSON format. */
+            event?: {
+                [key: string]: unknown;
+            };
+        };
+        ScheduledEventPageView: {
+            data: components["schemas"]["ScheduledEventView"][];
+            nextCursor: string | null;
+        };
         SourceView: {
             /** Format: uuid */
             uid: string;
@@ -3217,7 +3319,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted";
+            action: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key. */
@@ -3227,7 +3329,7 @@ export interface components {
             } | null;
             subject: {
                 /** @enum {string} */
-                type: "key" | "topic" | "subscription" | "source" | "job" | "encryption-key";
+                type: "key" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event";
                 uid: string;
                 /** @description For a topic, its name. For an encryption key, its fingerprint. */
                 id: string;
@@ -4822,6 +4924,575 @@ export interface operations {
                             offset: number;
                         }[];
                     };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ScheduledEventsController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Only this tenant's events. */
+                tenant?: string;
+                /** @description `waiting` includes `publishing`. */
+                status?: "waiting" | "failed";
+            };
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "order-1042",
+                     *           "source": "/shop",
+                     *           "type": "order.created",
+                     *           "key": "1042",
+                     *           "tenant": null,
+                     *           "topic": "orders",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *           "status": "waiting",
+                     *           "error": null,
+                     *           "publishAt": "2026-03-09T09:30:00.000Z",
+                     *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "keyId": "checkout"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ScheduledEventPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    scheduleEvents: {
+        parameters: {
+            query?: {
+                /** @description Plain JSON only: the event type. Default: the topic. */
+                type?: string;
+                /** @description Plain JSON only: events with the same key stay in order. */
+                key?: string;
+                /** @description Plain JSON only: must be unique per source. Default: a new UUID. */
+                id?: string;
+                /** @description Plain JSON only: the source. Default: /topics/{topic}. */
+                source?: string;
+                /** @description Plain JSON only: the subject of the event. */
+                subject?: string;
+                /** @description Plain JSON only: when the event happened, in RFC 3339. Default: the time of receipt. */
+                time?: string;
+                /** @description Plain JSON only: the owner of the event. Default: the key's tenant, if it has one. */
+                tenant?: string;
+                /** @description At most ten years ahead. A time in the past means now. */
+                publishAt?: string;
+                /**
+                 * @description From now.
+                 * @example 604800
+                 */
+                delaySeconds?: number;
+            };
+            header?: {
+                /** @description For 24 hours, a request with the same key, topic and tenant stores nothing, and gets the first response with `duplicate`. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "specversion": "1.0",
+                 *       "id": "order-1042",
+                 *       "source": "/shop",
+                 *       "type": "order.created",
+                 *       "time": "2026-03-02T09:30:00.000Z",
+                 *       "partitionkey": "1042",
+                 *       "data": {
+                 *         "orderId": "1042",
+                 *         "total": 59.9
+                 *       }
+                 *     }
+                 */
+                "application/cloudevents+json": Record<string, unknown>;
+                /**
+                 * @example [
+                 *       {
+                 *         "specversion": "1.0",
+                 *         "id": "order-1042",
+                 *         "source": "/shop",
+                 *         "type": "order.created",
+                 *         "time": "2026-03-02T09:30:00.000Z",
+                 *         "partitionkey": "1042",
+                 *         "data": {
+                 *           "orderId": "1042",
+                 *           "total": 59.9
+                 *         }
+                 *       }
+                 *     ]
+                 */
+                "application/cloudevents-batch+json": Record<string, unknown>[];
+                /**
+                 * @example {
+                 *       "orderId": "1042",
+                 *       "total": 59.9
+                 *     }
+                 */
+                "application/json": unknown;
+                /** @example Any bytes, with the attributes in ce- headers. */
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description Scheduled. For a batch, a list in the order of the request. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "order-1042",
+                     *       "source": "/shop",
+                     *       "type": "order.created",
+                     *       "key": "1042",
+                     *       "tenant": null,
+                     *       "topic": "orders",
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "status": "waiting",
+                     *       "error": null,
+                     *       "publishAt": "2026-03-09T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "keyId": "checkout"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ScheduledEventView"] | {
+                        events: components["schemas"]["ScheduledEventView"][];
+                    };
+                };
+            };
+            /** @description The event, the time or the request is invalid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The key is missing or invalid. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The key may not publish to this topic, or the event has another tenant. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The topic does not exist. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description Another scheduled event has the id, or the tenant has too many. */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description An event, the batch or the body is too large. */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The content type is not supported. */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description The `Idempotency-Key` was used for another request. */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description Postgres or Kafka is not available. Send the same request again. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ScheduledEventsController_get: {
+        parameters: {
+            query?: {
+                /** @description The event's tenant, if it has one. Default: the key's tenant. */
+                tenant?: string;
+                /** @description The event's source. Needed only if several sources use the id. */
+                source?: string;
+            };
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+                /** @example order-1042 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "order-1042",
+                     *       "source": "/shop",
+                     *       "type": "order.created",
+                     *       "key": "1042",
+                     *       "tenant": null,
+                     *       "topic": "orders",
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "status": "waiting",
+                     *       "error": null,
+                     *       "publishAt": "2026-03-09T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "keyId": "checkout",
+                     *       "event": {
+                     *         "specversion": "1.0",
+                     *         "id": "order-1042",
+                     *         "source": "/shop",
+                     *         "type": "order.created",
+                     *         "time": "2026-03-02T09:30:00.000Z",
+                     *         "partitionkey": "1042",
+                     *         "data": {
+                     *           "orderId": "1042",
+                     *           "total": 59.9
+                     *         }
+                     *       }
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ScheduledEventView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ScheduledEventsController_cancel: {
+        parameters: {
+            query?: {
+                /** @description The event's tenant, if it has one. Default: the key's tenant. */
+                tenant?: string;
+                /** @description The event's source. Needed only if several sources use the id. */
+                source?: string;
+            };
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+                /** @example order-1042 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ScheduledEventsController_reschedule: {
+        parameters: {
+            query?: {
+                /** @description The event's tenant, if it has one. Default: the key's tenant. */
+                tenant?: string;
+                /** @description The event's source. Needed only if several sources use the id. */
+                source?: string;
+            };
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+                /** @example order-1042 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "publishAt": "2026-03-09T09:30:00.000Z"
+                 *     }
+                 */
+                "application/json": components["schemas"]["RescheduleBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "order-1042",
+                     *       "source": "/shop",
+                     *       "type": "order.created",
+                     *       "key": "1042",
+                     *       "tenant": null,
+                     *       "topic": "orders",
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "status": "waiting",
+                     *       "error": null,
+                     *       "publishAt": "2026-03-09T09:30:00.000Z",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "keyId": "checkout"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ScheduledEventView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -8085,7 +8756,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted";
+                action?: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only about the key, topic, subscription or job with this id. */

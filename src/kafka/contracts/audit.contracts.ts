@@ -17,6 +17,7 @@ export const auditActions = [
   ...(['secret.read', 'secret.rotated'] as const),
   ...(['source.created', 'source.changed', 'source.deleted'] as const),
   ...(['job.created', 'job.retried', 'job.cancelled', 'job.deleted'] as const),
+  ...(['scheduled-event.retried', 'scheduled-event.deleted'] as const),
 ] as const;
 export type AuditAction = (typeof auditActions)[number];
 
@@ -28,7 +29,15 @@ export const auditActorSchema = s.object({
 });
 
 const subject = s.object({
-  type: s.choice(['key', 'topic', 'subscription', 'source', 'job', 'encryption-key']),
+  type: s.choice([
+    'key',
+    'topic',
+    'subscription',
+    'source',
+    'job',
+    'encryption-key',
+    'scheduled-event',
+  ]),
   uid: s.string(),
   id: s.string('For a topic, its name. For an encryption key, its fingerprint.'),
   topic: s.nullable(s.string(), 'Null for a key.'),

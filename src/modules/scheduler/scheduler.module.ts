@@ -3,6 +3,20 @@ import { Module } from '@nestjs/common';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { EventRoutes } from '#shared/ingest/event-routes.js';
+import { ingestClientFor } from '#shared/ingest/ingest-client.js';
+import { SchedulerMetrics } from './dispatching/scheduler-metrics.js';
+import { ScheduleEventsRoute } from './http/schedule-events.controller.js';
+import { ScheduledEventsController } from './http/scheduled-events.controller.js';
+import { DueEventStore } from './persistence/due-event.store.js';
+import { CreateScheduler1798243400000 } from './persistence/migrations/1798243400000-create-scheduler.js';
+import { ScheduledEventStore } from './persistence/scheduled-event.store.js';
+import { ChangeScheduledEvent } from './use-cases/change-scheduled-event.js';
+import { DispatchEvents } from './use-cases/dispatch-events.js';
+import { FindScheduledEvents } from './use-cases/find-scheduled-events.js';
+import { ForgetPublishedEvents } from './use-cases/forget-published-events.js';
+import { PublishDueEvents } from './use-cases/publish-due-events.js';
+import { ScheduleEvents } from './use-cases/schedule-events.js';
 
 /** Publishes events later: once at a given time, or again and again by a schedule. */
 @Module({
@@ -10,9 +24,24 @@ import { TransportModule } from '#kafka/transport/transport.module.js';
     DatabaseModule.forModule({
       module: 'scheduler',
       entities: [],
-      migrations: [CreateTransport1798228800001],
+      migrations: [CreateTransport1798228800001, CreateScheduler1798243400000],
     }),
     TransportModule.forModule({ module: 'scheduler', sendsRequests: true }),
+  ],
+  controllers: [ScheduledEventsController],
+  providers: [
+    ingestClientFor('scheduler'),
+    EventRoutes,
+    ScheduleEventsRoute,
+    ScheduleEvents,
+    FindScheduledEvents,
+    ChangeScheduledEvent,
+    DispatchEvents,
+    PublishDueEvents,
+    ForgetPublishedEvents,
+    SchedulerMetrics,
+    ScheduledEventStore,
+    DueEventStore,
   ],
 })
 export class SchedulerModule {}

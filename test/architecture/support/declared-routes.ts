@@ -4,6 +4,8 @@ const CONTROLLER = /^@Controller\((?:'([^']*)')?\)/;
 const HANDLER = /^ {2}@(Get|Post|Put|Patch|Delete)\((?:'([^']*)')?\)/;
 /** Routes that are put on Fastify itself have their whole path. */
 const ON_FASTIFY = /\.(get|post|put|patch|delete)<?\w*>?\(\s*'(\/[^']*)'/g;
+/** Routes of `EventRoutes` have the last part of their path. */
+const WITH_EVENTS = /routes\.add\('([a-z-]+)'/g;
 
 /** `GET /topics/{topic}`: without a global prefix, parameters as OpenAPI writes them. */
 const routeOf = (method: string, ...parts: readonly (string | undefined)[]): string => {
@@ -26,6 +28,13 @@ const onFastify = ({ text }: Source): readonly string[] =>
     routeOf(method!, path!.replace(/^\/(v1\/)?/, '')),
   );
 
+const withEvents = ({ text }: Source): readonly string[] =>
+  [...text.matchAll(WITH_EVENTS)].map(([, name]) => routeOf('post', 'topics/:topic', name));
+
 /** The REST routes that sources declare. */
 export const declaredRoutes = (sources: readonly Source[]): readonly string[] =>
-  sources.flatMap((source) => [...ofControllers(source), ...onFastify(source)]);
+  sources.flatMap((source) => [
+    ...ofControllers(source),
+    ...onFastify(source),
+    ...withEvents(source),
+  ]);

@@ -146,6 +146,8 @@ export interface HttpEventRequest {
 export interface ReceivedEvents {
   readonly events: CloudEvent[];
   readonly batch: boolean;
+  /** Set if the body was plain JSON, whose event has defaults. */
+  readonly isPlain?: true;
 }
 
 const structuredPrefix = 'application/cloudevents';
@@ -218,7 +220,8 @@ const readEvents = (request: HttpEventRequest): ReceivedEvents => {
   requireUtf8(contentType);
   const receivedAt = request.receivedAt ?? new Date();
   const { topic, newId } = request;
-  return { events: [readPlainJson(body, query, { topic, receivedAt, newId })], batch: false };
+  const event = readPlainJson(body, query, { topic, receivedAt, newId });
+  return { events: [event], batch: false, isPlain: true };
 };
 
 /**

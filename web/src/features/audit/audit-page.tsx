@@ -46,6 +46,8 @@ const ACTIONS: Record<Entry['action'], string> = {
   'job.retried': 'Retried a batch job',
   'job.cancelled': 'Cancelled a batch job',
   'job.deleted': 'Deleted a batch job',
+  'scheduled-event.retried': 'Retried a failed scheduled event',
+  'scheduled-event.deleted': 'Deleted a failed scheduled event',
 };
 
 const detailsOf = ({ details }: Entry): string =>

@@ -1,0 +1,60 @@
+import { Injectable } from '@nestjs/common';
+import { Counter, Histogram } from 'prom-client';
+
+import { LatestReading } from '#common/metrics/latest-reading.js';
+import { defineGauge, MetricsRegistry, type Sample } from '#common/metrics/metrics-registry.js';
+import type { Outcomes } from '../domain/batch.js';
+import { DueEventStore, type Totals } from '../persistence/due-event.store.js';
+
+const held = defineGauge(
+  'millrace_scheduled_events',
+  'Scheduled events that wait, or have failed.',
+);
+const overdue = defineGauge(
+  'millrace_scheduled_events_overdue_seconds',
+  'For how long the first waiting event has been due.',
+);
+
+const samplesOf = ({ waiting, failed, overdueSeconds }: Totals): Sample[] => [
+  { metric: held, labels: { status: 'waiting' }, value: waiting },
+  { metric: held, labels: { status: 'failed' }, value: failed },
+  { metric: overdue, labels: {}, value: overdueSeconds },
+];
+
+/** The metrics of scheduled events. The gauges are the same in every process. */
+@Injectable()
+export class SchedulerMetrics {
+  private readonly published: Counter;
+  private readonly failed: Counter;
+  private readonly lateness: Histogram;
+
+  constructor(registry: MetricsRegistry, store: DueEventStore) {
+    const registers = [registry];
+    this.published = new Counter({
+      name: 'millrace_scheduled_events_published_total',
+      help: 'Scheduled events that were published.',
+      registers,
+    });
+    this.failed = new Counter({
+      name: 'millrace_scheduled_events_failed_total',
+      help: 'Scheduled events that their topic refused when they were due.',
+      registers,
+    });
+    this.lateness = new Histogram({
+      name: 'millrace_scheduled_event_lateness_seconds',
+      help: 'From the time of a scheduled event until Kafka had it.',
+      buckets: [0.05, 0.1, 0.25, 1, 5, 30, 300],
+      registers,
+    });
+    // Without Postgres the gauges end, and the readiness metrics say why.
+    const reading = new LatestReading(() => store.totals().then(samplesOf, () => []));
+    registry.addCollector(async () => (await reading.get()) ?? []);
+  }
+
+  /** @param seconds how long it took to send the batch */
+  count({ published, refused }: Outcomes, seconds: number): void {
+    this.published.inc(published.length);
+    this.failed.inc(refused.length);
+    for (const { lateSeconds } of published) this.lateness.observe(lateSeconds + seconds);
+  }
+}

@@ -1,0 +1,128 @@
+import { createHash, hash } from 'node:crypto';
+
+import { plainEvent, type CloudEvent, type PlainEvent } from '#common/events/cloud-event.js';
+import { EventData } from '#common/events/event-data.js';
+import { AttributeInvalid } from '#common/events/event.errors.js';
+import { IdAmbiguous, ScheduledEventNotFound, TooLate } from './scheduler.errors.js';
+import type { Timing } from './timing.js';
+
+/** `publishing`: it may be in the topic already, so nobody can cancel or move it. */
+export const scheduledEventStatuses = ['waiting', 'publishing', 'published', 'failed'] as const;
+
+/** Why `ingest` has refused an event when it was due. */
+export interface Refusal {
+  readonly code: string;
+  readonly message: string;
+}
+
+/** An event for later, without its data. */
+export interface ScheduledEvent {
+  readonly id: string;
+  readonly source: string;
+  readonly type: string;
+  readonly key: string | null;
+  readonly tenant: string | null;
+  readonly topic: string;
+  readonly messageId: string;
+  readonly uid: string;
+  readonly version: number;
+  /** The order in which events were scheduled. */
+  readonly seq: number;
+  readonly status: (typeof scheduledEventStatuses)[number];
+  readonly error: Refusal | null;
+  readonly publishAt: Date;
+  readonly createdAt: Date;
+  readonly keyId: string;
+}
+
+/** Names a scheduled event. `source` is needed only if several sources use the id. */
+export interface ScheduledEventName {
+  readonly topic: string;
+  readonly tenant: string | null;
+  readonly id: string;
+  readonly source?: string | undefined;
+}
+
+/**
+ * The one event that a name has found.
+ * @throws ScheduledEventNotFound, IdAmbiguous
+ */
+export function theOnly(found: readonly ScheduledEvent[]): ScheduledEvent {
+  const [event, other] = found;
+  if (event === undefined)
+    throw new ScheduledEventNotFound(
+      'No scheduled event has this id. It may have been cancelled, or published more than a day ago. If it has a tenant and your key has none, add ?tenant=.',
+    );
+  if (other !== undefined)
+    throw new IdAmbiguous('Several sources have scheduled an event with this id. Add ?source=.', {
+      sources: [event.source, other.source],
+    });
+  return event;
+}
+
+/** @throws TooLate if the event may be in its topic */
+export function requireChangeable({ status, publishAt }: ScheduledEvent): void {
+  if (status === 'waiting' || status === 'failed') return;
+  const fact = status === 'published' ? 'has been published' : 'is being published';
+  throw new TooLate(`It is too late: the event ${fact}.`, { status, publishAt });
+}
+
+/** The most that a tenant's keys may keep in the scheduler, waiting and failed events together. */
+export const tenantLimits = { events: 100_000, bytes: 256 * 1024 * 1024 } as const;
+
+/** Published events and idempotency keys stay for a day. This bounds their size for a tenant. */
+export const MAX_DAILY_BYTES = 768 * 1024 * 1024;
+
+/** How long a published event, and an `Idempotency-Key`, are remembered. */
+export const REMEMBER_SECONDS = 86_400;
+
+/** Two such names fit into a URL and into an index of Postgres. */
+const MAX_NAME_BYTES = 1_024;
+
+/** @throws AttributeInvalid if an attribute by which the event is found or listed is too long */
+export function requireShortNames(event: CloudEvent): void {
+  for (const attribute of ['id', 'source', 'type', 'partitionkey', 'tenant'] as const)
+    if (Buffer.byteLength(event[attribute] ?? '') > MAX_NAME_BYTES)
+      throw new AttributeInvalid(
+        `Attribute "${attribute}" of a scheduled event may have at most ${MAX_NAME_BYTES} bytes.`,
+        { attribute },
+      );
+}
+
+/**
+ * A lane holds the events of one topic and tenant. They go out in order, and lanes take turns.
+ * @returns a UUID without hyphens
+ */
+export const laneOf = (topic: string, tenant: string | null): string =>
+  hash('sha256', `${topic}/${tenant ?? ''}`).slice(0, 32);
+
+/** An event as Postgres keeps it. */
+export interface KeptEvent {
+  readonly attributes: string;
+  readonly data: Buffer | null;
+}
+
+/** Keeps the data byte for byte. */
+export const toKept = (event: CloudEvent): KeptEvent => ({
+  attributes: JSON.stringify({ ...plainEvent(event), data: undefined }),
+  data: event.data?.bytes ?? null,
+});
+
+/** The reverse of `toKept`. */
+export function fromKept({ attributes, data }: KeptEvent): CloudEvent {
+  const event = JSON.parse(attributes) as PlainEvent;
+  if (data === null) return event;
+  return { ...event, data: EventData.received(data, event.datacontenttype) };
+}
+
+/** Tells a repeat from another event with the same id. It ignores the trace, which a retry changes. */
+export function fingerprintOf(event: CloudEvent, timing: Timing, topicUid: string | null): string {
+  const { data, extensions, ...known } = plainEvent(event);
+  const others = Object.entries(extensions)
+    .filter(([name]) => name !== 'traceparent' && name !== 'tracestate')
+    .toSorted(([one], [other]) => (one < other ? -1 : 1));
+  return createHash('sha256')
+    .update(JSON.stringify([topicUid, timing, known, others]))
+    .update(data?.bytes ?? '')
+    .digest('base64url');
+}

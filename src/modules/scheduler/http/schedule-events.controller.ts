@@ -1,0 +1,100 @@
+import { Injectable, type OnModuleInit } from '@nestjs/common';
+import type { FastifyReply } from 'fastify';
+
+import { plainEvent } from '#common/events/cloud-event.js';
+import * as s from '#common/json/schema.js';
+import { explanation } from '#common/openapi/explain.decorator.js';
+import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { eventsExamples, eventsInput, problem } from '#shared/ingest/event-routes.dto.js';
+import { EventRoutes, eventsOf, type EventsRequest } from '#shared/ingest/event-routes.js';
+import { idempotencyOf } from '#shared/ingest/idempotency-key.js';
+import { ScheduleEvents } from '../use-cases/schedule-events.js';
+import {
+  scheduledEventExample,
+  scheduledEventSchema,
+  scheduledEventView,
+  timeFields,
+} from './scheduled-event.dto.js';
+
+const timeParameters = Object.entries(timeFields).map(([name, { description, ...schema }]) => ({
+  name,
+  in: 'query',
+  required: false,
+  description,
+  schema,
+  example: name === 'delaySeconds' ? 604_800 : undefined,
+}));
+
+const operation = {
+  tags: ['scheduler'],
+  operationId: 'scheduleEvents',
+  security: [{ key: [] }],
+  ...explanation({
+    summary: 'Publish one event or a batch later',
+    description:
+      'Takes what publishing takes, and either `publishAt` or `delaySeconds`. Checks rights, size and schema now, and responds when Postgres has every event. At its time, each is published once. A repeat with the same id, content and time adds nothing.',
+    ...eventsExamples,
+    response: scheduledEventExample,
+  }),
+  ...eventsInput,
+  parameters: [...eventsInput.parameters, ...timeParameters],
+  responses: {
+    202: {
+      description: 'Scheduled. For a batch, a list in the order of the request.',
+      content: {
+        'application/json': {
+          schema: s.oneOf([
+            scheduledEventSchema,
+            s.object({ events: s.array(scheduledEventSchema) }),
+          ]),
+        },
+      },
+    },
+    400: problem('The event, the time or the request is invalid.'),
+    401: problem('The key is missing or invalid.'),
+    403: problem('The key may not publish to this topic, or the event has another tenant.'),
+    404: problem('The topic does not exist.'),
+    409: problem('Another scheduled event has the id, or the tenant has too many.'),
+    413: problem('An event, the batch or the body is too large.'),
+    415: problem('The content type is not supported.'),
+    422: problem('The `Idempotency-Key` was used for another request.'),
+    503: problem('Postgres or Kafka is not available. Send the same request again.'),
+  },
+} as OpenApiOperation;
+
+/** `POST /v1/topics/{topic}/scheduled-events`. */
+@Injectable()
+export class ScheduleEventsRoute implements OnModuleInit {
+  constructor(
+    private readonly routes: EventRoutes,
+    private readonly scheduleEvents: ScheduleEvents,
+  ) {}
+
+  onModuleInit(): void {
+    this.routes.add('scheduled-events', operation, this.schedule.bind(this));
+  }
+
+  private async schedule(
+    request: EventsRequest,
+    reply: FastifyReply,
+    principal: Principal,
+  ): Promise<FastifyReply> {
+    const { publishAt, delaySeconds, ...query } = request.query;
+    const { events, batch, isPlain } = eventsOf(request, query);
+    // Without a time, an event gets that of its publication, not that of this request.
+    const lacksTime = isPlain && query['time'] === undefined;
+    const accepted = await this.scheduleEvents.execute({
+      topic: request.params.topic,
+      events: lacksTime
+        ? events.map((event) => ({ ...plainEvent(event), time: undefined }))
+        : events,
+      batch,
+      principal,
+      time: { publishAt, delaySeconds },
+      idempotency: idempotencyOf(request, events),
+    });
+    const views = accepted.map(scheduledEventView);
+    return reply.code(202).send(batch ? { events: views } : views[0]);
+  }
+}

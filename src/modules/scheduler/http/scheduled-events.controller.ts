@@ -1,0 +1,136 @@
+import {
+  Body,
+  Controller,
+  Delete,
+  Get,
+  Headers,
+  HttpCode,
+  Param,
+  Patch,
+  Query,
+  Res,
+} from '@nestjs/common';
+import { ApiNoContentResponse, ApiOkResponse, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
+
+import { mapPage, type Page } from '#common/collections/paging.js';
+import { etagOf } from '#common/entities/etag.js';
+import { toJsonEvent } from '#common/events/codec/json-event.js';
+import * as s from '#common/json/schema.js';
+import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import type { ScheduledEventName } from '../domain/scheduled-event.js';
+import { ChangeScheduledEvent } from '../use-cases/change-scheduled-event.js';
+import { FindScheduledEvents } from '../use-cases/find-scheduled-events.js';
+import {
+  RescheduleBody,
+  scheduledEventExample,
+  ScheduledEventQuery,
+  scheduledEventSchema,
+  ScheduledEventsQuery,
+  scheduledEventView,
+  type ScheduledEventView,
+} from './scheduled-event.dto.js';
+
+const nameOf = (
+  topic: string,
+  id: string,
+  { tenant, source }: ScheduledEventQuery,
+): ScheduledEventName => ({ topic, id, tenant: tenant ?? null, source });
+
+/** The events that wait for their time, or have failed at it. */
+@ApiTags('scheduler')
+@PathExamples({ topic: 'orders', id: sample.event.id })
+@Controller('topics/:topic/scheduled-events')
+export class ScheduledEventsController {
+  constructor(
+    private readonly find: FindScheduledEvents,
+    private readonly change: ChangeScheduledEvent,
+  ) {}
+
+  @Get()
+  @RequireScope('publish', 'manage')
+  @Explain({
+    summary: "List a topic's scheduled events",
+    description:
+      'Lists the events that are not published yet: the failed ones first, then by time. A deleted topic has a list as long as it has such events.',
+    response: sample.page(scheduledEventExample),
+  })
+  @ApiOkResponse({ schema: s.page(scheduledEventSchema) })
+  async list(
+    @CurrentPrincipal() principal: Principal,
+    @Param('topic') topic: string,
+    @Query() query: ScheduledEventsQuery,
+  ): Promise<Page<ScheduledEventView>> {
+    const filter = { topic, tenant: query.tenant ?? null, status: query.status };
+    return mapPage(await this.find.list(principal, filter, query), scheduledEventView);
+  }
+
+  @Get(':id')
+  @RequireScope('publish', 'manage')
+  @Explain({
+    summary: 'Read a scheduled event',
+    description:
+      "Finds it by the event's id. A published event is remembered for 24 hours after its time.",
+    response: { ...scheduledEventExample, event: sample.event },
+  })
+  @ApiOkResponse({ schema: scheduledEventSchema })
+  async get(
+    @CurrentPrincipal() principal: Principal,
+    @Param('topic') topic: string,
+    @Param('id') id: string,
+    @Query() query: ScheduledEventQuery,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<ScheduledEventView> {
+    const { scheduled, content } = await this.find.get(principal, nameOf(topic, id, query));
+    reply.header('etag', etagOf(scheduled));
+    return { ...scheduledEventView(scheduled), event: content && toJsonEvent(content) };
+  }
+
+  @Patch(':id')
+  @RequireScope('publish', 'manage')
+  @Explain({
+    summary: 'Give a scheduled event another time',
+    description:
+      'Send either `publishAt` or `delaySeconds`. A failed event is tried again at that time. Responds with 409 if it is too late.',
+    request: { publishAt: sample.nextWeek },
+    response: scheduledEventExample,
+  })
+  @ApiOkResponse({ schema: scheduledEventSchema })
+  async reschedule(
+    @CurrentPrincipal() principal: Principal,
+    @Param('topic') topic: string,
+    @Param('id') id: string,
+    @Query() query: ScheduledEventQuery,
+    @Body() body: RescheduleBody,
+    @Headers('if-match') ifMatch: string | undefined,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<ScheduledEventView> {
+    const name = nameOf(topic, id, query);
+    const moved = await this.change.move({ principal, name, ifMatch }, body);
+    reply.header('etag', etagOf(moved));
+    return scheduledEventView(moved);
+  }
+
+  @Delete(':id')
+  @HttpCode(204)
+  @RequireScope('publish', 'manage')
+  @Explain({
+    summary: 'Cancel a scheduled event',
+    description:
+      'Deletes an event that waits or has failed. After a 204 it will not be published. Responds with 409 if it is too late.',
+  })
+  @ApiNoContentResponse()
+  cancel(
+    @CurrentPrincipal() principal: Principal,
+    @Param('topic') topic: string,
+    @Param('id') id: string,
+    @Query() query: ScheduledEventQuery,
+    @Headers('if-match') ifMatch: string | undefined,
+  ): Promise<void> {
+    return this.change.cancel({ principal, name: nameOf(topic, id, query), ifMatch });
+  }
+}

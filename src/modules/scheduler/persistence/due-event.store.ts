@@ -1,0 +1,145 @@
+import { Injectable } from '@nestjs/common';
+import { InjectDataSource } from '@nestjs/typeorm';
+import { DataSource, type EntityManager } from 'typeorm';
+
+import { prepared } from '#common/database/session.js';
+import {
+  laneChanges,
+  type Batch,
+  type DueEvent,
+  type LaneCounts,
+  type Outcomes,
+} from '../domain/batch.js';
+import { lockLanes, updateLanes } from './lanes.js';
+
+/** The limits of a batch. Its first event may be larger. */
+const BATCH = { lanes: 200, events: 2_000, bytes: 2 * 1024 * 1024 } as const;
+
+/** Other processes leave a lane alone for this long. Afterwards they repeat its batch, which is safe. */
+const LEASE_SECONDS = 5;
+
+const NEXT = `
+  SELECT topic, extract(epoch FROM due_at - now())::float8 * 1000 AS "inMs" FROM lanes
+  WHERE due_at IS NOT NULL AND topic <> ALL($1) ORDER BY due_at LIMIT 1`;
+
+/** After it has waited for a lock, Postgres checks `due_at` again. */
+const LOCK_DUE = `
+  SELECT lane, failures FROM lanes
+  WHERE due_at <= now() AND lane = ANY(ARRAY(
+    SELECT lane FROM lanes WHERE topic = $1 AND due_at <= now() ORDER BY due_at LIMIT ${BATCH.lanes}))
+  ORDER BY lane FOR UPDATE`;
+
+/** Takes the first event of each lane, then the second, and so on. */
+const MARK = `
+  WITH heads AS (
+    SELECT head.*, l.due_at, head.seq = ANY(l.sending) AS marked FROM lanes l, LATERAL (
+      SELECT *, row_number() OVER (ORDER BY publish_at, seq) AS turn FROM (
+        SELECT * FROM unpublished_events e
+        WHERE e.lane = l.lane AND waiting AND publish_at <= now()
+        ORDER BY publish_at, seq LIMIT $2) AS due) AS head
+    WHERE l.lane = ANY($1::uuid[])
+  ), batch AS MATERIALIZED (
+    SELECT * FROM (
+      SELECT *, sum(bytes) OVER (ORDER BY turn, due_at, lane ROWS UNBOUNDED PRECEDING) - bytes AS before
+      FROM heads) AS counted
+    WHERE before < ${BATCH.bytes}
+  ), marked AS (
+    UPDATE lanes l SET held_until = now() + interval '${LEASE_SECONDS} s',
+      sending = ARRAY(SELECT unnest(l.sending) UNION SELECT unnest(b.seqs))
+    FROM (SELECT lane, array_agg(seq) AS seqs FROM batch GROUP BY lane) AS b
+    WHERE l.lane = b.lane AND l.lane = ANY($1::uuid[])
+  )
+  SELECT seq::float8, uid, lane, topic_uid AS "topicUid", schedule_uid AS "scheduleUid",
+    schedule_id AS "scheduleId", attributes, data, marked AS "isRepeat",
+    date_part('epoch', now() - publish_at) AS "lateSeconds"
+  FROM batch ORDER BY before`;
+
+const REMOVE = `
+  WITH removed AS (
+    DELETE FROM unpublished_events WHERE seq = ANY($1::bigint[]) RETURNING lane, waiting, bytes)
+  SELECT lane, count(*) FILTER (WHERE waiting)::integer AS waiting,
+    count(*) FILTER (WHERE NOT waiting)::integer AS failed, sum(bytes)::float8 AS bytes
+  FROM removed GROUP BY lane`;
+
+/** An event that is no longer marked has got its outcome from another process. */
+const FAIL = `
+  WITH failed AS (
+    UPDATE unpublished_events e SET error = f.error
+    FROM json_to_recordset($1) AS f(seq bigint, error jsonb), lanes l
+    WHERE e.seq = f.seq AND l.lane = e.lane AND e.seq = ANY(l.sending) RETURNING e.seq)
+  SELECT seq::float8 FROM failed`;
+
+/** What the scheduler holds, over all topics. */
+export interface Totals {
+  readonly waiting: number;
+  readonly failed: number;
+  /** For how long the first waiting event has been due; 0: none is due. */
+  readonly overdueSeconds: number;
+}
+
+/** The dispatcher's side of the tables. */
+@Injectable()
+export class DueEventStore {
+  constructor(@InjectDataSource('scheduler') private readonly dataSource: DataSource) {}
+
+  /** The topic whose turn is next, and the time until then. It reads no event. */
+  async next(except: readonly string[]): Promise<{ topic: string; inMs: number } | undefined> {
+    const rows = await this.dataSource.query<{ topic: string; inMs: number }[]>(
+      prepared('next-due-topic', NEXT),
+      [except],
+    );
+    return rows[0];
+  }
+
+  /** Marks due events of a topic as being published. From then on, nobody can change them. */
+  take(topic: string): Promise<Batch> {
+    return this.dataSource.transaction(async (manager) => {
+      const lanes = await manager.query<Batch['lanes']>(LOCK_DUE, [topic]);
+      if (lanes.length === 0) return { topic, lanes, events: [] };
+      const events = await manager.query<DueEvent[]>(MARK, [
+        lanes.map(({ lane }) => lane),
+        Math.floor(BATCH.events / lanes.length),
+      ]);
+      // A lane that the batch had no room for keeps its place in the line.
+      const served = new Set(events.map(({ lane }) => lane));
+      const isTaken = ({ lane }: { lane: string }) => served.size === 0 || served.has(lane);
+      return { topic, lanes: lanes.filter(isTaken), events };
+    });
+  }
+
+  /**
+   * Removes the published events of a batch, keeps the errors of the refused ones, and gives its
+   * lanes back. All other events stay marked.
+   * @returns the outcomes without the refusals that another process has stored
+   */
+  async settle(manager: EntityManager, batch: Batch, outcomes: Outcomes): Promise<Outcomes> {
+    await lockLanes(
+      manager,
+      batch.lanes.map(({ lane }) => lane),
+    );
+    const removed = await manager.query<LaneCounts[]>(REMOVE, [
+      outcomes.published.map(({ seq }) => seq),
+    ]);
+    const stored = { ...outcomes, refused: await this.fail(manager, outcomes.refused) };
+    await updateLanes(manager, laneChanges(batch, stored, removed));
+    return stored;
+  }
+
+  /** Adds up the lanes. It reads no event. */
+  async totals(): Promise<Totals> {
+    const [totals] = await this.dataSource.query<[Totals]>(
+      `SELECT coalesce(sum(waiting), 0)::float8 AS waiting, coalesce(sum(failed), 0)::float8 AS failed,
+         greatest(date_part('epoch', now() - min(first_at)), 0) AS "overdueSeconds" FROM lanes`,
+    );
+    return totals;
+  }
+
+  private async fail(manager: EntityManager, refused: Outcomes['refused']) {
+    if (refused.length === 0) return refused;
+    const rows = await manager.query<{ seq: number }[]>(FAIL, [
+      JSON.stringify(refused.map(({ seq, error }) => ({ seq, error }))),
+    ]);
+    const failed = new Set(rows.map(({ seq }) => seq));
+    return refused.filter(({ seq }) => failed.has(seq));
+  }
+}

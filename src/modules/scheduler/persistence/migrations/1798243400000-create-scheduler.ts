@@ -1,0 +1,87 @@
+import type { MigrationInterface, QueryRunner } from 'typeorm';
+
+/** ADR 180 explains why an event has two rows, and what the row of its lane does. */
+const TABLES = `
+  CREATE TABLE scheduled_events (
+    message_id text PRIMARY KEY,
+    seq bigint NOT NULL,
+    uid uuid NOT NULL,
+    version integer NOT NULL DEFAULT 1,
+    topic text NOT NULL,
+    topic_uid uuid,
+    tenant text NOT NULL,
+    source text NOT NULL,
+    id text NOT NULL,
+    type text NOT NULL,
+    key text,
+    fingerprint text NOT NULL,
+    key_id text NOT NULL,
+    publish_at timestamptz(3) NOT NULL,
+    created_at timestamptz(3) NOT NULL DEFAULT now(),
+    sweep_at timestamptz NOT NULL
+  );
+  CREATE INDEX scheduled_events_by_id ON scheduled_events (topic, id, tenant);
+  CREATE INDEX scheduled_events_to_sweep ON scheduled_events (sweep_at);
+
+  CREATE TABLE unpublished_events (
+    seq bigint PRIMARY KEY,
+    message_id text NOT NULL,
+    uid uuid NOT NULL,
+    lane uuid NOT NULL,
+    topic text NOT NULL,
+    topic_uid uuid,
+    schedule_uid uuid,
+    schedule_id text,
+    publish_at timestamptz(3) NOT NULL,
+    error jsonb,
+    waiting boolean NOT NULL GENERATED ALWAYS AS (error IS NULL) STORED,
+    bytes integer NOT NULL,
+    attributes text NOT NULL,
+    data bytea
+  ) WITH (autovacuum_vacuum_scale_factor = 0.02);
+  CREATE SEQUENCE event_order OWNED BY unpublished_events.seq;
+  CREATE INDEX unpublished_events_of_lane ON unpublished_events (lane, waiting, publish_at, seq);
+  CREATE INDEX unpublished_events_of_topic ON unpublished_events (topic, waiting, publish_at, seq);
+  CREATE INDEX unpublished_events_of_schedule ON unpublished_events (schedule_uid)
+    WHERE schedule_uid IS NOT NULL;
+
+  CREATE TABLE lanes (
+    lane uuid PRIMARY KEY,
+    topic text NOT NULL,
+    tenant text NOT NULL,
+    waiting bigint NOT NULL,
+    failed bigint NOT NULL DEFAULT 0,
+    bytes bigint NOT NULL,
+    sending bigint[] NOT NULL DEFAULT '{}',
+    failures integer NOT NULL DEFAULT 0,
+    first_at timestamptz,
+    held_until timestamptz,
+    due_at timestamptz GENERATED ALWAYS AS (
+      CASE WHEN first_at IS NOT NULL THEN greatest(first_at, held_until) END) STORED
+  ) WITH (fillfactor = 50);
+  CREATE INDEX lanes_due ON lanes (due_at);
+  CREATE INDEX lanes_of_tenant ON lanes (tenant);
+
+  CREATE TABLE daily_bytes (tenant text PRIMARY KEY, day date NOT NULL, bytes bigint NOT NULL);
+
+  CREATE TABLE idempotency_keys (
+    key text PRIMARY KEY,
+    fingerprint text NOT NULL,
+    answer json,
+    sweep_at timestamptz NOT NULL
+  );
+  CREATE INDEX idempotency_keys_to_sweep ON idempotency_keys (sweep_at)`;
+
+export class CreateScheduler1798243400000 implements MigrationInterface {
+  readonly name = 'CreateScheduler1798243400000';
+
+  async up(runner: QueryRunner): Promise<void> {
+    await runner.query(TABLES);
+  }
+
+  async down(runner: QueryRunner): Promise<void> {
+    await runner.query(
+      `DROP TABLE idempotency_keys, daily_bytes, lanes, unpublished_events, scheduled_events`,
+    );
+  }
+}

@@ -1,0 +1,349 @@
+import { Injectable } from '@nestjs/common';
+import { InjectDataSource } from '@nestjs/typeorm';
+import { DataSource, type EntityManager } from 'typeorm';
+
+import { newUid } from '#common/entities/ids.js';
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import { messageId } from '#common/events/message-id.js';
+import {
+  fingerprintOf,
+  fromKept,
+  laneOf,
+  REMEMBER_SECONDS,
+  toKept,
+  type KeptEvent,
+  type ScheduledEvent,
+  type ScheduledEventName,
+} from '../domain/scheduled-event.js';
+import type { Timing } from '../domain/timing.js';
+import { lockLanes, updateLanes } from './lanes.js';
+
+/** An event to publish later. */
+export interface NewScheduledEvent {
+  readonly topic: string;
+  /** Null: whichever topic has the name when the event is due. */
+  readonly topicUid: string | null;
+  /** It has its tenant already. */
+  readonly event: CloudEvent;
+  readonly timing: Timing;
+  /** The key that has scheduled it. */
+  readonly keyId: string;
+  /** Set for a run of a schedule. */
+  readonly scheduleUid?: string;
+  readonly scheduleId?: string;
+}
+
+/** What `add` has done with an event. */
+export interface Addition {
+  /** `duplicate`: the same event was there. `taken`: another one has the id. */
+  readonly outcome: 'added' | 'duplicate' | 'taken';
+  /** The event that has the id now. */
+  readonly scheduled: ScheduledEvent;
+}
+
+/** A position in a list: whether the event waits (1) or has failed (0), its time and its `seq`. */
+export type ListPosition = readonly [waiting: number, publishAtMs: number, seq: number];
+
+/** Selects the unpublished events of a topic. */
+export interface ListFilter {
+  readonly topic: string;
+  /** Null: all tenants. */
+  readonly tenant: string | null;
+  readonly status?: 'waiting' | 'failed' | undefined;
+}
+
+/** The first request with an `Idempotency-Key`. */
+export interface FirstRequest {
+  readonly fingerprint: string;
+  /** Null: it is the present request. */
+  readonly answer: readonly ScheduledEvent[] | null;
+}
+
+const REMEMBER = `interval '${REMEMBER_SECONDS} s'`;
+const SWEEP_ROWS = 2_000;
+
+/** A time in the past becomes the present, so that the event does not overtake earlier ones. */
+const timeOf = (publishAt: string, delaySeconds: string): string =>
+  `greatest(${publishAt}, now() + coalesce(${delaySeconds}, 0) * interval '1 s')::timestamptz(3)`;
+
+/** `s` is the scheduled event, `e` its unpublished row, and `l` its lane. */
+const FIELDS = `s.id, s.source, s.type, s.key, nullif(s.tenant, '') AS tenant, s.topic,
+  s.message_id AS "messageId", s.uid, s.version, s.seq::float8, e.error,
+  CASE WHEN e.seq IS NULL THEN 'published' WHEN NOT e.waiting THEN 'failed'
+    WHEN e.seq = ANY(l.sending) THEN 'publishing' ELSE 'waiting' END AS status,
+  s.publish_at AS "publishAt", s.created_at AS "createdAt", s.key_id AS "keyId"`;
+const EVENTS = `scheduled_events s LEFT JOIN unpublished_events e ON e.seq = s.seq
+  LEFT JOIN lanes l ON l.lane = e.lane`;
+const NAMED = `s.topic = $1 AND s.id = $2 AND s.tenant = $3 AND ($4::text IS NULL OR s.source = $4)`;
+
+/** What a deleted topic has published does not keep its ids from a new topic with that name. */
+const ADD = `
+  WITH given AS MATERIALIZED (
+    SELECT *, nextval('event_order') AS seq, ${timeOf('"publishAt"', '"delaySeconds"')} AS at
+    FROM json_to_recordset($1) AS g("messageId" text, uid uuid, lane uuid, topic text,
+      "topicUid" uuid, "scheduleUid" uuid, "scheduleId" text,
+      tenant text, source text, id text, type text, key text,
+      fingerprint text, "keyId" text, "publishAt" timestamptz, "delaySeconds" float8,
+      attributes text, bytes integer, "dataStart" integer, "dataBytes" integer)
+  ), named AS (
+    INSERT INTO scheduled_events AS s (message_id, seq, uid, topic, topic_uid, tenant, source, id,
+      type, key, fingerprint, key_id, publish_at, sweep_at)
+    SELECT DISTINCT ON ("messageId") "messageId", seq, uid, topic, "topicUid", tenant, source, id,
+      type, key, fingerprint, "keyId", at, at + ${REMEMBER}
+    FROM given ORDER BY "messageId", seq
+    ON CONFLICT (message_id) DO UPDATE
+    SET (seq, uid, version, topic_uid, type, key, fingerprint, key_id, publish_at, created_at,
+        sweep_at) = (excluded.seq, excluded.uid, 1, excluded.topic_uid, excluded.type, excluded.key,
+        excluded.fingerprint, excluded.key_id, excluded.publish_at, now(), excluded.sweep_at)
+      WHERE s.topic_uid <> excluded.topic_uid
+        AND NOT EXISTS (SELECT FROM unpublished_events e WHERE e.seq = s.seq)
+    RETURNING seq
+  ), added AS (
+    INSERT INTO unpublished_events (seq, message_id, uid, lane, topic, topic_uid, schedule_uid,
+      schedule_id, publish_at, bytes, attributes, data)
+    SELECT seq, "messageId", uid, lane, topic, "topicUid", "scheduleUid", "scheduleId", at, bytes,
+      attributes, substring($2::bytea FROM "dataStart" FOR "dataBytes")
+    FROM given WHERE seq IN (SELECT seq FROM named) ORDER BY seq
+  )
+  INSERT INTO lanes AS l (lane, topic, tenant, waiting, bytes, first_at)
+  SELECT lane, topic, tenant, count(*), sum(bytes), min(at)
+  FROM given WHERE seq IN (SELECT seq FROM named) GROUP BY lane, topic, tenant ORDER BY lane
+  ON CONFLICT (lane) DO UPDATE SET waiting = l.waiting + excluded.waiting,
+    bytes = l.bytes + excluded.bytes, first_at = least(l.first_at, excluded.first_at)`;
+
+/** An event that is still there, because it is late or has failed, is looked at again in a day. */
+const SWEEP = `
+  WITH old AS (
+    SELECT message_id, EXISTS (SELECT FROM unpublished_events e WHERE e.seq = s.seq) AS stays
+    FROM scheduled_events s WHERE sweep_at < now()
+    ORDER BY sweep_at LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED
+  ), postponed AS (
+    UPDATE scheduled_events SET sweep_at = now() + ${REMEMBER}
+    WHERE message_id = ANY(ARRAY(SELECT message_id FROM old WHERE stays))
+  ), forgotten AS (
+    DELETE FROM scheduled_events
+    WHERE message_id = ANY(ARRAY(SELECT message_id FROM old WHERE NOT stays))
+  ), keys AS (
+    DELETE FROM idempotency_keys WHERE key = ANY(ARRAY(SELECT key FROM idempotency_keys
+      WHERE sweep_at < now() LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED)) RETURNING key
+  ), empty AS (
+    DELETE FROM lanes WHERE lane = ANY(ARRAY(SELECT lane FROM lanes
+      WHERE due_at IS NULL AND failed = 0 LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED)) RETURNING lane
+  )
+  SELECT ${SWEEP_ROWS} IN ((SELECT count(*) FROM old), (SELECT count(*) FROM keys),
+    (SELECT count(*) FROM empty)) AS more`;
+
+/** The parameters of `ADD`. All data shares one binary parameter: an array would be sent as text. */
+function rowsOf(events: readonly NewScheduledEvent[]) {
+  const payloads: Buffer[] = [];
+  let start = 1;
+  const rows = events.map(({ event, timing, ...rest }) => {
+    const { attributes, data } = toKept(event);
+    const dataStart = start;
+    if (data !== null) payloads.push(data);
+    start += data?.length ?? 0;
+    return {
+      ...rest,
+      ...timing,
+      messageId: messageId(rest.topic, event),
+      uid: newUid(),
+      lane: laneOf(rest.topic, event.tenant ?? null),
+      tenant: event.tenant ?? '',
+      source: event.source,
+      id: event.id,
+      type: event.type,
+      key: event.partitionkey,
+      fingerprint: fingerprintOf(event, timing, rest.topicUid),
+      attributes,
+      bytes: Buffer.byteLength(attributes) + (data?.length ?? 0),
+      dataStart,
+      dataBytes: data?.length,
+    };
+  });
+  return { rows, data: Buffer.concat(payloads) };
+}
+
+const parametersOf = ({ topic, id, tenant, source }: ScheduledEventName): unknown[] => [
+  topic,
+  id,
+  tenant ?? '',
+  source ?? null,
+];
+
+/** Keeps scheduled events. The clock of Postgres decides all times. */
+@Injectable()
+export class ScheduledEventStore {
+  constructor(@InjectDataSource('scheduler') private readonly dataSource: DataSource) {}
+
+  /**
+   * Adds the events whose ids are free, in their order. It locks their lanes, so call it once in a
+   * transaction, near its end. After the commit, wake the dispatcher.
+   */
+  async add(manager: EntityManager, events: readonly NewScheduledEvent[]): Promise<Addition[]> {
+    const { rows, data } = rowsOf(events);
+    await manager.query(ADD, [JSON.stringify(rows), data]);
+    const found = await manager.query<(ScheduledEvent & { fingerprint: string })[]>(
+      `SELECT ${FIELDS}, s.fingerprint FROM ${EVENTS} WHERE s.message_id = ANY($1)`,
+      [rows.map((row) => row.messageId)],
+    );
+    const byId = new Map(found.map((row) => [row.messageId, row]));
+    return rows.map((row) => {
+      const { fingerprint, ...scheduled } = byId.get(row.messageId)!;
+      if (scheduled.uid === row.uid) return { outcome: 'added', scheduled };
+      return { outcome: fingerprint === row.fingerprint ? 'duplicate' : 'taken', scheduled };
+    });
+  }
+
+  /** How many unpublished events a tenant has in all topics, and their size. */
+  async usageOf(
+    manager: EntityManager,
+    tenant: string,
+  ): Promise<{ events: number; bytes: number }> {
+    const [usage] = await manager.query<[{ events: number; bytes: number }]>(
+      `SELECT coalesce(sum(waiting + failed), 0)::float8 AS events,
+         coalesce(sum(bytes), 0)::float8 AS bytes FROM lanes WHERE tenant = $1`,
+      [tenant],
+    );
+    return usage;
+  }
+
+  /** Adds to what a tenant's requests have made the scheduler remember today. @returns the sum */
+  async countToday(manager: EntityManager, tenant: string, bytes: number): Promise<number> {
+    const [today] = await manager.query<[{ bytes: number }]>(
+      `INSERT INTO daily_bytes AS d VALUES ($1, (now() AT TIME ZONE 'UTC')::date, $2)
+       ON CONFLICT (tenant) DO UPDATE SET day = greatest(d.day, excluded.day),
+         bytes = excluded.bytes + CASE WHEN d.day < excluded.day THEN 0 ELSE d.bytes END
+       RETURNING bytes::float8`,
+      [tenant, bytes],
+    );
+    return today.bytes;
+  }
+
+  /** The events with a name. Two show that the name is ambiguous. */
+  find(name: ScheduledEventName, manager = this.dataSource.manager): Promise<ScheduledEvent[]> {
+    return manager.query(
+      `SELECT ${FIELDS} FROM ${EVENTS} WHERE ${NAMED} LIMIT 2`,
+      parametersOf(name),
+    );
+  }
+
+  /** Like `find`. Until the commit, the dispatcher cannot take the events. */
+  async lock(manager: EntityManager, name: ScheduledEventName): Promise<ScheduledEvent[]> {
+    const locked = await manager.query<{ uid: string }[]>(
+      `SELECT uid FROM scheduled_events s WHERE ${NAMED} ORDER BY message_id LIMIT 2 FOR UPDATE`,
+      parametersOf(name),
+    );
+    if (locked.length === 0) return [];
+    await lockLanes(manager, [laneOf(name.topic, name.tenant)]);
+    return this.find(name, manager);
+  }
+
+  /** The whole event; undefined if it has been published. */
+  async contentOf({ seq }: ScheduledEvent): Promise<CloudEvent | undefined> {
+    const [kept] = await this.dataSource.query<KeptEvent[]>(
+      `SELECT attributes, data FROM unpublished_events WHERE seq = $1`,
+      [seq],
+    );
+    return kept && fromKept(kept);
+  }
+
+  /** Lists unpublished events: the failed ones first, then by time. */
+  list(filter: ListFilter, after: ListPosition | null, limit: number): Promise<ScheduledEvent[]> {
+    const { topic, tenant, status } = filter;
+    const [waiting, publishAtMs, seq] = after ?? [0, 0, 0];
+    return this.dataSource.query(
+      `SELECT ${FIELDS} FROM unpublished_events e
+         JOIN scheduled_events s ON s.message_id = e.message_id JOIN lanes l ON l.lane = e.lane
+       WHERE ${tenant === null ? 'e.topic' : 'e.lane'} = $1
+         AND ($2::boolean IS NULL OR e.waiting = $2)
+         AND (e.waiting, e.publish_at, e.seq) > ($3, $4, $5)
+       ORDER BY e.waiting, e.publish_at, e.seq LIMIT $6`,
+      [
+        tenant === null ? topic : laneOf(topic, tenant),
+        status === undefined ? null : status === 'waiting',
+        waiting === 1,
+        new Date(publishAtMs),
+        seq,
+        limit,
+      ],
+    );
+  }
+
+  /** Gives a locked event, which waits or has failed, another time. Then it waits for this topic. */
+  async move(
+    manager: EntityManager,
+    event: ScheduledEvent,
+    timing: Timing,
+    topicUid: string,
+  ): Promise<void> {
+    await manager.query(
+      `WITH moved AS (
+         UPDATE unpublished_events SET error = NULL, topic_uid = $3,
+           publish_at = ${timeOf('$4::timestamptz', '$5::float8')}
+         WHERE seq = $1 RETURNING publish_at)
+       UPDATE scheduled_events SET version = version + 1, topic_uid = $3,
+         publish_at = moved.publish_at, sweep_at = moved.publish_at + ${REMEMBER}
+       FROM moved WHERE message_id = $2`,
+      [
+        event.seq,
+        event.messageId,
+        topicUid,
+        'publishAt' in timing ? timing.publishAt : null,
+        'delaySeconds' in timing ? timing.delaySeconds : null,
+      ],
+    );
+    const revived = Number(event.status === 'failed');
+    const lane = laneOf(event.topic, event.tenant);
+    await updateLanes(manager, [{ lane, waiting: revived, failed: -revived, bytes: 0 }]);
+  }
+
+  /** Removes a locked event, which waits or has failed. Its id becomes free. */
+  async remove(manager: EntityManager, event: ScheduledEvent): Promise<void> {
+    const [{ lane, bytes }] = await manager.query<[{ lane: string; bytes: number }]>(
+      `WITH forgotten AS (DELETE FROM scheduled_events WHERE message_id = $1),
+         removed AS (DELETE FROM unpublished_events WHERE seq = $2 RETURNING lane, bytes)
+       SELECT * FROM removed`,
+      [event.messageId, event.seq],
+    );
+    const failed = Number(event.status === 'failed');
+    await updateLanes(manager, [{ lane, waiting: failed - 1, failed: -failed, bytes: -bytes }]);
+  }
+
+  /**
+   * Takes an `Idempotency-Key`, or waits for the request that has it.
+   */
+  async takeKey(manager: EntityManager, key: string, fingerprint: string): Promise<FirstRequest> {
+    const [first] = await manager.query<[FirstRequest]>(
+      `INSERT INTO idempotency_keys (key, fingerprint, sweep_at) VALUES ($1, $2, now() + ${REMEMBER})
+       ON CONFLICT (key) DO UPDATE SET key = excluded.key RETURNING fingerprint, answer`,
+      [key, fingerprint],
+    );
+    const answer = first.answer?.map((event) => ({
+      ...event,
+      publishAt: new Date(event.publishAt),
+      createdAt: new Date(event.createdAt),
+    }));
+    return { ...first, answer: answer ?? null };
+  }
+
+  /** Keeps the answer for repeats, in the transaction of `takeKey`. */
+  async keepAnswer(
+    manager: EntityManager,
+    key: string,
+    answer: readonly ScheduledEvent[],
+  ): Promise<void> {
+    await manager.query(`UPDATE idempotency_keys SET answer = $2 WHERE key = $1`, [
+      key,
+      JSON.stringify(answer),
+    ]);
+  }
+
+  /**
+   * Forgets some of the published events and keys that are a day old, and empty lanes.
+   * @returns whether more may be left
+   */
+  async sweep(): Promise<boolean> {
+    const [{ more }] = await this.dataSource.query<[{ more: boolean }]>(SWEEP);
+    return more;
+  }
+}

@@ -1,0 +1,93 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import { requireIfMatch } from '#common/entities/etag.js';
+import { TopicNotFound } from '#common/events/topic.errors.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { AuditAction } from '#kafka/contracts/audit.contracts.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
+import type { Principal } from '#shared/auth/principal.js';
+import {
+  requireChangeable,
+  theOnly,
+  type ScheduledEvent,
+  type ScheduledEventName,
+} from '../domain/scheduled-event.js';
+import { timingOf, type RequestedTime } from '../domain/timing.js';
+import { ScheduledEventStore } from '../persistence/scheduled-event.store.js';
+import { DispatchEvents } from './dispatch-events.js';
+import { permitted } from './find-scheduled-events.js';
+
+/** Who wants to change which event. */
+export interface Change {
+  readonly principal: Principal;
+  readonly name: ScheduledEventName;
+  readonly ifMatch: string | undefined;
+}
+
+/** Moves or cancels an event. Either that wins against the dispatcher, or it fails with `TooLate`. */
+@Injectable()
+export class ChangeScheduledEvent {
+  private readonly topics: StateIndex<TopicState>;
+
+  constructor(
+    private readonly store: ScheduledEventStore,
+    private readonly dispatcher: DispatchEvents,
+    @InjectUnitOfWork('scheduler') private readonly unitOfWork: UnitOfWork,
+    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
+    @Inject(CLOCK) private readonly clock: Clock,
+  ) {
+    this.topics = topics.indexBy(({ name }) => name);
+  }
+
+  /**
+   * Gives an event another time. A failed event waits again, for the topic that has the name now.
+   * @throws TimeInvalid, TopicNotFound, and the errors of `cancel`
+   */
+  async move(change: Change, time: RequestedTime): Promise<ScheduledEvent> {
+    const name = permitted(change.principal, change.name);
+    const timing = timingOf(time, this.clock.now());
+    const topic = await this.topics.lookup(name.topic);
+    if (topic === undefined) throw new TopicNotFound(name.topic);
+    const moved = await this.unitOfWork.runWithoutWaiting(async (transaction) => {
+      const event = await this.lock(transaction, { ...change, name }, 'scheduled-event.retried');
+      await this.store.move(transaction.manager, event, timing, topic.uid);
+      return theOnly(await this.store.find(event, transaction.manager));
+    });
+    this.dispatcher.wake();
+    return moved;
+  }
+
+  /**
+   * Deletes an event that waits or has failed.
+   * @throws TopicForbidden, TenantForbidden, ScheduledEventNotFound, IdAmbiguous
+   * @throws TooLate, PreconditionFailed
+   */
+  async cancel(change: Change): Promise<void> {
+    const name = permitted(change.principal, change.name);
+    await this.unitOfWork.runWithoutWaiting(async (transaction) => {
+      const event = await this.lock(transaction, { ...change, name }, 'scheduled-event.deleted');
+      await this.store.remove(transaction.manager, event);
+    });
+  }
+
+  /** Only the repair of a failed event is audited. The rest is daily traffic, like publishing. */
+  private async lock(
+    transaction: UnitOfWorkTransaction,
+    { principal, name, ifMatch }: Change,
+    action: AuditAction,
+  ): Promise<ScheduledEvent> {
+    const event = theOnly(await this.store.lock(transaction.manager, name));
+    requireChangeable(event);
+    requireIfMatch(ifMatch, event);
+    if (event.status === 'failed')
+      recordAction(transaction, auditEntry(principal, action, subjectOf('scheduled-event', event)));
+    return event;
+  }
+}

@@ -1,0 +1,89 @@
+import {
+  Injectable,
+  Logger,
+  type OnApplicationBootstrap,
+  type OnModuleDestroy,
+} from '@nestjs/common';
+
+import { PeriodicTask } from '#common/async/periodic-task.js';
+import { sleep, waitAtMost } from '#common/async/wait.js';
+import { messageOf } from '#common/errors/message-of.js';
+import { DueEventStore } from '../persistence/due-event.store.js';
+import { PublishDueEvents } from './publish-due-events.js';
+
+/** Each look sets a timer for what is due before the next. It costs one probe of an index. */
+export const LOOK_EVERY_MS = 1_000;
+/** Each has one batch on its way, so a topic that cannot be written holds up no other. */
+const MAX_TOPICS = 32;
+/** At shutdown. A batch that takes longer is sent again by the next process. */
+const DRAIN_MS = 2_000;
+
+/** Sleeps until events are due, and starts their batches. Every process of the module does this. */
+@Injectable()
+export class DispatchEvents implements OnApplicationBootstrap, OnModuleDestroy {
+  private readonly logger = new Logger('Scheduler');
+  private readonly batches = new Map<string, Promise<void>>();
+  /** The topics whose last batch has failed. Only the first failure is logged. */
+  private readonly failing = new Set<string>();
+  private pauseMs = LOOK_EVERY_MS;
+  private readonly task = new PeriodicTask({
+    run: (stopped) => this.look(stopped),
+    pauseMs: () => this.pauseMs,
+    onError: (error, failures) => {
+      if (failures === 1) this.logger.warn(`Scheduled events must wait: ${messageOf(error)}`);
+    },
+  });
+
+  constructor(
+    private readonly store: DueEventStore,
+    private readonly publishDue: PublishDueEvents,
+  ) {}
+
+  /** Begins with a pause, because the transport starts after this hook. */
+  onApplicationBootstrap(): void {
+    this.task.start();
+  }
+
+  async onModuleDestroy(): Promise<void> {
+    await this.task.abandon();
+    await waitAtMost(DRAIN_MS, Promise.all(this.batches.values()));
+  }
+
+  /** Call it after the commit of an event that may be due within `LOOK_EVERY_MS`. */
+  wake(): void {
+    this.task.wake();
+  }
+
+  private async look(stopped: AbortSignal): Promise<void> {
+    this.pauseMs = LOOK_EVERY_MS;
+    while (this.batches.size < MAX_TOPICS) {
+      const next = await this.store.next([...this.batches.keys()]);
+      if (next === undefined || stopped.aborted) return;
+      if (next.inMs > 0) {
+        this.pauseMs = Math.min(Math.ceil(next.inMs), LOOK_EVERY_MS);
+        return;
+      }
+      this.batches.set(next.topic, this.send(next.topic, stopped));
+    }
+  }
+
+  private async send(topic: string, stopped: AbortSignal): Promise<void> {
+    try {
+      this.report(topic, await this.publishDue.execute(topic));
+    } catch (error) {
+      if (!stopped.aborted) this.report(topic, error);
+      // Postgres could not note a pause.
+      await sleep(LOOK_EVERY_MS, stopped);
+    }
+    this.batches.delete(topic);
+    this.task.wake();
+  }
+
+  private report(topic: string, error: unknown): void {
+    if (error === undefined) this.failing.delete(topic);
+    else if (!this.failing.has(topic)) {
+      this.failing.add(topic);
+      this.logger.warn(`Scheduled events of ${topic} will be sent again: ${messageOf(error)}`);
+    }
+  }
+}

@@ -1,0 +1,100 @@
+import { Injectable } from '@nestjs/common';
+
+import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import { TopicNotFound } from '#common/events/topic.errors.js';
+import { CursorInvalid } from '#common/http/request-errors.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { hasScope, requirePublishing, requireTopic, tenantFor } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import {
+  theOnly,
+  type ScheduledEvent,
+  type ScheduledEventName,
+} from '../domain/scheduled-event.js';
+import {
+  ScheduledEventStore,
+  type ListFilter,
+  type ListPosition,
+} from '../persistence/scheduled-event.store.js';
+
+/** No part of a real cursor is larger, and Postgres accepts it as a time. */
+const MAX_CURSOR_PART = Date.UTC(9999, 0);
+
+/**
+ * Narrows a name or a filter to what a key may see.
+ * @throws TopicForbidden, TenantForbidden
+ */
+export function permitted<Of extends Pick<ListFilter, 'topic' | 'tenant'>>(
+  principal: Principal,
+  selection: Of,
+): Of {
+  if (hasScope(principal, 'publish')) requirePublishing(principal, selection.topic);
+  else requireTopic(principal, selection.topic);
+  return { ...selection, tenant: tenantFor(principal, selection.tenant) };
+}
+
+const isCursorPart = (part: unknown): boolean =>
+  Number.isInteger(part) && Number(part) >= 0 && Number(part) < MAX_CURSOR_PART;
+
+function positionIn(cursor: string): ListPosition {
+  const parts = decodePageCursor(cursor, 3);
+  if (!parts.every(isCursorPart)) throw new CursorInvalid();
+  return parts as ListPosition;
+}
+
+/** Reads scheduled events. */
+@Injectable()
+export class FindScheduledEvents {
+  private readonly topics: StateIndex<TopicState>;
+
+  constructor(
+    private readonly store: ScheduledEventStore,
+    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
+  ) {
+    this.topics = topics.indexBy(({ name }) => name);
+  }
+
+  /**
+   * Lists what is not published: the failed events first, then by time. A deleted topic has a list
+   * as long as it has such events.
+   * @throws TopicForbidden, TenantForbidden, TopicNotFound, CursorInvalid
+   */
+  async list(
+    principal: Principal,
+    asked: ListFilter,
+    { limit, cursor }: { readonly limit: number; readonly cursor?: string },
+  ): Promise<Page<ScheduledEvent>> {
+    const filter = permitted(principal, asked);
+    const after = cursor === undefined ? null : positionIn(cursor);
+    const rows = await this.store.list(filter, after, limit + 1);
+    if (rows.length === 0 && !(await this.isKnown(filter))) throw new TopicNotFound(filter.topic);
+    return pageOf(rows, limit, ({ status, publishAt, seq }) => [
+      Number(status !== 'failed'),
+      publishAt.getTime(),
+      seq,
+    ]);
+  }
+
+  /**
+   * Finds an event. Only a key that may read the topic's events gets its content.
+   * @throws TopicForbidden, TenantForbidden, ScheduledEventNotFound, IdAmbiguous
+   */
+  async get(
+    principal: Principal,
+    name: ScheduledEventName,
+  ): Promise<{ scheduled: ScheduledEvent; content: CloudEvent | undefined }> {
+    const scheduled = theOnly(await this.store.find(permitted(principal, name)));
+    const mayRead =
+      hasScope(principal, 'consume') && (principal.topics?.includes(name.topic) ?? true);
+    return { scheduled, content: mayRead ? await this.store.contentOf(scheduled) : undefined };
+  }
+
+  private async isKnown({ topic, tenant }: ListFilter): Promise<boolean> {
+    if ((await this.store.list({ topic, tenant }, null, 1)).length > 0) return true;
+    return (await this.topics.lookup(topic)) !== undefined;
+  }
+}

@@ -1,0 +1,84 @@
+import { getDataSourceToken } from '@nestjs/typeorm';
+import type { DataSource } from 'typeorm';
+
+import type { ScheduledEventView } from '#modules/scheduler/http/scheduled-event.dto.js';
+import { IngestClient } from '#shared/ingest/ingest-client.js';
+import type { CallOptions } from '../../support/client.js';
+import { eventually } from '../../support/eventually.js';
+import { startModules, testBed } from '../../support/module-app.js';
+import { IngestApp } from '../ingest/ingest-app.js';
+
+/** No test runs this long. */
+export const FAR = 'delaySeconds=86400';
+export const NOW = 'delaySeconds=0';
+
+/** A view, a problem or a batch. */
+type Body = ScheduledEventView & { code?: string; index?: number; events: ScheduledEventView[] };
+
+export const eventOf = (id: string, more: object = {}) => ({
+  specversion: '1.0',
+  source: '/shop',
+  type: 'reminder',
+  id,
+  ...more,
+});
+
+/** A process with the scheduler, and `ingest`, through which it publishes. */
+export class SchedulerApp extends IngestApp {
+  static override async start(): Promise<SchedulerApp> {
+    const bed = await testBed();
+    return new SchedulerApp(await startModules(bed, ['ingest', 'scheduler']), bed);
+  }
+
+  get ingest(): IngestClient {
+    return this.app.get(IngestClient, { strict: false });
+  }
+
+  sql<Row>(text: string, ...values: unknown[]): Promise<Row[]> {
+    const token = getDataSourceToken('scheduler');
+    return this.app.get<DataSource>(token, { strict: false }).query(text, values);
+  }
+
+  /** @param rest of the path, with the query */
+  call(method: string, topic: string, rest: string, options?: CallOptions) {
+    return this.client.call<Body>(method, `/v1/topics/${topic}/scheduled-events${rest}`, options);
+  }
+
+  schedule(topic: string, query: string, options: CallOptions = {}) {
+    return this.call('POST', topic, `?${query}`, { json: { n: 1 }, ...options });
+  }
+
+  scheduleBatch(topic: string, query: string, events: readonly object[], key?: string) {
+    const headers = { 'content-type': 'application/cloudevents-batch+json' };
+    return this.call('POST', topic, `?${query}`, { body: JSON.stringify(events), headers, key });
+  }
+
+  /** Follows the cursors. */
+  async list(topic: string, query = '', key?: string): Promise<ScheduledEventView[]> {
+    const events: ScheduledEventView[] = [];
+    for (let cursor: string | null = ''; cursor !== null;) {
+      const path = `/v1/topics/${topic}/scheduled-events?${query}${cursor && `&cursor=${cursor}`}`;
+      const page: { data: ScheduledEventView[]; nextCursor: string | null } =
+        await this.client.must('GET', path, { key });
+      events.push(...page.data);
+      cursor = page.nextCursor;
+    }
+    return events;
+  }
+
+  /** @param name an id, perhaps with a query */
+  async until(topic: string, name: string, status: Body['status']): Promise<Body> {
+    const ask = () => this.call('GET', topic, `/${name}`);
+    return (await eventually(ask, ({ body }) => body.status === status)).body;
+  }
+
+  /** Waits until no event of the topic waits. @returns the ids in the topic */
+  async drained(topic: string): Promise<readonly string[]> {
+    const path = `/v1/topics/${topic}/scheduled-events?status=waiting&limit=1`;
+    await eventually(
+      () => this.client.must<{ data: unknown[] }>('GET', path),
+      ({ data }) => data.length === 0,
+    );
+    return (await this.stored(topic)).map(({ headers }) => headers['ce_id']!);
+  }
+}
