@@ -190,6 +190,14 @@ describe('Idempotency-Key', () => {
     expect(await idsIn(name)).toEqual(['a', 'b']);
   });
 
+  it('keeps no long id in Postgres, and still answers with it', async () => {
+    const { name } = await createTopic(0);
+    const send = () => publish(app, name, batchOf('i'.repeat(5_000)), keyed('k', { type: BATCH }));
+    const [first] = (await send()).body['events'] as PublishedEvent[];
+    expect((await send()).body).toEqual({ events: [{ ...first, duplicate: true }] });
+    expect(await sql('SELECT event_id FROM claims')).toEqual([{ event_id: null }]);
+  });
+
   it('belongs to one topic and tenant', async () => {
     const topics = [await createTopic(0), await createTopic(0)];
     for (const { name } of topics) {

@@ -45,6 +45,8 @@ export interface Plan {
 }
 
 const DIGEST_CHARACTERS = 32;
+/** Bounds a claim's size. A longer id was not generated, so the repeat brings it again. */
+const MAX_KEPT_ID_LENGTH = 128;
 
 /** The first 16 bytes of SHA-256, in hex. */
 const digestOf = (data: string): string => hash('sha256', data, 'hex').slice(0, DIGEST_CHARACTERS);
@@ -65,7 +67,8 @@ export function identitiesOf(
   if (own !== undefined) {
     // Keys with a fingerprint come from outside. They must not be able to name a module's event.
     const kind = own.fingerprint === undefined ? 'key' : 'request';
-    identities.push({ ...own, key: digestOf(`${scope}${kind}:${own.key}`), eventId: id });
+    const eventId = id.length <= MAX_KEPT_ID_LENGTH ? id : undefined;
+    identities.push({ ...own, key: digestOf(`${scope}${kind}:${own.key}`), eventId });
   }
   if (topicSeconds > 0) {
     const key = digestOf(`${scope}id:${source.length}:${source}${id}`);

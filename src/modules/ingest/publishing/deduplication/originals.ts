@@ -7,7 +7,7 @@ import type { ClaimStore, HeldClaim, SearchRange, TopicLog } from './ports.js';
 /** A living publisher has mostly saved its receipt by then, which spares the search. */
 const SEARCH_AFTER_MS = 250;
 
-const rangeOf = ({ place, partition, fromOffset }: HeldClaim): SearchRange =>
+const rangeOf = ({ place, partition, fromOffset }: HeldClaim): Omit<SearchRange, 'ageMs'> =>
   place === undefined
     ? { partition, from: fromOffset }
     : { partition: place.partition, from: place.offset, to: place.offset + 1 };
@@ -61,7 +61,8 @@ export class Originals {
     const doubtful = claims.filter((claim) => !places.has(claim) && this.isSearchDue(claim));
     for (const group of groupBy(doubtful, (claim) => JSON.stringify(rangeOf(claim))).values()) {
       const marks = group.map(({ attempt, index }) => markOf(attempt, index));
-      const records = await this.log.search(rangeOf(group[0]!), new Set(marks));
+      const ageMs = Math.min(...group.map((claim) => claim.ageMs));
+      const records = await this.log.search({ ...rangeOf(group[0]!), ageMs }, new Set(marks));
       marks.forEach((mark, at) => {
         const place = records.get(mark);
         if (place === undefined) this.searched.add(mark);

@@ -64,6 +64,8 @@ export interface SearchRange {
   readonly partition: number;
   readonly from: number;
   readonly to?: number;
+  /** Of the youngest claim whose event is looked for. */
+  readonly ageMs: number;
 }
 
 /** The log of one incarnation of a topic. Its promises reject if Kafka is unavailable. */

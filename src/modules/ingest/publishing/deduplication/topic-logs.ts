@@ -15,12 +15,16 @@ import type { PartitionEnd, SearchRange, TopicLog } from './ports.js';
 
 /** An older end is still a lower bound of new offsets, but makes a search longer. */
 const FRESH_MS = 1_000;
+const USABLE_MS = 30_000;
 const REFRESH_WAIT_MS = 100;
 /** Brokers learn of a new topic late, so fewer responses without it prove nothing. */
 const TRIES_BEFORE_GONE = 3;
 const RETRY_AFTER_MS = 100;
 /** A record follows its lower bound within seconds. Beyond this size, the event counts as absent. */
 const MAX_SEARCH_BYTES = 256 * 1024 * 1024;
+/** A search ends after this many records in a row that are a minute younger than the claims. */
+const MAX_LATER_RECORDS = 1_000;
+const LATER_BY_MS = 60_000;
 const SEARCH_WITHIN_MS = 30_000;
 
 interface Ends {
@@ -66,8 +70,9 @@ export class TopicLogs {
 
   private async endsOf(topic: TopicState): Promise<Ends> {
     const former = this.known.get(topic);
-    if (former === undefined) return this.refresh(topic);
-    if (this.clock.monotonicMs() - former.askedAt < FRESH_MS) return former;
+    const ageMs = this.clock.monotonicMs() - (former?.askedAt ?? 0);
+    if (former === undefined || ageMs > USABLE_MS) return this.refresh(topic);
+    if (ageMs < FRESH_MS) return former;
     // One broker that hangs must not stop the other partitions. The sending reports Kafka's faults.
     const fresh = this.refresh(topic).catch(() => former);
     return (await waitAtMost(REFRESH_WAIT_MS, fresh)) ?? former;
@@ -112,6 +117,8 @@ export class TopicLogs {
   ): Promise<ReadonlyMap<string, Place>> {
     const scan = new BoundedScan(this.log, topic, await this.readablePart(topic.name, range));
     const found = new Map<string, Place>();
+    const latest = this.clock.now().getTime() - range.ageMs + LATER_BY_MS;
+    let laterRecords = 0;
     try {
       for (let bytes = 0; found.size < marks.size && bytes < MAX_SEARCH_BYTES; scan.take()) {
         const record = await scan.peek(timeUp);
@@ -120,6 +127,9 @@ export class TopicLogs {
         const mark = headers.find(({ name }) => name === CLAIM_HEADER)?.value.toString() ?? '';
         if (marks.has(mark)) found.set(mark, { partition, offset, leaderEpoch });
         bytes += record.bytes;
+        // One record proves nothing, because a foreign producer chooses its timestamps.
+        laterRecords = record.timestamp > latest ? laterRecords + 1 : 0;
+        if (laterRecords === MAX_LATER_RECORDS) break;
       }
       return found;
     } catch (cause) {
@@ -134,7 +144,8 @@ export class TopicLogs {
   private async readablePart(topic: string, { partition, from, to = Infinity }: SearchRange) {
     const [starts, ends] = await Promise.all([
       this.log.admin.offsets(topic, 'earliest', [partition]),
-      this.log.admin.offsets(topic, 'latest', [partition]),
+      // An open transaction may hide the record. The scan then waits for its end.
+      this.log.admin.offsets(topic, 'highWatermark', [partition]),
     ]);
     return {
       partition,
