@@ -4,6 +4,7 @@
  */
 const benchmarks = {
   publish: './publish/run.mjs',
+  deduplication: './deduplication/run.mjs',
   bulk: './bulk/run.mjs',
   webhooks: './webhooks/run.mjs',
   queues: './queues/run.mjs',

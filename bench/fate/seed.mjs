@@ -1,32 +1,12 @@
 /** Fills the attempt log with SQL, in the rows that `activity` writes. */
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { Client } from 'pg';
-import { CLUSTER_USER } from '../../dist/platform/postgres/initialise-cluster.js';
 import { packRanges } from '../../dist/shared/attempt-log/attempt-ranges.js';
+import { connect } from '../support/embedded-database.mjs';
 
 const SUCCESSES_PER_ROW = 20;
 const FAILS_EVERY = 50;
 const PERIODS = 7;
 const EVENT_MS = 50;
 const ERROR = { code: 'WEBHOOKS.STATUS', message: 'The endpoint failed.', answer: 'x'.repeat(200) };
-
-/** Connects to the embedded Postgres of a platform. */
-async function connect({ dataDir }) {
-  const read = (path) => readFile(join(dataDir, path), 'utf8');
-  const port = Number((await read('postgres/postmaster.pid')).split('\n')[3]);
-  const password = (await read('postgres.password')).trim();
-  const client = new Client({
-    host: '127.0.0.1',
-    port,
-    user: CLUSTER_USER,
-    password,
-    database: 'postgres',
-  });
-  await client.connect();
-  await client.query('SET search_path = activity');
-  return client;
-}
 
 /** The rows of one subscription. */
 function rowsOf(events) {
@@ -55,7 +35,7 @@ function rowsOf(events) {
 
 /** Gives each subscription a success for each event of partition 0. @returns the log's size */
 export async function seedAttempts(platform, uids, events) {
-  const database = await connect(platform);
+  const database = await connect(platform, 'activity');
   try {
     for (let period = 2; period <= PERIODS; period += 1)
       await database.query(`

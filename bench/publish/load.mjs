@@ -3,19 +3,35 @@
  * connections, each with one request under way. Raw sockets and requests made beforehand keep it
  * cheap. Takes its order as a message, answers with the figures.
  */
+import { randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
 import { bodyOf, contentTypeOf } from './events.mjs';
 
 const CONNECTIONS = 64;
 const REQUESTS = 512;
 
-const requestOf = ({ host, path, authorization, size }, number) => {
-  const body = bodyOf(number * size, size);
+/** With `hasNewIds`, each id begins with this text, which every request replaces. */
+const ID_PREFIX = '#'.repeat(12);
+
+const requestOf = ({ host, path, authorization, size, hasNewIds }, number) => {
+  const body = bodyOf(number * size, size).replaceAll('"id":"', `$&${hasNewIds ? ID_PREFIX : ''}`);
   return Buffer.from(
     `POST ${path} HTTP/1.1\r\nHost: ${host}\r\nAuthorization: ${authorization}\r\n` +
       `Content-Type: ${contentTypeOf(size)}\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
   );
 };
+
+/** @returns a function that gives the request, each time with new ids if it has their prefix */
+function renewing(request) {
+  const starts = Array.from(request.toString('latin1').matchAll(ID_PREFIX), ({ index }) => index);
+  if (starts.length === 0) return () => request;
+  return () => {
+    const copy = Buffer.from(request);
+    const prefix = Buffer.from(randomUUID().slice(-ID_PREFIX.length));
+    for (const start of starts) copy.set(prefix, start);
+    return copy;
+  };
+}
 
 /** Length of the first whole answer in `text`, or 0; throws at anything but 202. */
 function answerLength(text) {
@@ -37,7 +53,7 @@ function keepSending(order, requests, state) {
     let sentAt = 0;
     const send = () => {
       sentAt = performance.now();
-      socket.write(requests[next++ % requests.length]);
+      socket.write(requests[next++ % requests.length]());
     };
     socket.once('connect', send);
     socket.on('error', reject);
@@ -59,7 +75,9 @@ function keepSending(order, requests, state) {
 }
 
 async function run(order) {
-  const requests = Array.from({ length: REQUESTS }, (_, number) => requestOf(order, number));
+  const requests = Array.from({ length: REQUESTS }, (_, number) =>
+    renewing(requestOf(order, number)),
+  );
   const state = { measuring: false, over: false, answers: 0, latencies: [] };
   const sending = Promise.all(
     Array.from({ length: CONNECTIONS }, () => keepSending(order, requests, state)),

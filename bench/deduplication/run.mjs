@@ -1,0 +1,111 @@
+/**
+ * `npm run bench -- deduplication [--rounds 3] [--seconds 3] [--ids 10000000]`: publishing to a
+ * topic that deduplicates, against a plain topic of the same Millrace. Every event has a new id.
+ */
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
+import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
+import { Platform } from '../webhooks/platform.mjs';
+import { formatTable, showSpread } from '../webhooks/table.mjs';
+
+const WARM_UP_MS = 700;
+/** Half of the load's requests with 100 events, as in a group commit. */
+const FLOOR_KEYS = 3_200;
+
+const option = (value) => ({ type: 'string', default: value });
+const { values } = parseArgs({
+  options: { rounds: option('3'), seconds: option('3'), ids: option('10000000') },
+});
+const measureMs = Number(values.seconds) * 1000;
+
+await getReadyToRun();
+const { connect } = await import('../support/embedded-database.mjs');
+const platform = await Platform.create({ without: ['KAFKA_BROKERS', 'DATABASE_URL'] });
+const database = await connect(platform, 'ingest');
+
+async function publish(topic, size) {
+  const child = fork(join(import.meta.dirname, '../publish/load.mjs'));
+  const { hostname, port, host } = new URL(platform.origin);
+  const path = `/v1/topics/${topic}/events`;
+  const target = { hostname, port, host, path, authorization: platform.authorization };
+  child.send({ ...target, size, warmUpMs: WARM_UP_MS, measureMs, hasNewIds: true });
+  const before = await cpuSecondsOf(platform.pid);
+  const [{ result, error }] = await once(child, 'message');
+  child.kill();
+  if (error) throw new Error(error);
+  const cpu = (((await cpuSecondsOf(platform.pid)) - before) * 1e6) / result.sent;
+  return { ...result, cpu };
+}
+
+/** The least that a claim costs: Postgres alone inserts bare keys. @returns keys a second */
+async function floor() {
+  await database.query('CREATE TABLE floor (key uuid PRIMARY KEY)');
+  const began = performance.now();
+  let keys = 0;
+  for (; performance.now() - began < measureMs; keys += FLOOR_KEYS) {
+    await database.query(
+      `INSERT INTO floor SELECT md5(n::text)::uuid FROM generate_series($1::int, $2) AS n
+       ORDER BY 1 ON CONFLICT DO NOTHING`,
+      [keys, keys + FLOOR_KEYS - 1],
+    );
+  }
+  const seconds = (performance.now() - began) / 1000;
+  await database.query('DROP TABLE floor');
+  return keys / seconds;
+}
+
+/** Builds the indexes afterwards, which is faster, and as full as random inserts leave them. */
+async function fill(ids) {
+  await database.query(`
+    TRUNCATE claims, receipts;
+    ALTER TABLE claims DROP CONSTRAINT claims_pkey;
+    INSERT INTO claims (key, attempt, expires_at, from_offset, window_seconds, partition, event_index)
+    SELECT md5(n::text)::uuid, '00000000-0000-0000-0000-000000000000', now() + interval '1 hour',
+      0, 3600, 0, 0
+    FROM generate_series(1, ${ids}) AS n;
+    ALTER TABLE claims ADD PRIMARY KEY (key) WITH (fillfactor = 70)`);
+  await database.query('VACUUM ANALYZE claims');
+  await database.query('CHECKPOINT');
+}
+
+async function compare(ids, size) {
+  const rounds = [];
+  for (let round = 0; round < Number(values.rounds); round += 1) {
+    if (ids === 0) await database.query('TRUNCATE claims, receipts');
+    const results = {};
+    for (const topic of round % 2 === 0 ? ['plain', 'once'] : ['once', 'plain'])
+      results[topic] = await publish(topic, size);
+    rounds.push(results);
+  }
+  const show = (figure) => showSpread(rounds.map(figure));
+  return {
+    'ids before': ids.toLocaleString('en'),
+    'events a request': String(size),
+    'plain, events/s': show(({ plain }) => plain.perSecond),
+    deduplicated: show((each) => each.once.perSecond),
+    ratio: show((each) => each.once.perSecond / each.plain.perSecond),
+    'µs, plain': show(({ plain }) => plain.cpu),
+    'µs, deduplicated': show((each) => each.once.cpu),
+  };
+}
+
+try {
+  await platform.call('PUT', '/v1/topics/plain', { partitions: 4 });
+  await platform.call('PUT', '/v1/topics/once', { partitions: 4, deduplicationSeconds: 86_400 });
+  process.stdout.write(`Floor: Postgres inserts ${showSpread([await floor()])} bare keys/s.\n`);
+  await publish('once', 1);
+  for (const ids of new Set([0, Number(values.ids)])) {
+    if (ids > 0) await fill(ids);
+    process.stdout.write(`${formatTable([await compare(ids, 1), await compare(ids, 100)])}\n`);
+  }
+  const { rows: sizes } = await database.query(
+    `SELECT pg_total_relation_size('claims') / count(*) AS bytes FROM claims`,
+  );
+  process.stdout.write(`A claim takes ${sizes[0].bytes} bytes.\n`);
+} finally {
+  await database.end();
+  await platform.remove();
+}
