@@ -4,3 +4,4 @@ import '../subscriptions.test.js';
 import '../webhooks.test.js';
 import '../webhook-dead-letters.test.js';
 import '../batches.test.js';
+import '../sources.test.js';
