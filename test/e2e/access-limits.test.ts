@@ -20,6 +20,7 @@ const SCOPES = ['publish', 'consume', 'manage'] as const;
 const HIDDEN = [
   'SUBSCRIPTIONS.NOT_FOUND',
   'JOBS.NOT_FOUND',
+  'SCHEDULER.SCHEDULE_NOT_FOUND',
   'SOURCES.NOT_FOUND',
   'SUBSCRIPTIONS.OPERATION_NOT_FOUND',
 ];
@@ -44,8 +45,14 @@ describe('the access table', () => {
     const { id: operation } = await millrace().must<{ id: string }>('POST', redrive);
     const json = { topic, tenant, provider: 'github', secrets: [] };
     const { id: source } = await millrace().must<{ id: string }>('POST', '/v1/sources', { json });
+    const schedule = uniqueName('schedule');
+    await millrace().must('PUT', `/v1/schedules/${schedule}${tenant ? `?tenant=${tenant}` : ''}`, {
+      json: { cron: '@yearly', topic, event: {} },
+    });
     return {
       topic,
+      tenant,
+      schedule,
       source,
       webhook,
       operation,
@@ -66,6 +73,8 @@ describe('the access table', () => {
       away: await makeTarget(far, null),
       nowhere: {
         topic: uniqueName('topic'),
+        tenant: null,
+        schedule: uniqueName('schedule'),
         source: uniqueName('source'),
         job: uniqueName('job'),
         spareJob: uniqueName('job'),

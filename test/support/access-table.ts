@@ -10,6 +10,9 @@ export interface Target {
   readonly job: string;
   /** A job that may be deleted. */
   readonly spareJob: string;
+  readonly schedule: string;
+  /** Of the subscriptions, the jobs and the schedule. */
+  readonly tenant: string | null;
   readonly source: string;
   /** Of the webhook. */
   readonly operation: string;
@@ -73,6 +76,9 @@ const scheduled: Route = { scope: publish, orManage: true, limit: 'publish' };
 
 const withLease: Route = { scope: consume, limit: 'job', request: json({ lease: 'none' }) };
 
+const inTenant = ({ tenant }: Target) => ({ query: tenant === null ? '' : `?tenant=${tenant}` });
+const ofSchedule: Route = { scope: manage, limit: 'job', request: inTenant };
+
 /** Every REST route. A new one needs its row here: see open-routes.test.ts. */
 export const routes: Readonly<Record<string, Route>> = {
   'GET /': { scope: 'open', limit: 'none' },
@@ -120,6 +126,25 @@ export const routes: Readonly<Record<string, Route>> = {
     limit: 'topic',
     request: ({ topic }) => ({ query: `?topic=${topic}` }),
   },
+
+  'GET /v1/schedules': { scope: manage, limit: 'list' },
+  'GET /v1/schedules/{id}': ofSchedule,
+  // It also needs `publish`: see the module's tests.
+  'PUT /v1/schedules/{id}': {
+    scope: manage,
+    limit: 'topic',
+    request: (target) => ({
+      ...inTenant(target),
+      ...stale(),
+      json: { cron: '@yearly', topic: target.topic, event: {} },
+    }),
+  },
+  'DELETE /v1/schedules/{id}': {
+    ...ofSchedule,
+    request: (target) => ({ ...inTenant(target), ...stale() }),
+  },
+  'POST /v1/schedules/{id}/pause': ofSchedule,
+  'POST /v1/schedules/{id}/resume': ofSchedule,
 
   // Writes need the scope `publish` too: see the module tests of sources.
   'GET /v1/sources': { scope: manage, limit: 'list' },

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: cdd9d71540d3ecdb20dd2cc3cf27ff10d15343e9d26f8406c4119e0e9282b951
+ * Source: 6cf8f5c5a0275c0fc36b3871e9fbe46a854fb87e56dba26b03d020900c532f61
  */
 export interface paths {
     "/livez": {
@@ -425,6 +425,94 @@ export interface paths {
          * @description Send either `publishAt` or `delaySeconds`. A failed event is tried again at that time. Responds with 409 if it is too late.
          */
         patch: operations["ScheduledEventsController_reschedule"];
+        trace?: never;
+    };
+    "/v1/schedules": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List schedules
+         * @description Returns the schedules that the key may see, sorted by id.
+         */
+        get: operations["SchedulesController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/schedules/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a schedule
+         * @description Returns its definition, its next five runs and its last one.
+         */
+        get: operations["SchedulesController_read"];
+        /**
+         * Create or change a schedule
+         * @description Publishes an event at every time that the cron expression names. The key also needs the scope `publish`. Omitted fields get their defaults. An unchanged definition changes nothing, and a paused schedule stays paused.
+         */
+        put: operations["SchedulesController_put"];
+        post?: never;
+        /**
+         * Delete a schedule
+         * @description A run that is already due is still published.
+         */
+        delete: operations["SchedulesController_delete"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/schedules/{id}/pause": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Pause a schedule
+         * @description The schedule has no runs until it is resumed.
+         */
+        post: operations["SchedulesController_pause"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/schedules/{id}/resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Resume a paused schedule
+         * @description It continues with its next run. The runs of the pause are not made up for.
+         */
+        post: operations["SchedulesController_resume"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/v1/sources": {
@@ -1842,6 +1930,26 @@ export interface components {
             /** @description From now. */
             delaySeconds?: number;
         };
+        ScheduleBody: {
+            /** @description Minute, hour, day of month, month and day of week. Seconds may stand first. */
+            cron: string;
+            topic: string;
+            /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. */
+            event: {
+                [key: string]: unknown;
+            };
+            /**
+             * @description An IANA name, such as Europe/Berlin.
+             * @default UTC
+             */
+            timezone?: string | null;
+            /**
+             * @description Which runs Millrace publishes after a downtime: none, the latest one, or all.
+             * @default latest
+             * @enum {string|null}
+             */
+            missed?: "skip" | "latest" | "all" | null;
+        };
         HmacBody: {
             /** @description The header with the signature. */
             header: string;
@@ -2783,6 +2891,72 @@ export interface components {
             data: components["schemas"]["ScheduledEventView"][];
             nextCursor: string | null;
         };
+        ScheduleView: {
+            id: string;
+            uid: string;
+            /** @description The tenant of the schedule and of its events. */
+            tenant: string | null;
+            /** @description Minute, hour, day of month, month and day of week. Seconds may stand first. */
+            cron: string;
+            topic: string;
+            /** @description A CloudEvent in JSON format, without `id` and `time`: each run has its own. Default `type`: the topic. Default `source`: /schedules/{id}. */
+            event: {
+                [key: string]: unknown;
+            };
+            /** @description An IANA name, such as Europe/Berlin. */
+            timezone: string;
+            /**
+             * @description Which runs Millrace publishes after a downtime: none, the latest one, or all.
+             * @enum {string}
+             */
+            missed: "skip" | "latest" | "all";
+            /** @enum {string} */
+            status: "active" | "paused";
+            /** @description The next five runs. Empty while the schedule is paused. */
+            nextRuns: string[];
+            lastRun: {
+                /** @description The event's id. It also names the run among the topic's scheduled events. */
+                id: string;
+                /**
+                 * Format: date-time
+                 * @description When the run was due.
+                 */
+                at: string;
+                /** @enum {string} */
+                status: "waiting" | "published" | "failed" | "cancelled";
+                /** @description Why it has failed. */
+                error: {
+                    code: string;
+                    message: string;
+                } | null;
+            } | null;
+            /** @description The latest period whose runs were not published. */
+            lastSkipped: {
+                /**
+                 * Format: date-time
+                 * @description The first skipped run.
+                 */
+                from: string;
+                /**
+                 * Format: date-time
+                 * @description Later runs were not skipped.
+                 */
+                until: string;
+                /**
+                 * @description `missed`: Millrace could not publish in time. `changed`: the schedule was changed or paused while it was catching up.
+                 * @enum {string}
+                 */
+                reason: "missed" | "changed";
+            } | null;
+            /** Format: date-time */
+            createdAt: string;
+            /** Format: date-time */
+            updatedAt: string;
+        };
+        SchedulePageView: {
+            data: components["schemas"]["ScheduleView"][];
+            nextCursor: string | null;
+        };
         SourceView: {
             /** Format: uuid */
             uid: string;
@@ -3319,7 +3493,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+            action: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key. */
@@ -3329,7 +3503,7 @@ export interface components {
             } | null;
             subject: {
                 /** @enum {string} */
-                type: "key" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event";
+                type: "key" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event" | "schedule";
                 uid: string;
                 /** @description For a topic, its name. For an encryption key, its fingerprint. */
                 id: string;
@@ -5493,6 +5667,411 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["ScheduledEventView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchedulesController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Only the schedules of this topic. */
+                topic?: string;
+                /** @description Only the schedules of this tenant. */
+                tenant?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "daily-report",
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "tenant": null,
+                     *           "cron": "0 9 * * MON-FRI",
+                     *           "timezone": "Europe/Berlin",
+                     *           "topic": "orders",
+                     *           "event": {
+                     *             "type": "report.due",
+                     *             "data": {
+                     *               "report": "sales"
+                     *             }
+                     *           },
+                     *           "missed": "latest",
+                     *           "status": "active",
+                     *           "nextRuns": [
+                     *             "2026-03-03T08:00:00.000Z",
+                     *             "2026-03-04T08:00:00.000Z",
+                     *             "2026-03-05T08:00:00.000Z",
+                     *             "2026-03-06T08:00:00.000Z",
+                     *             "2026-03-09T08:00:00.000Z"
+                     *           ],
+                     *           "lastRun": null,
+                     *           "lastSkipped": null,
+                     *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "updatedAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SchedulePageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchedulesController_read: {
+        parameters: {
+            query?: {
+                /** @description Each tenant has its own ids. Default: the key's tenant, or none. */
+                tenant?: string;
+            };
+            header?: never;
+            path: {
+                /** @example daily-report */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "daily-report",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "tenant": null,
+                     *       "cron": "0 9 * * MON-FRI",
+                     *       "timezone": "Europe/Berlin",
+                     *       "topic": "orders",
+                     *       "event": {
+                     *         "type": "report.due",
+                     *         "data": {
+                     *           "report": "sales"
+                     *         }
+                     *       },
+                     *       "missed": "latest",
+                     *       "status": "active",
+                     *       "nextRuns": [
+                     *         "2026-03-03T08:00:00.000Z",
+                     *         "2026-03-04T08:00:00.000Z",
+                     *         "2026-03-05T08:00:00.000Z",
+                     *         "2026-03-06T08:00:00.000Z",
+                     *         "2026-03-09T08:00:00.000Z"
+                     *       ],
+                     *       "lastRun": null,
+                     *       "lastSkipped": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "updatedAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ScheduleView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchedulesController_put: {
+        parameters: {
+            query?: {
+                /** @description Each tenant has its own ids. Default: the key's tenant, or none. */
+                tenant?: string;
+                /** @description Checks the request and returns its result with 200, but stores nothing. */
+                dryRun?: boolean;
+            };
+            header?: never;
+            path: {
+                /** @example daily-report */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "cron": "0 9 * * MON-FRI",
+                 *       "timezone": "Europe/Berlin",
+                 *       "topic": "orders",
+                 *       "event": {
+                 *         "type": "report.due",
+                 *         "data": {
+                 *           "report": "sales"
+                 *         }
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["ScheduleBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "daily-report",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "tenant": null,
+                     *       "cron": "0 9 * * MON-FRI",
+                     *       "timezone": "Europe/Berlin",
+                     *       "topic": "orders",
+                     *       "event": {
+                     *         "type": "report.due",
+                     *         "data": {
+                     *           "report": "sales"
+                     *         }
+                     *       },
+                     *       "missed": "latest",
+                     *       "status": "active",
+                     *       "nextRuns": [
+                     *         "2026-03-03T08:00:00.000Z",
+                     *         "2026-03-04T08:00:00.000Z",
+                     *         "2026-03-05T08:00:00.000Z",
+                     *         "2026-03-06T08:00:00.000Z",
+                     *         "2026-03-09T08:00:00.000Z"
+                     *       ],
+                     *       "lastRun": null,
+                     *       "lastSkipped": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "updatedAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ScheduleView"];
+                };
+            };
+            /** @description The schedule was created. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "daily-report",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "tenant": null,
+                     *       "cron": "0 9 * * MON-FRI",
+                     *       "timezone": "Europe/Berlin",
+                     *       "topic": "orders",
+                     *       "event": {
+                     *         "type": "report.due",
+                     *         "data": {
+                     *           "report": "sales"
+                     *         }
+                     *       },
+                     *       "missed": "latest",
+                     *       "status": "active",
+                     *       "nextRuns": [
+                     *         "2026-03-03T08:00:00.000Z",
+                     *         "2026-03-04T08:00:00.000Z",
+                     *         "2026-03-05T08:00:00.000Z",
+                     *         "2026-03-06T08:00:00.000Z",
+                     *         "2026-03-09T08:00:00.000Z"
+                     *       ],
+                     *       "lastRun": null,
+                     *       "lastSkipped": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "updatedAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ScheduleView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchedulesController_delete: {
+        parameters: {
+            query?: {
+                /** @description Each tenant has its own ids. Default: the key's tenant, or none. */
+                tenant?: string;
+            };
+            header?: never;
+            path: {
+                /** @example daily-report */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchedulesController_pause: {
+        parameters: {
+            query?: {
+                /** @description Each tenant has its own ids. Default: the key's tenant, or none. */
+                tenant?: string;
+            };
+            header?: never;
+            path: {
+                /** @example daily-report */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "daily-report",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "tenant": null,
+                     *       "cron": "0 9 * * MON-FRI",
+                     *       "timezone": "Europe/Berlin",
+                     *       "topic": "orders",
+                     *       "event": {
+                     *         "type": "report.due",
+                     *         "data": {
+                     *           "report": "sales"
+                     *         }
+                     *       },
+                     *       "missed": "latest",
+                     *       "status": "paused",
+                     *       "nextRuns": [],
+                     *       "lastRun": null,
+                     *       "lastSkipped": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "updatedAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ScheduleView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchedulesController_resume: {
+        parameters: {
+            query?: {
+                /** @description Each tenant has its own ids. Default: the key's tenant, or none. */
+                tenant?: string;
+            };
+            header?: never;
+            path: {
+                /** @example daily-report */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "daily-report",
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "tenant": null,
+                     *       "cron": "0 9 * * MON-FRI",
+                     *       "timezone": "Europe/Berlin",
+                     *       "topic": "orders",
+                     *       "event": {
+                     *         "type": "report.due",
+                     *         "data": {
+                     *           "report": "sales"
+                     *         }
+                     *       },
+                     *       "missed": "latest",
+                     *       "status": "active",
+                     *       "nextRuns": [
+                     *         "2026-03-03T08:00:00.000Z",
+                     *         "2026-03-04T08:00:00.000Z",
+                     *         "2026-03-05T08:00:00.000Z",
+                     *         "2026-03-06T08:00:00.000Z",
+                     *         "2026-03-09T08:00:00.000Z"
+                     *       ],
+                     *       "lastRun": null,
+                     *       "lastSkipped": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "updatedAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ScheduleView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -8756,7 +9335,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+                action?: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only about the key, topic, subscription or job with this id. */

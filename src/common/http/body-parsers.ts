@@ -32,6 +32,7 @@ function pollutesPrototypes(value: unknown): boolean {
 /** A route's options for parsing bodies. */
 interface BodyConfig {
   readonly exactNumbers?: boolean;
+  readonly keepRawBody?: boolean;
   readonly readsOwnBody?: boolean;
 }
 
@@ -45,6 +46,10 @@ export const readsOwnBody = ({ routeOptions }: FastifyRequest): boolean =>
 /** Keeps all digits of the numbers in a handler's body: see `parseExactly`. */
 export const ExactNumbers = (): MethodDecorator =>
   RouteConfig({ exactNumbers: true } satisfies BodyConfig);
+
+/** Also gives a handler the bytes of its JSON body, through Nest's `@RawBody()`. */
+export const KeepRawBody = (): MethodDecorator =>
+  RouteConfig({ keepRawBody: true } satisfies BodyConfig);
 
 /**
  * Parses a JSON body and rejects invalid UTF-8 and keys that could pollute prototypes. An empty
@@ -75,8 +80,11 @@ export function useJsonBodies(server: FastifyInstance): void {
   server.addContentTypeParser(
     JSON_TYPE,
     { parseAs: 'buffer' },
-    async ({ routeOptions }: FastifyRequest, body: Buffer) =>
-      parseJsonBody(body, routeOptions.config as BodyConfig),
+    async (request: FastifyRequest, body: Buffer) => {
+      const config = request.routeOptions.config as BodyConfig;
+      if (config.keepRawBody) Object.assign(request, { rawBody: body });
+      return parseJsonBody(body, config);
+    },
   );
 }
 

@@ -8,15 +8,22 @@ import { ingestClientFor } from '#shared/ingest/ingest-client.js';
 import { SchedulerMetrics } from './dispatching/scheduler-metrics.js';
 import { ScheduleEventsRoute } from './http/schedule-events.controller.js';
 import { ScheduledEventsController } from './http/scheduled-events.controller.js';
+import { SchedulesController } from './http/schedules.controller.js';
 import { DueEventStore } from './persistence/due-event.store.js';
 import { CreateScheduler1798243400000 } from './persistence/migrations/1798243400000-create-scheduler.js';
+import { ScheduleStore } from './persistence/schedule.store.js';
 import { ScheduledEventStore } from './persistence/scheduled-event.store.js';
 import { ChangeScheduledEvent } from './use-cases/change-scheduled-event.js';
+import { ControlSchedule } from './use-cases/control-schedule.js';
 import { DispatchEvents } from './use-cases/dispatch-events.js';
 import { FindScheduledEvents } from './use-cases/find-scheduled-events.js';
 import { ForgetPublishedEvents } from './use-cases/forget-published-events.js';
+import { InspectSchedules } from './use-cases/inspect-schedules.js';
 import { PublishDueEvents } from './use-cases/publish-due-events.js';
+import { PutSchedule } from './use-cases/put-schedule.js';
+import { RunSchedules } from './use-cases/run-schedules.js';
 import { ScheduleEvents } from './use-cases/schedule-events.js';
+import { StoreSteps } from './use-cases/store-steps.js';
 
 /** Publishes events later: once at a given time, or again and again by a schedule. */
 @Module({
@@ -28,7 +35,7 @@ import { ScheduleEvents } from './use-cases/schedule-events.js';
     }),
     TransportModule.forModule({ module: 'scheduler', sendsRequests: true }),
   ],
-  controllers: [ScheduledEventsController],
+  controllers: [ScheduledEventsController, SchedulesController],
   providers: [
     ingestClientFor('scheduler'),
     EventRoutes,
@@ -42,6 +49,12 @@ import { ScheduleEvents } from './use-cases/schedule-events.js';
     SchedulerMetrics,
     ScheduledEventStore,
     DueEventStore,
+    PutSchedule,
+    InspectSchedules,
+    ControlSchedule,
+    RunSchedules,
+    StoreSteps,
+    ScheduleStore,
   ],
 })
 export class SchedulerModule {}

@@ -5,3 +5,4 @@ import '../webhooks.test.js';
 import '../webhook-dead-letters.test.js';
 import '../batches.test.js';
 import '../sources.test.js';
+import '../scheduling.test.js';

@@ -33,6 +33,7 @@ function pathOf(method: string, template: string, target: Target): string {
   const ids: Readonly<Record<string, string>> = {
     streams: stream,
     queues: queue,
+    schedules: target.schedule,
     operations: operation,
     sources: target.source,
     'batch-jobs': method === 'DELETE' ? spareJob : job,

@@ -111,10 +111,11 @@ const ADD = `
   ON CONFLICT (lane) DO UPDATE SET waiting = l.waiting + excluded.waiting,
     bytes = l.bytes + excluded.bytes, first_at = least(l.first_at, excluded.first_at)`;
 
-/** An event that is still there, because it is late or has failed, is looked at again in a day. */
+/** An event that is late, has failed or is the last run of a schedule stays for another day. */
 const SWEEP = `
   WITH old AS (
-    SELECT message_id, EXISTS (SELECT FROM unpublished_events e WHERE e.seq = s.seq) AS stays
+    SELECT message_id, EXISTS (SELECT FROM unpublished_events e WHERE e.seq = s.seq)
+      OR EXISTS (SELECT FROM schedules WHERE last_message_id = s.message_id) AS stays
     FROM scheduled_events s WHERE sweep_at < now()
     ORDER BY sweep_at LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED
   ), postponed AS (

@@ -70,7 +70,30 @@ const TABLES = `
     answer json,
     sweep_at timestamptz NOT NULL
   );
-  CREATE INDEX idempotency_keys_to_sweep ON idempotency_keys (sweep_at)`;
+  CREATE INDEX idempotency_keys_to_sweep ON idempotency_keys (sweep_at);
+
+  CREATE TABLE schedules (
+    uid uuid PRIMARY KEY,
+    id text COLLATE "C" NOT NULL,
+    tenant text COLLATE "C" NOT NULL,
+    version integer NOT NULL,
+    key_id text NOT NULL,
+    topic text NOT NULL,
+    cron text NOT NULL,
+    timezone text NOT NULL,
+    missed text NOT NULL,
+    event bytea NOT NULL,
+    next_run_at timestamptz,
+    last_run_at timestamptz,
+    last_message_id text,
+    last_skipped jsonb,
+    created_at timestamptz NOT NULL,
+    updated_at timestamptz NOT NULL,
+    UNIQUE (id, tenant)
+  );
+  CREATE INDEX schedules_of_tenant ON schedules (tenant, id);
+  CREATE INDEX schedules_due ON schedules (next_run_at);
+  CREATE INDEX schedules_by_last_run ON schedules (last_message_id)`;
 
 export class CreateScheduler1798243400000 implements MigrationInterface {
   readonly name = 'CreateScheduler1798243400000';
@@ -81,7 +104,7 @@ export class CreateScheduler1798243400000 implements MigrationInterface {
 
   async down(runner: QueryRunner): Promise<void> {
     await runner.query(
-      `DROP TABLE idempotency_keys, daily_bytes, lanes, unpublished_events, scheduled_events`,
+      `DROP TABLE schedules, idempotency_keys, daily_bytes, lanes, unpublished_events, scheduled_events`,
     );
   }
 }

@@ -1,0 +1,85 @@
+import { Cron } from 'croner';
+
+import { messageOf } from '#common/errors/message-of.js';
+import { ScheduleInvalid } from './schedule.errors.js';
+
+/** When a schedule runs. */
+export interface Recurrence {
+  readonly cron: string;
+  /** An IANA name. */
+  readonly timezone: string;
+}
+
+/** Five or six fields, or a name such as `@daily`. croner would also take a date, a year or `+`. */
+const EXPRESSION = /^\s*(?:@[a-z]+|(?:[\w*?,/#-]+[ \t]+){4,5}[\w*?,/#-]+)\s*$/i;
+const MAX_LENGTH = 200;
+const FIELDS_WITH_SECONDS = 6;
+
+/**
+ * The times that a cron expression names in a time zone. When daylight saving begins or ends, a
+ * fixed time runs once, and an interval keeps running (ADR 181).
+ */
+export class CronTimes {
+  private readonly cron: Cron;
+
+  constructor({ cron, timezone }: Recurrence) {
+    // By default, croner would run "30 2,14 * * *" twice in the repeated hour.
+    this.cron = new Cron(cron, { timezone, fixedTimeRule: 'no-wildcard' });
+  }
+
+  /** The first time after `time`. @throws ScheduleInvalid if there is none */
+  after(time: Date): Date {
+    const next = this.cron.nextRun(time);
+    if (next === null) throw new ScheduleInvalid('cron', 'The cron expression matches no date.');
+    return next;
+  }
+
+  /** The last time at or before `time`. */
+  upTo(time: Date): Date | undefined {
+    return this.cron.previousRuns(1, new Date(time.getTime() + 1))[0];
+  }
+}
+
+function isTimezoneName(timeZone: string): boolean {
+  // Newer versions of Node also take an offset, which an older one could not run.
+  if (!/^[a-z]/i.test(timeZone)) return false;
+  try {
+    new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Checks the cron expression and the time zone of a request.
+ * @throws ScheduleInvalid
+ */
+export function requireRecurrence(recurrence: Recurrence, now: Date): void {
+  if (!isTimezoneName(recurrence.timezone)) {
+    const message = 'The timezone must be an IANA name, such as Europe/Berlin.';
+    throw new ScheduleInvalid('timezone', message);
+  }
+  if (recurrence.cron.length > MAX_LENGTH)
+    throw new ScheduleInvalid('cron', `A cron expression has at most ${MAX_LENGTH} characters.`);
+  if (!EXPRESSION.test(recurrence.cron)) {
+    throw new ScheduleInvalid(
+      'cron',
+      'A cron expression has five fields, such as "0 9 * * MON-FRI", or six with seconds first.',
+    );
+  }
+  let times: CronTimes;
+  try {
+    times = new CronTimes(recurrence);
+  } catch (cause) {
+    const reason = messageOf(cause).replace(/^CronPattern: /, '');
+    throw new ScheduleInvalid('cron', `The cron expression is invalid: ${reason}`, { cause });
+  }
+  times.after(now);
+}
+
+/** Whether a valid expression may name several seconds of one minute. */
+export function repeatsWithinMinute(cron: string): boolean {
+  const fields = cron.trim().split(/\s+/);
+  return fields.length === FIELDS_WITH_SECONDS && !/^\d+$/.test(fields[0]!);
+}

@@ -1,0 +1,49 @@
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import { parseJsonEventBytes } from '#common/events/codec/json-format.js';
+import { membersOf } from '#common/json/json-members.js';
+import { ScheduleInvalid } from './schedule.errors.js';
+import type { Schedule } from './schedule.js';
+
+/** Every run stores a copy, and a page of the list shows up to 500 events. */
+const MAX_EVENT_BYTES = 16 * 1024;
+
+const SET_BY_MILLRACE = new Map([
+  ['id', 'Each run has an id of its own.'],
+  ['time', 'Each run has the time at which it is due.'],
+  ['tenant', "Each run has the schedule's tenant, which the query parameter tenant names."],
+]);
+
+/**
+ * Checks what `eventOfRun` does not.
+ * @param event the text of a JSON object
+ * @throws ScheduleInvalid
+ */
+export function requireTemplate(event: Buffer): void {
+  if (event.length > MAX_EVENT_BYTES)
+    throw new ScheduleInvalid('event', `The event may take at most ${MAX_EVENT_BYTES} bytes.`);
+  for (const { name } of membersOf(event) ?? []) {
+    const reason = SET_BY_MILLRACE.get(name);
+    if (reason) throw new ScheduleInvalid(`event.${name}`, `Omit "${name}". ${reason}`);
+  }
+}
+
+/** The id of a run's event, such as `daily-report-20260303T080000Z`. */
+export const runId = (scheduleId: string, at: Date): string =>
+  `${scheduleId}-${at.toISOString().replace(/[-:]|\.\d+/g, '')}`;
+
+/**
+ * The event of one run. Its payload has the bytes of the schedule's.
+ * @throws EventError
+ */
+export function eventOfRun(
+  { id, tenant, topic, event }: Pick<Schedule, 'id' | 'tenant' | 'topic' | 'event'>,
+  at: Date,
+): CloudEvent {
+  const defaults = { specversion: '1.0', source: `/schedules/${id}`, type: topic };
+  const own = { id: runId(id, at), time: at.toISOString(), tenant };
+  // Of members with one name, the last one counts.
+  const members = [JSON.stringify(defaults), event.toString(), JSON.stringify(own)]
+    .map((object) => object.slice(1, -1).trim())
+    .filter((text) => text !== '');
+  return parseJsonEventBytes(Buffer.from(`{${members.join(',')}}`));
+}

@@ -1,0 +1,142 @@
+import { CronTimes, type Recurrence } from './cron.js';
+
+/** Which runs are published after a downtime. */
+export const missedPolicies = ['skip', 'latest', 'all'] as const;
+export type MissedPolicy = (typeof missedPolicies)[number];
+
+/** `latest` neither drops a daily report for a restart nor floods a topic after a weekend. */
+export const SCHEDULE_DEFAULTS = { timezone: 'UTC', missed: 'latest' } as const;
+
+/** A run that is later than this is missed. A restart or a takeover takes less. */
+const MISSED_AFTER_MS = 60_000;
+
+/** A schedule starts at most this many runs at once, and no others while one of them waits. */
+export const RUNS_AT_ONCE = 100;
+
+/** Of a schedule's failed runs, only the newest are kept. */
+export const FAILED_RUNS_KEPT = 100;
+
+/** A tenant's keys cannot create more. */
+export const SCHEDULES_PER_TENANT = 100;
+
+/** Each tenant has its own ids. */
+export interface ScheduleName {
+  readonly id: string;
+  readonly tenant: string | null;
+}
+
+/** What a PUT sets. */
+export interface ScheduleDefinition extends Recurrence {
+  readonly topic: string;
+  readonly missed: MissedPolicy;
+  /** The text of a JSON object: see `eventOfRun`. */
+  readonly event: Buffer;
+}
+
+/** The runs from `from` up to `until` were not published. Times in RFC 3339. */
+export interface SkippedRuns {
+  readonly from: string;
+  readonly until: string;
+  /** `changed`: a key has changed, paused or deleted the schedule while it was catching up. */
+  readonly reason: 'missed' | 'changed';
+}
+
+/** Publishes an event at the times of a cron expression. */
+export interface Schedule extends ScheduleName, ScheduleDefinition {
+  readonly uid: string;
+  /** Rises with each change by a key, not with a run. */
+  readonly version: number;
+  /** The key that has last set the definition. */
+  readonly keyId: string;
+  /** The first run that has not started; null: the schedule is paused. */
+  readonly nextRunAt: Date | null;
+  readonly lastRunAt: Date | null;
+  readonly lastSkipped: SkippedRuns | null;
+  readonly createdAt: Date;
+  readonly updatedAt: Date;
+}
+
+/** A schedule's new state, and what must be stored in one transaction with it. */
+export interface Step {
+  readonly schedule: Schedule;
+  /** The times of the runs that start, in order. */
+  readonly runs: readonly Date[];
+  readonly skipped?: SkippedRuns;
+}
+
+function skipping(step: Step, from: Date, until: Date, reason: SkippedRuns['reason']): Step {
+  const skipped = { from: from.toISOString(), until: until.toISOString(), reason };
+  return { ...step, skipped, schedule: { ...step.schedule, lastSkipped: skipped } };
+}
+
+const isMissed = (run: Date, now: Date): boolean => now.getTime() - run.getTime() > MISSED_AFTER_MS;
+
+/** The run with which a schedule continues. The time for this does not grow with the downtime. */
+function continuation(times: CronTimes, missed: MissedPolicy, due: Date, now: Date): Date {
+  if (missed === 'all' || !isMissed(due, now)) return due;
+  const found = times.upTo(now);
+  const latest = found !== undefined && found > due ? found : due;
+  return missed === 'skip' && isMissed(latest, now) ? times.after(now) : latest;
+}
+
+/** Starts the runs that are due at `now`, and skips those that `missed` does not want. */
+export function advance(schedule: Schedule, now: Date): Step {
+  const due = schedule.nextRunAt;
+  if (due === null || due > now) return { schedule, runs: [] };
+  const times = new CronTimes(schedule);
+  const first = continuation(times, schedule.missed, due, now);
+  const runs: Date[] = [];
+  let nextRunAt = first;
+  for (; nextRunAt <= now && runs.length < RUNS_AT_ONCE; nextRunAt = times.after(nextRunAt))
+    runs.push(nextRunAt);
+  const lastRunAt = runs.at(-1) ?? schedule.lastRunAt;
+  const step = { schedule: { ...schedule, nextRunAt, lastRunAt }, runs };
+  return first > due ? skipping(step, due, runs[0] ?? now, 'missed') : step;
+}
+
+/** Like `advance`, but it pauses the schedule, and skips the runs that are still due then. */
+export function halt(schedule: Schedule, now: Date): Step {
+  const step = advance(schedule, now);
+  const left = step.schedule.nextRunAt;
+  const halted = { ...step, schedule: { ...step.schedule, nextRunAt: null } };
+  return left !== null && left <= now ? skipping(halted, left, now, 'changed') : halted;
+}
+
+/** A schedule that runs from now on. It repeats no run, even if the clock has been set back. */
+export function started(schedule: Schedule, now: Date): Schedule {
+  const { lastRunAt } = schedule;
+  const from = lastRunAt !== null && lastRunAt > now ? lastRunAt : now;
+  return { ...schedule, nextRunAt: new CronTimes(schedule).after(from) };
+}
+
+/** The names of the fields that differ. */
+export const changedFields = (one: ScheduleDefinition, other: ScheduleDefinition): string[] => [
+  ...(['cron', 'timezone', 'topic', 'missed'] as const).filter((name) => one[name] !== other[name]),
+  ...(one.event.equals(other.event) ? [] : ['event']),
+];
+
+/**
+ * Changes a definition. Runs up to `now` follow the old one, and later runs the new one.
+ * @returns the step of the old definition, and the schedule after the change
+ */
+export function redefine(
+  schedule: Schedule,
+  definition: ScheduleDefinition,
+  now: Date,
+): { readonly step: Step; readonly changed: Schedule } {
+  const keepsTimes =
+    schedule.nextRunAt === null ||
+    (schedule.cron === definition.cron && schedule.timezone === definition.timezone);
+  const step = keepsTimes ? advance(schedule, now) : halt(schedule, now);
+  const changed = { ...step.schedule, ...definition };
+  return { step, changed: keepsTimes ? changed : started(changed, now) };
+}
+
+/** The next runs; none while the schedule is paused. */
+export function upcomingRuns(schedule: Schedule, count: number): Date[] {
+  if (schedule.nextRunAt === null) return [];
+  const times = new CronTimes(schedule);
+  const runs = [schedule.nextRunAt];
+  while (runs.length < count) runs.push(times.after(runs.at(-1)!));
+  return runs;
+}

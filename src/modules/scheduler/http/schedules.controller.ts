@@ -1,0 +1,203 @@
+import {
+  Body,
+  Controller,
+  Delete,
+  Get,
+  Headers,
+  HttpCode,
+  Param,
+  Post,
+  Put,
+  Query,
+  RawBody,
+  Res,
+} from '@nestjs/common';
+import { ApiNoContentResponse, ApiOkResponse, ApiResponse, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
+
+import { mapPage, type Page } from '#common/collections/paging.js';
+import { etagOf } from '#common/entities/etag.js';
+import { KeepRawBody } from '#common/http/body-parsers.js';
+import { EntityIdPipe } from '#common/http/entity-id.js';
+import { membersOf } from '#common/json/json-members.js';
+import * as s from '#common/json/schema.js';
+import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { SCHEDULE_DEFAULTS } from '../domain/schedule.js';
+import { ControlSchedule } from '../use-cases/control-schedule.js';
+import { InspectSchedules, type ShownSchedule } from '../use-cases/inspect-schedules.js';
+import { PutSchedule } from '../use-cases/put-schedule.js';
+import {
+  PutScheduleQuery,
+  ScheduleBody,
+  ScheduleListQuery,
+  ScheduleQuery,
+  scheduleSchema,
+  scheduleView,
+  type ScheduleView,
+} from './schedule.dto.js';
+
+const definition = {
+  cron: '0 9 * * MON-FRI',
+  timezone: 'Europe/Berlin',
+  topic: 'orders',
+  event: { type: 'report.due', data: { report: 'sales' } },
+};
+const example = {
+  id: 'daily-report',
+  uid: sample.uid,
+  tenant: null,
+  ...definition,
+  missed: 'latest',
+  status: 'active',
+  nextRuns: ['03', '04', '05', '06', '09'].map((day) => `2026-03-${day}T08:00:00.000Z`),
+  lastRun: null,
+  lastSkipped: null,
+  createdAt: sample.at,
+  updatedAt: sample.at,
+};
+
+const show = (reply: FastifyReply, schedule: ShownSchedule): ScheduleView => {
+  reply.header('etag', etagOf(schedule));
+  return scheduleView(schedule);
+};
+
+/** The text of a valid body's `event`. Its parsed form has lost the digits of long numbers. */
+const eventText = (body: Buffer): Buffer =>
+  membersOf(body)!.find(({ name }) => name === 'event')!.bytes;
+
+/** The REST routes of schedules. */
+@ApiTags('schedules')
+@PathExamples({ id: 'daily-report' })
+@Controller('schedules')
+export class SchedulesController {
+  constructor(
+    private readonly putSchedule: PutSchedule,
+    private readonly inspect: InspectSchedules,
+    private readonly control: ControlSchedule,
+  ) {}
+
+  @Get()
+  @RequireScope('manage')
+  @Explain({
+    summary: 'List schedules',
+    description: 'Returns the schedules that the key may see, sorted by id.',
+    response: sample.page(example),
+  })
+  @ApiOkResponse({ schema: s.page(scheduleSchema) })
+  async list(
+    @CurrentPrincipal() principal: Principal,
+    @Query() query: ScheduleListQuery,
+  ): Promise<Page<ScheduleView>> {
+    return mapPage(await this.inspect.list(principal, query), scheduleView);
+  }
+
+  @Get(':id')
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Read a schedule',
+    description: 'Returns its definition, its next five runs and its last one.',
+    response: example,
+  })
+  @ApiOkResponse({ schema: scheduleSchema })
+  async read(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id', EntityIdPipe) id: string,
+    @Query() { tenant }: ScheduleQuery,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<ScheduleView> {
+    return show(reply, await this.inspect.get(principal, { id, tenant }));
+  }
+
+  @Put(':id')
+  @KeepRawBody()
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Create or change a schedule',
+    description:
+      'Publishes an event at every time that the cron expression names. The key also needs the scope `publish`. Omitted fields get their defaults. An unchanged definition changes nothing, and a paused schedule stays paused.',
+    request: definition,
+    response: example,
+  })
+  @ApiResponse({ status: 201, schema: scheduleSchema, description: 'The schedule was created.' })
+  @ApiOkResponse({ schema: scheduleSchema })
+  async put(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id', EntityIdPipe) id: string,
+    @Body() { cron, timezone, topic, missed }: ScheduleBody,
+    @RawBody() body: Buffer,
+    @Query() { tenant, dryRun }: PutScheduleQuery,
+    @Headers('if-match') ifMatch: string | undefined,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<ScheduleView> {
+    const input = {
+      cron,
+      timezone: timezone ?? SCHEDULE_DEFAULTS.timezone,
+      topic,
+      missed: missed ?? SCHEDULE_DEFAULTS.missed,
+      event: eventText(body),
+    };
+    const { schedule, created } = await this.putSchedule.execute(principal, { id, tenant }, input, {
+      ifMatch,
+      dryRun,
+    });
+    if (dryRun) return scheduleView(schedule);
+    return show(reply.code(created ? 201 : 200), schedule);
+  }
+
+  @Post(':id/pause')
+  @HttpCode(200)
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Pause a schedule',
+    description: 'The schedule has no runs until it is resumed.',
+    response: { ...example, status: 'paused', nextRuns: [] },
+  })
+  @ApiOkResponse({ schema: scheduleSchema })
+  async pause(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id', EntityIdPipe) id: string,
+    @Query() { tenant }: ScheduleQuery,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<ScheduleView> {
+    return show(reply, await this.control.setPaused(principal, { id, tenant }, true));
+  }
+
+  @Post(':id/resume')
+  @HttpCode(200)
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Resume a paused schedule',
+    description: 'It continues with its next run. The runs of the pause are not made up for.',
+    response: example,
+  })
+  @ApiOkResponse({ schema: scheduleSchema })
+  async resume(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id', EntityIdPipe) id: string,
+    @Query() { tenant }: ScheduleQuery,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<ScheduleView> {
+    return show(reply, await this.control.setPaused(principal, { id, tenant }, false));
+  }
+
+  @Delete(':id')
+  @HttpCode(204)
+  @RequireScope('manage')
+  @Explain({
+    summary: 'Delete a schedule',
+    description: 'A run that is already due is still published.',
+  })
+  @ApiNoContentResponse()
+  delete(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id', EntityIdPipe) id: string,
+    @Query() { tenant }: ScheduleQuery,
+    @Headers('if-match') ifMatch: string | undefined,
+  ): Promise<void> {
+    return this.control.delete(principal, { id, tenant }, ifMatch);
+  }
+}

@@ -1,0 +1,107 @@
+import { setImmediate } from 'node:timers/promises';
+import { Injectable, Logger } from '@nestjs/common';
+
+import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import { messageOf } from '#common/errors/message-of.js';
+import { LatestReading } from '#common/metrics/latest-reading.js';
+import { defineGauge, MetricsRegistry, type Sample } from '#common/metrics/metrics-registry.js';
+import { seesTenant, tenantFor } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { ScheduleNotFound } from '../domain/schedule.errors.js';
+import { upcomingRuns, type Schedule, type ScheduleName } from '../domain/schedule.js';
+import { ScheduleStore, type InspectedSchedule } from '../persistence/schedule.store.js';
+
+const SHOWN_RUNS = 5;
+
+const schedules = defineGauge('millrace_schedules', 'Schedules of the installation.');
+
+/** A schedule with its next runs. */
+export interface ShownSchedule extends InspectedSchedule {
+  readonly nextRuns: readonly Date[];
+}
+
+/** Names a schedule in a request. Without `tenant`, the key's own counts. */
+export interface RequestedSchedule {
+  readonly id: string;
+  readonly tenant: string | undefined;
+}
+
+/** Selects a page of schedules. */
+export interface ScheduleSearch {
+  readonly limit: number;
+  readonly cursor?: string;
+  readonly topic?: string;
+  readonly tenant?: string;
+}
+
+/** @throws TenantForbidden */
+export const nameFor = (principal: Principal, { id, tenant }: RequestedSchedule): ScheduleName => ({
+  id,
+  tenant: tenantFor(principal, tenant),
+});
+
+/** @throws ScheduleNotFound also if the key is limited to other topics */
+export function visible<Found extends Schedule>(
+  { topics }: Principal,
+  id: string,
+  found: Found | undefined,
+): Found {
+  if (found === undefined || topics?.includes(found.topic) === false)
+    throw new ScheduleNotFound(id);
+  return found;
+}
+
+/** Adds the next runs. */
+export const shown = (schedule: InspectedSchedule): ShownSchedule => ({
+  ...schedule,
+  nextRuns: upcomingRuns(schedule, SHOWN_RUNS),
+});
+
+/** Shows schedules to keys, and their number to Prometheus. */
+@Injectable()
+export class InspectSchedules {
+  private readonly logger = new Logger('Schedules');
+
+  constructor(
+    private readonly store: ScheduleStore,
+    registry: MetricsRegistry,
+  ) {
+    const samples = new LatestReading(() => this.samples());
+    registry.addCollector(async () => (await samples.get()) ?? []);
+  }
+
+  /** @throws TenantForbidden, ScheduleNotFound */
+  async get(principal: Principal, requested: RequestedSchedule): Promise<ShownSchedule> {
+    const found = await this.store.find(nameFor(principal, requested));
+    return shown(visible(principal, requested.id, found));
+  }
+
+  /** Lists the schedules within the key's limits. @throws CursorInvalid */
+  async list(principal: Principal, search: ScheduleSearch): Promise<Page<ShownSchedule>> {
+    const { limit, cursor, topic, tenant = principal.tenant } = search;
+    const [id = '', of = ''] = cursor === undefined ? [] : decodePageCursor(cursor, 2).map(String);
+    const allowed = principal.topics;
+    const topics = topic === undefined ? allowed : (allowed ?? [topic]).filter((t) => t === topic);
+    const rows = seesTenant(principal, tenant)
+      ? await this.store.list({ tenant, topics }, { id, tenant: of }, limit + 1)
+      : [];
+    const page = pageOf(rows, limit, (row) => [row.id, row.tenant ?? '']);
+    const data: ShownSchedule[] = [];
+    for (const row of page.data) {
+      // Five runs take a millisecond or more, and a whole page must not stop the process.
+      await setImmediate();
+      data.push(shown(row));
+    }
+    return { ...page, data };
+  }
+
+  private async samples(): Promise<readonly Sample[]> {
+    try {
+      const counts = Object.entries(await this.store.counts());
+      return counts.map(([status, value]) => ({ metric: schedules, labels: { status }, value }));
+    } catch (error) {
+      this.logger.debug(`The schedules cannot be counted: ${messageOf(error)}`);
+      return [];
+    }
+  }
+}

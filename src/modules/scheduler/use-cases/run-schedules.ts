@@ -1,0 +1,116 @@
+import {
+  Injectable,
+  Logger,
+  type OnApplicationBootstrap,
+  type OnModuleDestroy,
+} from '@nestjs/common';
+
+import { PeriodicTask } from '#common/async/periodic-task.js';
+import { messageOf } from '#common/errors/message-of.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { advance, RUNS_AT_ONCE, type Schedule, type Step } from '../domain/schedule.js';
+import { ScheduleStore } from '../persistence/schedule.store.js';
+import { StoreSteps } from './store-steps.js';
+
+/** If the process that has stored a schedule dies, another one finds it within this time. */
+const IDLE_MS = 5_000;
+/** The pause while a due schedule waits for its last run, or another process has it. */
+const HELD_MS = 250;
+const AFTER_ERROR_MS = 1_000;
+const SCHEDULES_AT_ONCE = 100;
+const FORGET_EVERY_MS = 60_000;
+
+/** Starts the runs of schedules at their time. Every process does this; row locks divide the work. */
+@Injectable()
+export class RunSchedules implements OnApplicationBootstrap, OnModuleDestroy {
+  private readonly logger = new Logger('Schedules');
+  /** Left to other processes, so that they stop no others: a time zone may be newer than Node. */
+  private readonly unreadable: string[] = [];
+  private pauseMs = IDLE_MS;
+  private readonly running = new PeriodicTask({
+    pauseMs: () => this.pauseMs,
+    run: () => this.execute(),
+    onError: (error, failures) => {
+      this.pauseMs = AFTER_ERROR_MS;
+      if (failures === 1) this.logger.warn(`Schedules run later: ${messageOf(error)}`);
+    },
+  });
+  private readonly forgetting = new PeriodicTask({
+    pauseMs: () => FORGET_EVERY_MS,
+    run: () => this.forgetFailedRuns(),
+    onError: (error, failures) => {
+      if (failures === 1) this.logger.warn(`Failed runs are removed later: ${messageOf(error)}`);
+    },
+  });
+
+  constructor(
+    private readonly store: ScheduleStore,
+    private readonly storeSteps: StoreSteps,
+    @InjectUnitOfWork('scheduler') private readonly unitOfWork: UnitOfWork,
+  ) {}
+
+  onApplicationBootstrap(): void {
+    this.running.start({ now: true });
+    this.forgetting.start();
+  }
+
+  async onModuleDestroy(): Promise<void> {
+    await Promise.all([this.running.abandon(), this.forgetting.abandon()]);
+  }
+
+  /** Call it after a commit that has set the next run of a schedule. */
+  wake(): void {
+    this.running.wake();
+  }
+
+  private async execute(): Promise<void> {
+    const { steps, pauseMs } = await this.unitOfWork.runWithoutWaiting((transaction) =>
+      this.startDueRuns(transaction),
+    );
+    this.pauseMs = pauseMs;
+    this.storeSteps.committed(steps);
+  }
+
+  private async startDueRuns(transaction: UnitOfWorkTransaction) {
+    const { manager } = transaction;
+    const now = await this.store.now(manager);
+    const due = await this.store.lockDue(manager, now, this.unreadable, SCHEDULES_AT_ONCE);
+    const steps = this.stepsOf(due, now);
+    if (steps.length > 0) {
+      await this.storeSteps.execute(transaction, steps);
+      return { steps, pauseMs: 0 };
+    }
+    const outlook = await this.store.outlook(manager, now);
+    const longest = outlook.due ? HELD_MS : IDLE_MS;
+    return { steps, pauseMs: Math.max(0, Math.min(Math.ceil(outlook.ms ?? longest), longest)) };
+  }
+
+  /** Stops after enough runs for one transaction. The other schedules stay due. */
+  private stepsOf(due: readonly Schedule[], now: Date): Step[] {
+    const steps: Step[] = [];
+    let runs = 0;
+    for (const schedule of due) {
+      if (runs >= RUNS_AT_ONCE) break;
+      try {
+        const step = advance(schedule, now);
+        steps.push(step);
+        runs += step.runs.length;
+      } catch (error) {
+        this.unreadable.push(schedule.uid);
+        this.logger.error(
+          `This process cannot run the schedule ${schedule.id}: ${messageOf(error)}`,
+        );
+      }
+    }
+    return steps;
+  }
+
+  private async forgetFailedRuns(): Promise<void> {
+    const count = await this.store.forgetFailedRuns();
+    if (count === 0) return;
+    this.logger.warn(`Removed ${count} failed runs that were old, or whose schedule is deleted.`);
+    this.forgetting.wake();
+  }
+}
