@@ -16,7 +16,7 @@ describe('the settings of a source', () => {
     { secrets: [] },
     { keepHeaders: ['User-Agent', 'Idempotency-Key', 'X-Author', 'X-Monkey'] },
     { provider: 'token', idFrom: 'header:Idempotency-Key', typeFrom: 'body:meta.name' },
-    { ...hmac({ signedText: '{id}:{body}' }), idFrom: 'header:X-Delivery' },
+    { ...hmac({ signedText: '{id}\n{body}' }), idFrom: 'header:X-Delivery' },
   ])('may be %j', (settings) => {
     expect(faultOf(settings)).toBeUndefined();
   });
@@ -42,8 +42,10 @@ describe('the settings of a source', () => {
     ['hmac has no effect', { hmac: { header: 'X-Proof' } }],
     ['needs "hmac"', { provider: 'hmac' }],
     ['must name a header', hmac({ header: 'X Proof' })],
-    ['must contain {body}', hmac({ signedText: 'nothing' })],
-    ['must contain {body}', hmac({ signedText: '{timestamp}.{body}' })],
+    ['text with {body}', hmac({ signedText: 'nothing' })],
+    ['text with {body}', hmac({ signedText: '{timestamp}.{body}' })],
+    ['text with {body}', hmac({ signedText: '\ud800{body}' })],
+    ['header:NAME or body:PATH', { typeFrom: 'body:a\0' }],
     ['each once', hmac({ signedText: '{body}{body}' })],
     ['needs hmac.timeFrom', hmac({ signedText: '{time}{body}' })],
     ['proves nothing', hmac({ timeFrom: 'header:X-At' })],

@@ -14,7 +14,7 @@ const MIN_SECRET_LENGTH = 8;
 const MAX_TEXT_LENGTH = 512;
 
 const HEADER_NAME = /^[A-Za-z\d][\w-]{0,63}$/;
-const BODY_PATH = /^[^\s.{}]{1,64}(?:\.[^\s.{}]{1,64}){0,7}$/;
+const BODY_PATH = /^[^\s\p{C}.{}]{1,64}(?:\.[^\s\p{C}.{}]{1,64}){0,7}$/u;
 const PREFIX = /^[\x21-\x7e][\x20-\x7e]{0,31}$/;
 const URL_WITHOUT_QUERY = /^https?:\/\/[^/?#@]+\/[^?#]*$/;
 const CREDENTIALS =
@@ -113,12 +113,12 @@ function signedTextFault({ signedText = '{body}' }: HmacSettings): Fault {
   const names = pieces.filter((_, index) => index % 2 === 1);
   const isValid =
     signedText.length <= MAX_TEXT_LENGTH &&
-    !signedText.includes('\0') &&
+    isPlainText(signedText.replace(/[\t\r\n]/g, '')) &&
     names.includes('body') &&
     new Set(names).size === names.length &&
     names.every((name) => ['body', 'time', 'id', 'url'].includes(name));
   if (isValid) return undefined;
-  return 'hmac.signedText must contain {body}, and may contain {time}, {id} and {url}, each once.';
+  return 'hmac.signedText must be text with {body}, and may contain {time}, {id} and {url}, each once.';
 }
 
 function timeFault({ timeFrom }: HmacSettings, isSigned: boolean): Fault {
