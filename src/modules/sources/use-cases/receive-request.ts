@@ -1,11 +1,12 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { Readable } from 'node:stream';
 
 import { within } from '#common/async/wait.js';
 import { newUid } from '#common/entities/ids.js';
+import { messageOf } from '#common/errors/message-of.js';
 import type { MillraceError } from '#common/errors/millrace-error.js';
 import type { PlainEvent } from '#common/events/cloud-event.js';
-import { visibleError } from '#common/http/problem.js';
+import { problemOf } from '#common/http/problem.js';
 import {
   MethodNotAllowed,
   RequestTimedOutArriving,
@@ -83,6 +84,7 @@ const shortened = (text: string): string => text.slice(0, MAX_TEXT_LENGTH).repla
 /** Verifies a provider's request within its source's budget, and publishes its event (ADR 182). */
 @Injectable()
 export class ReceiveRequest {
+  private readonly logger = new Logger('Sources');
   private readonly memory: Quota;
 
   constructor(
@@ -176,9 +178,10 @@ export class ReceiveRequest {
       });
       this.accept(source, duplicate ? 'duplicate' : 'stored');
     } catch (error) {
-      const { code, message } = visibleError(error);
+      const { status, code, detail } = problemOf(error).body;
+      if (status === 500) this.logger.error(`The source ${source.id} failed: ${messageOf(error)}`);
       const reason = isFinal(error) ? 'rejected' : 'unavailable';
-      throw this.refuse(source, reason, `${code}: ${message}`, event);
+      throw this.refuse(source, reason, `${code}: ${detail}`, event);
     } finally {
       release();
     }
