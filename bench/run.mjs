@@ -5,6 +5,7 @@
 const benchmarks = {
   publish: './publish/run.mjs',
   deduplication: './deduplication/run.mjs',
+  sources: './sources/run.mjs',
   bulk: './bulk/run.mjs',
   webhooks: './webhooks/run.mjs',
   queues: './queues/run.mjs',

@@ -3,7 +3,7 @@
  * connections, each with one request under way. Raw sockets and requests made beforehand keep it
  * cheap. Takes its order as a message, answers with the figures.
  */
-import { randomUUID } from 'node:crypto';
+import { createHmac, randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
 import { bodyOf, contentTypeOf } from './events.mjs';
 
@@ -13,11 +13,21 @@ const REQUESTS = 512;
 /** With `hasNewIds`, each id begins with this text, which every request replaces. */
 const ID_PREFIX = '#'.repeat(12);
 
-const requestOf = ({ host, path, authorization, size, hasNewIds }, number) => {
-  const body = bodyOf(number * size, size).replaceAll('"id":"', `$&${hasNewIds ? ID_PREFIX : ''}`);
+/** GitHub's id is in a header that it does not sign, so a new one needs no new signature. */
+const headersOfGitHub = (secret, body, id) =>
+  `X-Hub-Signature-256: sha256=${createHmac('sha256', secret).update(body).digest('hex')}\r\n` +
+  `X-GitHub-Event: push\r\nX-GitHub-Delivery: ${id}\r\nContent-Type: application/json`;
+
+/** With `secret`, a request to a source. */
+const requestOf = ({ host, path, authorization, secret, size, hasNewIds }, number) => {
+  const prefix = hasNewIds ? ID_PREFIX : '';
+  const body = bodyOf(number * size, size).replaceAll('"id":"', `$&${secret ? '' : prefix}`);
+  const headers = secret
+    ? headersOfGitHub(secret, body, prefix + number)
+    : `Authorization: ${authorization}\r\nContent-Type: ${contentTypeOf(size)}`;
   return Buffer.from(
-    `POST ${path} HTTP/1.1\r\nHost: ${host}\r\nAuthorization: ${authorization}\r\n` +
-      `Content-Type: ${contentTypeOf(size)}\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
+    `POST ${path} HTTP/1.1\r\nHost: ${host}\r\n${headers}\r\n` +
+      `Content-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
   );
 };
 
@@ -33,11 +43,11 @@ function renewing(request) {
   };
 }
 
-/** Length of the first whole answer in `text`, or 0; throws at anything but 202. */
+/** Length of the first whole answer in `text`, or 0; throws at anything but a success. */
 function answerLength(text) {
   const headEnd = text.indexOf('\r\n\r\n');
   if (headEnd < 0) return 0;
-  if (!text.startsWith('HTTP/1.1 202')) throw new Error(`not a 202: ${text.slice(0, 400)}`);
+  if (!text.startsWith('HTTP/1.1 2')) throw new Error(`no success: ${text.slice(0, 400)}`);
   const length = /content-length: (\d+)/i.exec(text.slice(0, headEnd));
   const whole = headEnd + 4 + Number(length?.[1] ?? 0);
   return text.length >= whole ? whole : 0;
