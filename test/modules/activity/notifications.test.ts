@@ -149,7 +149,7 @@ describe('notifications', () => {
       ['red', failed],
       ['blue', failed],
       [undefined, `Schedule ${id} (topic ${id}) could not publish a run: SOME.CODE.`],
-      ['red', `Source ${id} (topic ${id}) refuses every request: SOME.CODE.`],
+      ['red', `Source ${id} (topic ${id}) refuses requests: SOME.CODE.`],
       ['red', `Source ${id} (topic ${id}) accepts requests again.`],
     ]);
   });

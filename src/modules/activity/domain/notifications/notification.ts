@@ -150,7 +150,7 @@ export function reportedNotificationOf(incident: ReportedIncident): CloudEvent {
       return about(id, text, { schedule: id, scheduleUid: uid });
     }
     default: {
-      const state = type === 'source.refusing' ? 'refuses every request' : 'accepts requests again';
+      const state = type === 'source.refusing' ? 'refuses requests' : 'accepts requests again';
       const text = `Source ${id} (topic ${topic}) ${state}${end}`;
       return about(id, text, { source: id, sourceUid: uid });
     }
