@@ -272,3 +272,43 @@ tests:
           - { value: 1, labels: '{alertname="MillraceOutboxStuck"}' }
           - { value: 1, labels: '{alertname="MillraceModuleDeadLetters"}' }
           - { value: 1, labels: '{alertname="MillraceCommandsUnanswered"}' }
+
+  - name: trouble on the ways into a topic
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x90'
+      - series: 'millrace_ingest_deduplication_failures_total'
+        values: '0+5x12 60x50'
+      - series: 'millrace_scheduled_events_overdue_seconds'
+        values: '0+60x12 0x50'
+      - series: 'millrace_scheduled_events{status="failed"}'
+        values: '2x12 0x50'
+      - series: 'millrace_scheduled_events{status="waiting"}'
+        values: '9x60'
+      - series: 'millrace_sources_failing'
+        values: '1x12 0x50'
+      - series: 'millrace_source_requests_total{source="once",outcome="failed"}'
+        values: '0x29 1x30'
+      - series: 'millrace_source_requests_total{source="first",outcome="failed"}'
+        values: '_x10 1x50'
+      - series: 'millrace_source_requests_total{source="scanned",outcome="failed"}'
+        values: '0x60'
+      - series: 'millrace_source_requests_total{source="scanned",outcome="unverified"}'
+        values: '0+9x60'
+    promql_expr_test:
+      - eval_time: 12m
+        expr: count by (alertname, source) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceDeduplicationUnavailable"}' }
+          - { value: 1, labels: '{alertname="MillraceScheduledEventsLate"}' }
+          - { value: 1, labels: '{alertname="MillraceScheduledEventsFailed"}' }
+          - { value: 1, labels: '{alertname="MillraceSourcesFailing"}' }
+          - { value: 1, labels: '{alertname="MillraceSourceCannotStore",source="first"}' }
+      - eval_time: 35m
+        expr: count by (alertname, source) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceSourceCannotStore",source="once"}' }
+      - eval_time: 55m
+        expr: ALERTS
+        exp_samples: []

@@ -307,6 +307,71 @@ groups:
             A disk has damaged them, or a program wrote them in an unknown format. The log names the
             topic, the offsets and the cause. Check the broker's disk, and publish the events again.
 
+  - name: millrace-ways-in
+    rules:
+      - alert: MillraceDeduplicationUnavailable
+        expr: |
+          sum by (namespace, job) (rate(millrace_ingest_deduplication_failures_total[2m])) > 0
+        for: 5m
+        keep_firing_for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Millrace refuses events, because it cannot tell whether they are duplicates.'
+          description: >-
+            Publishers that rely on deduplication get 503, and so do the providers of sources.
+            Scheduled events wait. Check that Postgres and Kafka answer quickly, and have room.
+
+      - alert: MillraceScheduledEventsLate
+        expr: max by (namespace, job) (millrace_scheduled_events_overdue_seconds) > 60
+        for: 2m
+        keep_firing_for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Scheduled events are {{ $value | humanizeDuration }} late.'
+          description: >-
+            They are safe in Postgres. Check that the module `ingest` runs and that Kafka stores
+            events; the log of `scheduler` names the cause. After a downtime, they catch up by
+            themselves.
+
+      - alert: MillraceScheduledEventsFailed
+        expr: max by (namespace, job) (millrace_scheduled_events{status="failed"}) > 0
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Scheduled events that could not be published: {{ $value }}.'
+          description: >-
+            Their topic is gone, or has rejected them. The notifications name the topic, and
+            GET /v1/topics/{topic}/scheduled-events?status=failed lists them with their errors.
+            Remove the cause and give them a new time, or cancel them.
+
+      - alert: MillraceSourcesFailing
+        expr: max by (namespace, job) (millrace_sources_failing) > 0
+        for: 5m
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Sources that only refuse, or have lost an event: {{ $value }}.'
+          description: >-
+            GET /v1/sources shows each one's `health`, and GET /v1/sources/{id}/refusals the reasons.
+            Mostly the secret is wrong. A source is healthy again when it accepts a request.
+
+      # Some providers never send an event again, so one failure counts. A source's series begin
+      # with its first request to a process, and `increase` does not see that one.
+      - alert: MillraceSourceCannotStore
+        expr: |
+          sum by (namespace, job, source) (
+            (millrace_source_requests_total{outcome="failed"} > 0
+              unless last_over_time(millrace_source_requests_total[1h] offset 15m))
+            or increase(millrace_source_requests_total{outcome="failed"}[15m])
+          ) > 0
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The source {{ $labels.source }} could not store a verified event.'
+          description: >-
+            GET /v1/sources/{{ $labels.source }}/refusals names the events and the cause. Remove it.
+            Then ask the provider to send them again, unless it does so by itself.
+
   - name: millrace-modules
     rules:
       - alert: MillraceKeysExpireSoon

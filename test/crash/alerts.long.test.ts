@@ -141,6 +141,9 @@ const hostOf = ({ app }: ModuleApp): string => new URL(urlOf(app)).host;
       expect(await prometheus.query(`${backlogs} >= 500`)).toHaveLength(3),
     );
 
+    const source = { topic: 'orders', provider: 'token', secrets: ['a-long-secret-token'] };
+    await client.must('PUT', '/v1/sources/shop', { json: source });
+    await untilPasses(() => client.must('POST', '/in/shop', { key: source.secrets[0], json: {} }));
     for (const query of [...variableQueries(), ...dashboardQueries()]) {
       const filled = query.replaceAll('$__rate_interval', '5m').replaceAll(/\$\w+/g, '.*');
       await untilPasses(async () => {
