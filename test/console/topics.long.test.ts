@@ -3,6 +3,7 @@ import type { Page } from 'playwright-core';
 import { uniqueName, type Published } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { reachesFate } from '../support/fate.js';
+import { untilMatches } from '../support/until-passes.js';
 import {
   expectGoodLooks,
   expectHostileAsText,
@@ -12,7 +13,7 @@ import {
   publishAll,
   useConsole,
 } from './support/index.js';
-import { press, watchedWebhooks } from './support/subscription-page.js';
+import { expectRows, press, rowsOf, watchedWebhooks } from './support/subscription-page.js';
 
 const harness = useConsole();
 
@@ -293,5 +294,162 @@ describe('an event', () => {
     await expectText(page, 'your key needs the scope manage');
     await page.goto(harness.url(pathOf({ ...event, topic: 'other' })));
     await expectText(page, 'Your key may not read this topic.');
+  });
+});
+
+async function fill(page: Page, texts: Record<string, string>): Promise<void> {
+  for (const [name, text] of Object.entries(texts)) await field(page, name).fill(text);
+}
+
+async function confirm(page: Page, action: string): Promise<void> {
+  await press(page, action);
+  await page.locator('dialog').waitFor({ state: 'detached' });
+}
+
+// Deduplication, scheduled events, schedules and sources.
+describe('the ways into a topic', () => {
+  let topic: string;
+  beforeEach(async () => {
+    topic = await harness.millrace.createTopic({ partitions: 1 });
+  });
+
+  it('sets the window, and says that an event was a duplicate', async () => {
+    const page = await harness.open(`/topics/${topic}/publish`);
+    await press(page, 'Duplicates…');
+    await fill(page, { 'Window in seconds': '86400' });
+    await confirm(page, 'Save');
+    await expectText(page, 'drops duplicates for 1 d');
+    await untilMatches(
+      () => harness.millrace.must('POST', `/v1/topics/${topic}/events?id=twice`, { json: {} }),
+      { duplicate: true },
+    );
+    await fill(page, { Id: 'twice' });
+    await press(page, 'Publish the event');
+    await expectText(page, 'Millrace has dropped this duplicate.');
+  });
+
+  it('moves and cancels scheduled events, also of a deleted topic', async () => {
+    const { millrace } = harness;
+    const path = `/v1/topics/${topic}/scheduled-events`;
+    const json = 'large'.repeat(1000);
+    for (const id of [HOSTILE, 'reminder']) {
+      const query = new URLSearchParams({ id, tenant: 'acme', delaySeconds: '86400' });
+      await millrace.must('POST', `${path}?${query}`, { json });
+    }
+    const key = await millrace.createKey({ scopes: ['publish'], tenant: 'acme' });
+    const own = await harness.open(`/topics/${topic}/scheduled`, { key });
+    await press(rowsOf(own, 'Scheduled events').filter({ hasText: 'reminder' }), 'Move…');
+    const year = new Date().getUTCFullYear() + 2;
+    await fill(own, { 'Publish at': `${year}-03-01T09:30` });
+    await confirm(own, 'Change the time');
+    await expectText(own, `${year}-03-01 09:30:00`);
+
+    await millrace.must('PUT', `/v1/topics/${topic}`, { json: { maxEventBytes: 2048 } });
+    await eventually(
+      () => millrace.call('POST', `/v1/topics/${topic}/events`, { json }),
+      ({ status }) => status === 413,
+    );
+    await millrace.must('PATCH', `${path}/reminder?tenant=acme`, { json: { delaySeconds: 0 } });
+    await eventually(
+      () => millrace.must('GET', `${path}/reminder?tenant=acme`),
+      ({ status }) => status === 'failed',
+    );
+    await millrace.must('DELETE', `/v1/topics/${topic}?data=delete`);
+    await untilMatches(() => millrace.call('GET', `/v1/topics/${topic}`), { status: 404 });
+    const page = await harness.open(`/topics/${topic}/scheduled`, { allowErrors: /status of 404/ });
+    await expectText(page, 'This topic does not exist.');
+    const rows = rowsOf(page, 'Scheduled events');
+    await expectText(rows.first(), 'failed');
+    await expectHostileAsText(page);
+    await expectGoodLooks(page, 'scheduled-events');
+    await press(rows.last(), 'Cancel…');
+    await confirm(page, 'Delete the event');
+    await expectRows(page, 'Scheduled events', 1);
+    await expectText(rows, 'reminder');
+  });
+
+  it("shows a schedule's runs in its zone, and overwrites nobody's schedule", async () => {
+    const id = uniqueName('leap-day');
+    const page = await harness.open(`/schedules?topic=${topic}`, { allowErrors: /status of 4/ });
+    const create = async () => {
+      await press(page, 'New schedule');
+      await fill(page, {
+        Id: id,
+        Topic: topic,
+        Tenant: 'acme',
+        'Cron expression': '30 9 29 2 *',
+        'Time zone': 'Asia/Tokyo',
+      });
+      await expectText(page.getByRole('dialog'), /-02-29 09:30:00/);
+    };
+    await create();
+    await expectGoodLooks(page, 'schedule-new');
+    await confirm(page, 'Save the schedule');
+    await expectText(page, /-02-29 09:30:00/);
+    await create();
+    await press(page, 'Save the schedule');
+    await expectText(page, 'exists already');
+    await confirm(page, 'Cancel');
+
+    await press(page, 'Edit');
+    await fill(page, { 'Cron expression': '45 9 29 2 *' });
+    await harness.millrace.must('POST', `/v1/schedules/${id}/pause?tenant=acme`);
+    await press(page, 'Save the schedule');
+    await expectText(page, 'REQUEST.PRECONDITION_FAILED');
+    await confirm(page, 'Cancel');
+    await press(page, 'Edit');
+    await fill(page, { 'Cron expression': '45 9 29 2 *' });
+    await confirm(page, 'Save the schedule');
+    await press(page, 'Resume');
+    await confirm(page, 'Resume the schedule');
+    await expectText(page, /-02-29 09:45:00/);
+    await press(page, 'Delete');
+    await confirm(page, 'Delete the schedule');
+    await expectText(page, 'There are no such schedules.');
+  });
+
+  it("finds a source's wrong secret, and keeps what an edit leaves alone", async () => {
+    const { millrace } = harness;
+    const id = uniqueName('shop');
+    const page = await harness.open('/sources', { allowErrors: /status of 404/ });
+    await press(page, 'New source');
+    await field(page, 'Provider').selectOption('token');
+    await fill(page, {
+      Id: id,
+      Topic: topic,
+      Secret: 'the-wrong-long-token',
+      'Further settings': '{"typeFrom":"body:kind"}',
+    });
+    await confirm(page, 'Save the source');
+    await expectText(page, `/in/${id}`);
+    await expectText(page, 'It has refused no request.');
+    const send = () =>
+      millrace.call('POST', `/in/${id}`, { key: 'the-right-long-token', json: { kind: 'paid' } });
+    const read = () => millrace.must<{ health: { state: string } }>('GET', `/v1/sources/${id}`);
+    await eventually(
+      () => send().then(read),
+      ({ health }) => health.state === 'failing',
+    );
+    await press(page, 'Refresh');
+    await expectText(page.getByRole('alert'), 'No secret matches');
+    await expectText(rowsOf(page, 'Refusals'), 'is no secret of the source');
+    await expectGoodLooks(page, 'source');
+
+    await press(page, 'Edit');
+    await fill(page, { Secret: 'the-right-long-token' });
+    await confirm(page, 'Save the source');
+    await page.reload();
+    await press(page, 'Edit');
+    expect(await field(page, 'Secret').inputValue()).toBe('');
+    await fill(page, { Name: 'The shop' });
+    await confirm(page, 'Save the source');
+    await eventually(
+      () => send().then(read),
+      ({ health }) => health.state === 'healthy',
+    );
+    expect(await read()).toMatchObject({ name: 'The shop', typeFrom: 'body:kind' });
+    await press(page, 'Delete');
+    await confirm(page, 'Delete the source');
+    await expectText(page, 'There are no sources yet.');
   });
 });

@@ -46,7 +46,7 @@ export class Millrace {
     path: P,
     options: RequestOptions<M, P> = {},
   ): Promise<ResponseOf<M, P>> {
-    return request(this.connection, method, path, options);
+    return request<M, P>(this.connection, method, path, options);
   }
 
   /**

@@ -31,7 +31,7 @@ export function api<M extends Method, P extends PathOf<M>>(
   path: P,
   options: RequestOptions<M, P> = {},
 ): Promise<ResponseOf<M, P>> {
-  return millrace.request(method, path, { ...options, retry: false });
+  return millrace.request<M, P>(method, path, { ...options, retry: false });
 }
 
 /** Like a GET with `api`, but also returns the tag for `If-Match`. */
@@ -44,7 +44,7 @@ export async function getWithETag<P extends PathOf<'GET'>>(
     url: location.origin,
     fetch: async (url, init) => (response = await send(url, init)),
   });
-  const body = await client.request('GET', path, { ...options, retry: false });
+  const body = await client.request<'GET', P>('GET', path, { ...options, retry: false });
   // A proxy that compresses responses marks their tags as weak.
   return { body, etag: response?.headers.get('etag')?.replace(/^W\//, '') ?? '' };
 }

@@ -9,6 +9,11 @@ const PAGES = [
   { to: '/events', label: 'Find', icon: 'search' },
 ] as const;
 
+const INPUT_PAGES = [
+  { to: '/schedules', label: 'Schedules', icon: 'clock' },
+  { to: '/sources', label: 'Sources', icon: 'inbound' },
+] as const;
+
 const MANAGER_PAGES = [{ to: '/audit', label: 'Audit', icon: 'list' }] as const;
 
 const ADMIN_PAGES = [
@@ -21,6 +26,7 @@ export function Navigation() {
   const session = useSession();
   const pages = [
     ...PAGES,
+    ...(session.can('manage') ? INPUT_PAGES : []),
     ...(session.can('admin') ? ADMIN_PAGES : []),
     ...(session.can('manage') ? MANAGER_PAGES : []),
   ];

@@ -5,7 +5,9 @@ import { auditRoutes } from '../features/audit/routes';
 import { clusterRoutes } from '../features/cluster/routes';
 import { eventRoutes } from '../features/events/routes';
 import { keyRoutes } from '../features/keys/routes';
+import { scheduleRoutes } from '../features/schedules/routes';
 import { sessionRoutes } from '../features/session/routes';
+import { sourceRoutes } from '../features/sources/routes';
 import { startRoutes } from '../features/start/routes';
 import { subscriptionDetailRoutes } from '../features/subscriptions/detail/routes';
 import { subscriptionFormRoutes } from '../features/subscriptions/form/routes';
@@ -24,6 +26,8 @@ const routeTree = rootRoute.addChildren([
     ...subscriptionListRoutes,
     ...subscriptionFormRoutes,
     ...subscriptionDetailRoutes,
+    ...scheduleRoutes,
+    ...sourceRoutes,
     ...clusterRoutes,
     ...keyRoutes,
     ...auditRoutes,

@@ -36,7 +36,8 @@ export function Dialog({ title, onClose, wide, children }: DialogProps) {
   );
 }
 
-interface ConfirmProps extends DialogProps {
+/** The properties of `Confirm`. */
+export interface ConfirmProps extends DialogProps {
   /** The button's text: "Redrive 12 events". */
   action: string;
   onConfirm: () => void;

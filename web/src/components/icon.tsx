@@ -3,6 +3,8 @@ const PATHS = {
   waves: 'M3 6q3-3 6 0t6 0 6 0M3 12q3-3 6 0t6 0 6 0M3 18q3-3 6 0t6 0 6 0',
   branches: 'M3 12h18M7 12c6 0 3-7 9-7h5M7 12c6 0 3 7 9 7h5',
   search: 'M4 11a7 7 0 1 0 14 0 7 7 0 1 0-14 0M16 16l5 5',
+  clock: 'M3 12a9 9 0 1 0 18 0 9 9 0 1 0-18 0M12 7v5l3 2',
+  inbound: 'M3 12h12M11 8l4 4-4 4M14 4h6v16h-6',
   servers: 'M4 4h16v6H4zM4 14h16v6H4zM7 7h1M7 17h1',
   key: 'M3 16a5 5 0 1 0 10 0 5 5 0 1 0-10 0M12 12l8-8M17 7l3 3',
   list: 'M4 6h1M9 6h11M4 12h1M9 12h11M4 18h1M9 18h11',

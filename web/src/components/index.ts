@@ -1,7 +1,9 @@
 export { Badge, type Tone } from './badge';
 export { Button } from './button';
 export { CopyButton } from './copy-button';
+export { ConfirmRequest } from './confirm-request';
 export { Confirm, Dialog } from './dialog';
+export { DialogButton, type Closable } from './dialog-button';
 export { EventLink } from './event-link';
 export { Facts, Progress, Stat, Stats } from './figures';
 export { Checkbox, ChoiceField, Field, SearchField, SelectField, TextField } from './fields';
@@ -14,3 +16,4 @@ export { JsonView, TextView } from './payload';
 export { Empty, Failure, Loaded, Loading, Notice } from './states';
 export { Table, type Column } from './table';
 export { Time } from './time';
+export { TopicLink } from './topic-link';

@@ -33,9 +33,9 @@ export const formatSeconds = (seconds: number): string => inUnits(seconds, SECON
 export const plural = (count: number, one: string, many = `${one}s`): string =>
   `${formatCount(count)} ${count === 1 ? one : many}`;
 
-/** `2026-03-01 14:05:09`, in the browser's time zone. */
-export const formatTime = (time: string | number | Date): string =>
-  new Date(time).toLocaleString('sv');
+/** `2026-03-01 14:05:09`, in an IANA time zone or the browser's. */
+export const formatTime = (time: string | number | Date, timeZone?: string): string =>
+  new Date(time).toLocaleString('sv', { timeZone });
 
 /** `5 min ago`, `now` or `in 30 s` */
 export function formatRelative(time: string | number | Date, nowMs: number): string {

@@ -40,6 +40,12 @@ export const topicRoutes = [
     }),
     createRoute({
       getParentRoute,
+      path: 'scheduled',
+      validateSearch: textParams('status', 'cursor'),
+      component: lazyRouteComponent(() => import('./scheduled-view'), 'ScheduledView'),
+    }),
+    createRoute({
+      getParentRoute,
       path: 'subscriptions',
       validateSearch: textParams('cursor'),
       component: lazyRouteComponent(() => import('./subscriptions-view'), 'SubscriptionsView'),

@@ -2,33 +2,46 @@ import './topics.css';
 import { useQuery } from '@tanstack/react-query';
 import { Link, Outlet, useMatches } from '@tanstack/react-router';
 import { hasStatus, type Schemas } from '../../api/client';
-import { Empty, Failure, PageHeader, Tabs } from '../../components';
-import { plural } from '../../lib/format';
+import { DialogButton, Empty, Failure, PageHeader, Tabs } from '../../components';
+import { formatSeconds, plural } from '../../lib/format';
 import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
+import { DeduplicationDialog } from './deduplication-dialog';
 import { topicQuery, useTopicName } from './queries';
 import { TopicBadges } from './topic-badges';
 import { checkingOf, retentionOf } from './topic-words';
+
+const SCHEDULED = '/topics/$topic/scheduled';
 
 const VIEWS = [
   { to: '/topics/$topic', label: 'Live', scope: 'consume' },
   { to: '/topics/$topic/search', label: 'Search', scope: 'consume' },
   { to: '/topics/$topic/publish', label: 'Publish', scope: 'publish' },
+  { to: SCHEDULED, label: 'Scheduled', scope: 'manage' },
   { to: '/topics/$topic/subscriptions', label: 'Subscriptions', scope: 'manage' },
   { to: '/topics/$topic/activity', label: 'Activity', scope: 'manage' },
 ] as const;
 
 const summaryOf = (topic: Schemas['TopicView']) =>
-  `${plural(topic.partitions, 'partition')} · keeps events ${retentionOf(topic)} · schemas are ${checkingOf(topic)}`;
+  [
+    plural(topic.partitions, 'partition'),
+    `keeps events ${retentionOf(topic)}`,
+    `schemas are ${checkingOf(topic)}`,
+    topic.deduplicationSeconds > 0
+      ? `drops duplicates for ${formatSeconds(topic.deduplicationSeconds)}`
+      : 'keeps duplicates',
+  ].join(' · ');
 
-function Views({ topic }: { topic: string }) {
+function Views({ topic, path }: { topic: string; path?: string }) {
   const session = useSession();
-  const path = useMatches().at(-1)?.fullPath;
-  const { scope } = VIEWS.find(({ to }) => to === path) ?? VIEWS[0];
+  // A publisher may see and change scheduled events too.
+  const scopeOf = ({ to, scope }: (typeof VIEWS)[number]) =>
+    to === SCHEDULED && session.can('publish') ? 'publish' : scope;
+  const scope = scopeOf(VIEWS.find(({ to }) => to === path) ?? VIEWS[0]);
   return (
     <>
       <Tabs label="Views of the topic">
-        {VIEWS.filter((view) => session.can(view.scope)).map(({ to, label }) => (
+        {VIEWS.filter((view) => session.can(scopeOf(view))).map(({ to, label }) => (
           <Link
             key={to}
             to={to}
@@ -50,6 +63,7 @@ function Views({ topic }: { topic: string }) {
 export function TopicPage() {
   const name = useTopicName();
   const session = useSession();
+  const path = useMatches().at(-1)?.fullPath;
   const allowed = session.topics?.includes(name) ?? true;
   const { data, error, refetch, isLoading } = useQuery({
     ...topicQuery(name),
@@ -66,17 +80,32 @@ export function TopicPage() {
         }
         badges={data && <TopicBadges topic={data} />}
         description={data ? summaryOf(data) : isLoading && '…'}
+        actions={
+          data &&
+          session.tenant === null && (
+            <DialogButton dialog={(close) => <DeduplicationDialog topic={data} onClose={close} />}>
+              Duplicates…
+            </DialogButton>
+          )
+        }
       />
       {!allowed ? (
         <Empty title="Your key may not see this topic." />
       ) : hasStatus(error, 404) ? (
-        <Empty title="This topic does not exist.">
-          Check the name. Someone may have deleted it.
-        </Empty>
+        <>
+          <Empty title="This topic does not exist.">
+            Check the name. Someone may have deleted it. Events that were{' '}
+            <Link to={SCHEDULED} params={{ topic: name }}>
+              scheduled for it
+            </Link>{' '}
+            are kept.
+          </Empty>
+          {path === SCHEDULED && <Outlet />}
+        </>
       ) : (
         <>
           <Failure title="Could not load the topic's settings." error={error} onRetry={refetch} />
-          <Views topic={name} />
+          <Views topic={name} path={path} />
         </>
       )}
     </>

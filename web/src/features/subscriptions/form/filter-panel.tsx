@@ -5,7 +5,7 @@ import { useRights } from '../use-rights';
 import { FILTER } from './model/common-settings';
 import { faultsOf } from './model/faults';
 import { TriedEvents } from './tried-events';
-import { useDryRun } from './use-dry-run';
+import { useDryRun } from '../../../hooks/use-dry-run';
 import type { Form } from './use-form';
 
 async function tryFilter(

@@ -7,7 +7,7 @@ import { useRights } from '../use-rights';
 import { applicable, bodyOf, repeatedHeader, textsOf, type Draft } from './model/draft';
 import { faultsOf } from './model/faults';
 import { textOf, type Setting, type Texts } from './model/setting';
-import { useDryRun } from './use-dry-run';
+import { useDryRun } from '../../../hooks/use-dry-run';
 import type { Version } from './version-query';
 
 type Options = { query?: { dryRun: true }; headers?: Record<string, string>; signal?: AbortSignal };

@@ -1,5 +1,5 @@
 import { useMutation } from '@tanstack/react-query';
-import { useId, useMemo, useState } from 'react';
+import { useId, useMemo } from 'react';
 import { api } from '../../../api/client';
 import {
   Button,
@@ -10,6 +10,7 @@ import {
   Panel,
   TextField,
 } from '../../../components';
+import { useDraft } from '../../../hooks/use-draft';
 import { readJson } from '../../../lib/json';
 import { useSession } from '../../session/session';
 import { useTopicName } from '../queries';
@@ -17,7 +18,7 @@ import { schemaFaults } from './schema-faults';
 import { SchemaPanel } from './schema-panel';
 import { useSchema } from './use-schema';
 
-const BLANK = { type: '', key: '', tenant: '', payload: '{\n  "test": true\n}' };
+const BLANK = { id: '', type: '', key: '', tenant: '', payload: '{\n  "test": true\n}' };
 
 function send(topic: string, { payload, ...attributes }: typeof BLANK) {
   const query = Object.fromEntries(Object.entries(attributes).filter(([, value]) => value));
@@ -32,17 +33,22 @@ function Stored({
   topic,
   partition,
   offset,
+  duplicate,
 }: {
   topic: string;
   partition: number;
   offset: number;
+  duplicate?: boolean;
 }) {
   const link = useSession().can('consume') && (
     <EventLink position={{ topic, partition, offset }}>See its fate</EventLink>
   );
   return (
-    <Notice tone="good" action={link}>
-      Millrace has stored the event in partition {partition} at offset {offset}.
+    <Notice tone={duplicate ? 'warn' : 'good'} action={link}>
+      {duplicate
+        ? 'Millrace has dropped this duplicate. The first event is'
+        : 'Millrace has stored the event'}{' '}
+      in partition {partition} at offset {offset}.
     </Notice>
   );
 }
@@ -52,7 +58,7 @@ export function PublishView() {
   const topic = useTopicName();
   const { tenant } = useSession();
   const typesId = useId();
-  const [draft, setDraft] = useState(BLANK);
+  const { draft, field } = useDraft(BLANK);
   const lookup = useSchema(topic, draft.type || topic);
   const { schema } = lookup;
   const faults = useMemo(
@@ -60,10 +66,6 @@ export function PublishView() {
     [schema, draft.payload],
   );
   const publish = useMutation({ mutationFn: () => send(topic, draft) });
-  const field = (name: keyof typeof draft) => ({
-    value: draft[name],
-    onChange: (value: string) => setDraft({ ...draft, [name]: value }),
-  });
   return (
     <div className="columns">
       <Panel
@@ -79,6 +81,7 @@ export function PublishView() {
         >
           <TextField label="Type" placeholder={topic} list={typesId} {...field('type')} />
           <div className="columns">
+            <TextField label="Id" placeholder="A new one" {...field('id')} />
             <TextField label="Key" placeholder="None" {...field('key')} />
             {tenant === null && (
               <TextField label="Tenant" placeholder="None" {...field('tenant')} />

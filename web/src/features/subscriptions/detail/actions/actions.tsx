@@ -1,11 +1,10 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { api } from '../../../../api/client';
-import { Button, Dialog, Failure } from '../../../../components';
+import { Button, Dialog, DialogButton, Failure } from '../../../../components';
 import { useSession } from '../../../session/session';
 import { subscriptionQuery } from '../../queries';
 import { useSubscription } from '../use-subscription';
-import { DialogButton } from './dialog-button';
 import { DeleteDialog, FlushDialog, PurgeDialog } from './questions';
 import { SeekDialog } from './seek-dialog';
 import { TestDialog } from './test-dialog';

@@ -2,11 +2,10 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api } from '../../../../api/client';
-import { Confirm, TextField } from '../../../../components';
+import { Confirm, TextField, type Closable } from '../../../../components';
 import { plural } from '../../../../lib/format';
 import { subscriptionQuery } from '../../queries';
 import { useStats, useSubscription } from '../use-subscription';
-import type { Closable } from './dialog-button';
 import { useOperation } from './use-operation';
 
 /** Deletes the subscription after the user has typed its id. */

@@ -1,11 +1,17 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, type Schemas } from '../../../../api/client';
-import { Button, Confirm, JsonEditor, SelectField, TextField } from '../../../../components';
+import {
+  Button,
+  Confirm,
+  JsonEditor,
+  SelectField,
+  TextField,
+  type Closable,
+} from '../../../../components';
 import { fromLocalInput, toLocalInput } from '../../../../lib/format';
 import { readJson } from '../../../../lib/json';
 import { useSubscription } from '../use-subscription';
-import type { Closable } from './dialog-button';
 import { SeekPreview } from './seek-preview';
 import { isOutdated, useOperation } from './use-operation';
 

@@ -1,12 +1,11 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, type Schemas } from '../../../../api/client';
-import { Confirm, JsonEditor, Notice } from '../../../../components';
+import { Confirm, JsonEditor, Notice, type Closable } from '../../../../components';
 import { formatSeconds } from '../../../../lib/format';
 import { readJson } from '../../../../lib/json';
 import { FaultView } from '../fault';
 import { useSubscription } from '../use-subscription';
-import type { Closable } from './dialog-button';
 
 const SAMPLE = JSON.stringify({ type: 'millrace.test', data: { hello: 'world' } }, null, 2);
 /** How much longer than Millrace the browser waits for the receiver. */

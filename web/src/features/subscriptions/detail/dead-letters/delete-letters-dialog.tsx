@@ -1,9 +1,8 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, MillraceError } from '../../../../api/client';
-import { Confirm } from '../../../../components';
+import { Confirm, type Closable } from '../../../../components';
 import { plural } from '../../../../lib/format';
-import type { Closable } from '../actions/dialog-button';
 import { useRefresh, useSubscription } from '../use-subscription';
 
 /** Passes over letters that are gone, so the user can repeat it after a failure. */

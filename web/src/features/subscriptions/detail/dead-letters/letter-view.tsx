@@ -1,8 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { getRouteApi, useNavigate } from '@tanstack/react-router';
 import { api, hasStatus, type Schemas } from '../../../../api/client';
-import { Empty, Facts, JsonView, Loaded, Panel, Time } from '../../../../components';
-import { DialogButton } from '../actions/dialog-button';
+import { DialogButton, Empty, Facts, JsonView, Loaded, Panel, Time } from '../../../../components';
 import { EventName } from '../event-name';
 import { FaultView } from '../fault';
 import { useSubscription } from '../use-subscription';

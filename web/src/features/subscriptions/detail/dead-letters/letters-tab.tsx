@@ -1,8 +1,15 @@
 import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api, type Schemas } from '../../../../api/client';
-import { Badge, Checkbox, Empty, Panel, Time, type Column } from '../../../../components';
-import { DialogButton } from '../actions/dialog-button';
+import {
+  Badge,
+  Checkbox,
+  DialogButton,
+  Empty,
+  Panel,
+  Time,
+  type Column,
+} from '../../../../components';
 import { EventName } from '../event-name';
 import { FaultCell } from '../fault';
 import { List, useList } from '../lists/list';

@@ -2,11 +2,17 @@ import { useMutation, useQuery } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { useId, useState } from 'react';
 import { api, type Schemas } from '../../../../api/client';
-import { Button, Confirm, FilterEditor, Loading, Notice } from '../../../../components';
+import {
+  Button,
+  Confirm,
+  FilterEditor,
+  Loading,
+  Notice,
+  type Closable,
+} from '../../../../components';
 import { useParam } from '../../../../hooks/use-param';
 import { plural } from '../../../../lib/format';
 import { readJson } from '../../../../lib/json';
-import type { Closable } from '../actions/dialog-button';
 import { isOutdated } from '../actions/use-operation';
 import { useRefresh, useSubscription } from '../use-subscription';
 

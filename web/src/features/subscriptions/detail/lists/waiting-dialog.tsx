@@ -1,8 +1,16 @@
 import { useQuery } from '@tanstack/react-query';
 import { api, hasStatus, type Schemas } from '../../../../api/client';
-import { Dialog, Empty, Facts, JsonView, Loaded, Notice, Time } from '../../../../components';
+import {
+  Dialog,
+  Empty,
+  Facts,
+  JsonView,
+  Loaded,
+  Notice,
+  Time,
+  type Closable,
+} from '../../../../components';
 import { useRights } from '../../use-rights';
-import type { Closable } from '../actions/dialog-button';
 import { EventName } from '../event-name';
 import { FaultView } from '../fault';
 

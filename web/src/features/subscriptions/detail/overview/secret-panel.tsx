@@ -5,12 +5,13 @@ import {
   Button,
   Confirm,
   CopyButton,
+  DialogButton,
   Loaded,
   Panel,
   SelectField,
   Time,
+  type Closable,
 } from '../../../../components';
-import { DialogButton, type Closable } from '../actions/dialog-button';
 import { useSubscription } from '../use-subscription';
 
 function Secrets() {

@@ -1,5 +1,5 @@
 import { useState, type ComponentProps, type ReactNode } from 'react';
-import { Button } from '../../../../components';
+import { Button } from './button';
 
 /** The properties of a dialog that its opener closes. */
 export interface Closable {

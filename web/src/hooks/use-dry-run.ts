@@ -1,6 +1,6 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { useDebounced } from '../../../hooks/use-debounced';
-import { parseJson } from '../../../lib/json';
+import { useDebounced } from './use-debounced';
+import { parseJson } from '../lib/json';
 
 /**
  * Sends a request without effect whenever the typing pauses. The last result or error stays until

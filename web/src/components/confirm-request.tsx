@@ -1,0 +1,29 @@
+import { useMutation } from '@tanstack/react-query';
+import { queryClient } from '../api/query-client';
+import { Confirm, type ConfirmProps } from './dialog';
+
+interface Props extends Omit<ConfirmProps, 'onConfirm' | 'busy' | 'error'> {
+  send: () => Promise<unknown>;
+  /** The first part of the keys of the queries that the request makes outdated. */
+  changes: string;
+}
+
+/** A `Confirm` that sends one request, and closes when it has succeeded. */
+export function ConfirmRequest({ send, changes, onClose, ...confirm }: Props) {
+  // The cache must not keep a secret after the dialog has closed.
+  const request = useMutation({ mutationFn: send, gcTime: 0 });
+  // Not earlier: the row that has opened the dialog may go, and take the failure with it.
+  function close() {
+    onClose();
+    void queryClient.invalidateQueries({ queryKey: [changes] });
+  }
+  return (
+    <Confirm
+      busy={request.isPending}
+      error={request.error}
+      onConfirm={() => request.mutate(undefined, { onSuccess: close })}
+      onClose={close}
+      {...confirm}
+    />
+  );
+}
