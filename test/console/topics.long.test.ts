@@ -336,7 +336,7 @@ describe('the ways into a topic', () => {
       const query = new URLSearchParams({ id, tenant: 'acme', delaySeconds: '86400' });
       await millrace.must('POST', `${path}?${query}`, { json });
     }
-    const key = await millrace.createKey({ scopes: ['publish'], tenant: 'acme' });
+    const key = await millrace.createKey({ scopes: ['manage'], tenant: 'acme' });
     const own = await harness.open(`/topics/${topic}/scheduled`, { key });
     await press(rowsOf(own, 'Scheduled events').filter({ hasText: 'reminder' }), 'Move…');
     const year = new Date().getUTCFullYear() + 2;

@@ -34,14 +34,11 @@ const summaryOf = (topic: Schemas['TopicView']) =>
 
 function Views({ topic, path }: { topic: string; path?: string }) {
   const session = useSession();
-  // A publisher may see and change scheduled events too.
-  const scopeOf = ({ to, scope }: (typeof VIEWS)[number]) =>
-    to === SCHEDULED && session.can('publish') ? 'publish' : scope;
-  const scope = scopeOf(VIEWS.find(({ to }) => to === path) ?? VIEWS[0]);
+  const { scope } = VIEWS.find(({ to }) => to === path) ?? VIEWS[0];
   return (
     <>
       <Tabs label="Views of the topic">
-        {VIEWS.filter((view) => session.can(scopeOf(view))).map(({ to, label }) => (
+        {VIEWS.filter((view) => session.can(view.scope)).map(({ to, label }) => (
           <Link
             key={to}
             to={to}
