@@ -85,6 +85,13 @@ describe('publishing', () => {
     expect(position).toEqual({ partition: 2, offset: 0 });
   });
 
+  it('still knows a topic while somebody asks Kafka about it', async () => {
+    const topic = await newTopic(2);
+    const asking = log.admin.describeTopic(topic);
+    expect(log.partitionCount(topic)).toBe(2);
+    await asking;
+  });
+
   it('names a topic that is not there, and one that is there already', async () => {
     const topic = await newTopic(1);
     await expect(log.admin.createTopic({ name: topic })).rejects.toThrow(LogTopicExists);

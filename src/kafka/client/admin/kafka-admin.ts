@@ -137,7 +137,7 @@ export class KafkaAdmin implements LogAdmin {
   }
 
   async describeTopic(name: string): Promise<TopicDescription | undefined> {
-    return retrying(() => this.describeOnce(name), RETRY_WITHIN_MS);
+    return retrying(() => this.directory.refresh(name), RETRY_WITHIN_MS);
   }
 
   async listTopics(): Promise<readonly string[]> {
@@ -257,11 +257,6 @@ export class KafkaAdmin implements LogAdmin {
     }, RETRY_WITHIN_MS);
   }
 
-  private async describeOnce(name: string): Promise<TopicDescription | undefined> {
-    this.directory.forget(name);
-    return this.directory.refresh(name);
-  }
-
   private async ask<Arguments extends unknown[], Answer>(
     api: API<Arguments, Answer>,
     args: Arguments,
@@ -274,7 +269,7 @@ export class KafkaAdmin implements LogAdmin {
     complete: (topic: TopicDescription | undefined) => boolean | undefined,
   ): Promise<TopicDescription> {
     return retrying(async () => {
-      const topic = await this.describeOnce(name);
+      const topic = await this.directory.refresh(name);
       if (topic === undefined || complete(topic) !== true) {
         throw new LogUnavailable(`Kafka's brokers do not know the change of topic ${name} yet.`);
       }
@@ -284,7 +279,7 @@ export class KafkaAdmin implements LogAdmin {
 
   private async gone(name: string): Promise<void> {
     await retrying(async () => {
-      if ((await this.describeOnce(name)) !== undefined) {
+      if ((await this.directory.refresh(name)) !== undefined) {
         throw new LogUnavailable(`Kafka's brokers still list the deleted topic ${name}.`);
       }
     }, SEEN_WITHIN_MS);

@@ -40,10 +40,6 @@ export class TopicDirectory {
     return asking;
   }
 
-  forget(name: string): void {
-    this.known.delete(name);
-  }
-
   /** Topics that are due in the same turn of the event loop share one request. */
   private renew(name: string, known: Known): void {
     this.known.set(name, { ...known, at: performance.now() });
