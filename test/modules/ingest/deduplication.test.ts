@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
@@ -6,6 +7,7 @@ import { toRecord } from '#common/events/codec/to-record.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
 import { stopApp } from '#platform/application.js';
+import { PostgresClaimStore } from '../../../src/modules/ingest/persistence/claim.store.js';
 import { ExpireClaims } from '../../../src/modules/ingest/use-cases/expire-claims.js';
 import { TcpProxy } from '../../crash/support/tcp-proxy.js';
 import { eventually } from '../../support/eventually.js';
@@ -42,8 +44,8 @@ afterAll(async () => {
   await app.stop();
 });
 
-const sql = (text: string) =>
-  app.app.get<DataSource>(getDataSourceToken('ingest'), { strict: false }).query(text);
+const database = () => app.app.get<DataSource>(getDataSourceToken('ingest'), { strict: false });
+const sql = (text: string) => database().query(text);
 
 async function createTopic(deduplicationSeconds: number) {
   const topic = await app.createTopic({ deduplicationSeconds });
@@ -86,6 +88,16 @@ describe('a topic with deduplicationSeconds', () => {
     const metrics = await app.metrics();
     expect(metrics).toContain(`{topic="${name}",outcome="stored"} 1\n`);
     expect(metrics).toContain(`{topic="${name}",outcome="duplicate"} 1\n`);
+  });
+
+  it('answers repeats after its rules have changed, and refuses a batch with a new event', async () => {
+    const topic = await createTopic(3_600);
+    const send = (...ids: string[]) => publish(app, topic.name, batchOf(...ids), { type: BATCH });
+    await send('a', 'b');
+    app.apply(topicsState, topic.uid, { ...topic, maxEventBytes: 1 });
+    expect((await send('b')).body).toMatchObject({ events: [{ offset: 1, duplicate: true }] });
+    expect((await send('a', 'c')).body).toMatchObject({ code: 'INGEST.EVENT_TOO_LARGE' });
+    expect(await idsIn(topic.name)).toEqual(['a', 'b']);
   });
 
   it('keeps tenants, sources and incarnations of a topic apart', async () => {
@@ -141,7 +153,7 @@ describe('a topic with deduplicationSeconds', () => {
     const { name } = await createTopic(3_600);
     await publish(app, name, '{}', { query: '?id=a' });
     await receiptsSaved();
-    await sql(`UPDATE receipts SET places = '[[0, 7, 0]]'`);
+    await sql(`UPDATE receipts SET places = int4send(0) || int4send(0) || float8send(7)`);
     await publish(app, name, '{}', { query: '?id=a' });
     expect(await idsIn(name)).toEqual(['a', 'a']);
   });
@@ -159,6 +171,29 @@ describe('a topic with deduplicationSeconds', () => {
       (rows: unknown[]) => rows.length === 1,
     );
     expect(await app.metrics()).toMatch(/^millrace_ingest_claims_bytes [1-9]/m);
+  });
+});
+
+describe('the store of claims', () => {
+  it('gives each of many concurrent repeats its own place, with one statement', async () => {
+    const store = app.app.get(PostgresClaimStore, { strict: false });
+    const attempt = newUid();
+    const places = Array.from({ length: 200 }, (_, index) =>
+      index === 1 ? undefined : { partition: index, offset: 2 ** 40 + index, leaderEpoch: 3 },
+    );
+    const claims = places.map((_, index) => {
+      const identity = { key: String(index).padStart(32, '0'), windowSeconds: 3_600 };
+      return { identity, index, partition: 0, fromOffset: 0 };
+    });
+    await store.claim(attempt, claims);
+    store.confirm({ attempt, places, windowSeconds: 3_600 });
+    await receiptsSaved();
+    const query = jest.spyOn(database(), 'query');
+    const held = await Promise.all(claims.map(({ identity }) => store.find([identity.key])));
+    const reads = query.mock.calls.filter(([text]) => text.includes('FROM claims WHERE key'));
+    query.mockRestore();
+    expect(held.flat().map(({ place }) => place)).toEqual(places);
+    expect(reads).toHaveLength(1);
   });
 });
 

@@ -101,6 +101,17 @@ export function storeRequests(app: () => IngestApp, topic: () => TopicState): vo
     ]);
   });
 
+  it('answer a repeat although a newer schema refuses its event', async () => {
+    const again = { deduplication: { key: 'k', windowSeconds: 3_600 } };
+    const first = await publish(eventOf('a'), again);
+    app().putSchema(topic(), '*', { type: 'object' });
+    app().apply(topicsState, topic().uid, { ...topic(), enforceSchemas: true });
+    const [refused, repeat] = [outcomesOf([publish(eventOf('b'))]), publish(eventOf('c'), again)];
+    expect(await repeat).toEqual({ ...first, duplicate: true, id: 'a' });
+    expect(await refused).toEqual([['INGEST.SCHEMA_MISMATCH', true]]);
+    expect(await app().stored(topic().name)).toHaveLength(1);
+  });
+
   it('carry an event that is larger than a usual record, byte for byte', async () => {
     const name = `${topic().name}-large`;
     const configs = { 'max.message.bytes': '3100000' };

@@ -67,6 +67,14 @@ export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEv
   return { event: accepted, record, bytes, fault };
 };
 
+/** Without the rules that a change of the topic can make stricter. */
+export const withoutTopicRules = ({ tenant, receivedAt }: Admission): Admission => ({
+  tenant,
+  receivedAt,
+  maxEventBytes: Infinity,
+  schemas: undefined,
+});
+
 /** Maximum number of events in a request. */
 export const MAX_BATCH_EVENTS = 1_000;
 

@@ -7,6 +7,7 @@ import { waitAtMost } from '#common/async/wait.js';
 import { prepared } from '#common/database/session.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { Place } from '../domain/deduplication.js';
 import type {
   Claim,
   Claimed,
@@ -15,14 +16,16 @@ import type {
   HeldClaim,
   Receipt,
 } from '../publishing/deduplication/ports.js';
+import { SharedStatement } from './shared-statement.js';
 
-/** A statement takes no further request beyond this number of claims. */
-const CLAIMS_PER_STATEMENT = 4_000;
 const RECEIPTS_PER_STATEMENT = 1_000;
 const SAVE_AFTER_MS = 20;
 const SAVE_AGAIN_AFTER_MS = 1_000;
 const LAST_SAVE_WITHIN_MS = 1_000;
 const EXPIRED_PER_STATEMENT = 5_000;
+/** A place in a receipt: partition, leader epoch and offset. A fixed size lets a repeat read just one. */
+const PLACE_BYTES = 16;
+const NOWHERE: Place = { partition: -1, leaderEpoch: 0, offset: 0 };
 
 /** All processes insert in the order of the keys, so they cannot deadlock. */
 const CLAIM = prepared(
@@ -46,7 +49,9 @@ const FIND = `
   SELECT replace(key::text, '-', '') AS key, attempt, event_index AS index, partition,
     from_offset::float8 AS "fromOffset", window_seconds AS "windowSeconds", event_id AS "eventId",
     replace(fingerprint::text, '-', '') AS fingerprint,
-    (extract(epoch FROM now() - expires_at)::float8 + window_seconds) * 1000 AS "ageMs"
+    (extract(epoch FROM now() - expires_at)::float8 + window_seconds) * 1000 AS "ageMs",
+    (SELECT substring(places FROM event_index * ${PLACE_BYTES} + 1 FOR ${PLACE_BYTES})
+      FROM receipts WHERE receipts.attempt = claims.attempt) AS place
   FROM claims WHERE key = ANY($1::uuid[])`;
 
 /** Only deletions lock a claim, so a locked one is about to go anyway. */
@@ -61,7 +66,7 @@ const SAVE_RECEIPTS = prepared(
   'save-receipts',
   `INSERT INTO receipts (attempt, expires_at, places)
   SELECT attempt, now() + seconds * interval '1 second', places
-  FROM json_to_recordset($1) AS saved(attempt uuid, seconds int, places json)
+  FROM unnest($1::uuid[], $2::int[], $3::bytea[]) AS saved(attempt, seconds, places)
   ON CONFLICT (attempt) DO NOTHING`,
 );
 
@@ -72,29 +77,21 @@ const removalFrom = (table: string): string => `
     ORDER BY expires_at LIMIT ${EXPIRED_PER_STATEMENT} FOR UPDATE SKIP LOCKED
   ))`;
 
-type StoredPlace = readonly [partition: number, offset: number, leaderEpoch: number] | null;
-
-interface ReceiptRow {
-  readonly attempt: string;
-  readonly places: readonly StoredPlace[];
-}
-
 interface ClaimRow extends Omit<HeldClaim, 'eventId' | 'fingerprint' | 'place'> {
   readonly eventId: string | null;
   readonly fingerprint: string | null;
+  readonly place: Buffer | null;
 }
 
-interface WaitingRequest {
+interface ClaimRequest {
   readonly attempt: string;
   readonly claims: readonly Claim[];
-  readonly resolve: (claimed: Claimed) => void;
-  readonly reject: (error: unknown) => void;
 }
 
 /** An array of values that need no quotes. The driver would escape each of them. */
 const arrayOf = (values: readonly (string | number)[]): string => `{${values.join(',')}}`;
 
-function parametersOf(requests: readonly WaitingRequest[]): unknown[] {
+function parametersOf(requests: readonly ClaimRequest[]): unknown[] {
   const claims = requests.flatMap((request) => request.claims);
   return [
     arrayOf(requests.map(({ attempt }) => attempt)),
@@ -109,19 +106,51 @@ function parametersOf(requests: readonly WaitingRequest[]): unknown[] {
   ];
 }
 
-const heldClaimOf = (row: ClaimRow, place: StoredPlace | undefined): HeldClaim => ({
+function bytesOf(places: Receipt['places']): Buffer {
+  const bytes = Buffer.allocUnsafe(places.length * PLACE_BYTES);
+  let end = 0;
+  for (const { partition, leaderEpoch, offset } of places.map((place) => place ?? NOWHERE)) {
+    end = bytes.writeInt32BE(partition, end);
+    end = bytes.writeInt32BE(leaderEpoch, end);
+    end = bytes.writeDoubleBE(offset, end);
+  }
+  return bytes;
+}
+
+function placeOf(bytes: Buffer): Place | undefined {
+  const partition = bytes.readInt32BE(0);
+  if (partition === NOWHERE.partition) return undefined;
+  return { partition, leaderEpoch: bytes.readInt32BE(4), offset: bytes.readDoubleBE(8) };
+}
+
+const heldClaimOf = (row: ClaimRow): HeldClaim => ({
   ...row,
   eventId: row.eventId ?? undefined,
   fingerprint: row.fingerprint ?? undefined,
-  place: place ? { partition: place[0], offset: place[1], leaderEpoch: place[2] } : undefined,
+  place: row.place === null ? undefined : placeOf(row.place),
 });
 
-/** Claims in Postgres. Requests that arrive during a statement share the next one (group commit). */
+/** Claims in Postgres. All requests share its statements, so a flood of repeats cannot fill the pool. */
 @Injectable()
 export class PostgresClaimStore implements ClaimStore, BeforeApplicationShutdown {
   private readonly logger = new Logger('Deduplication');
-  private readonly waiting: WaitingRequest[] = [];
-  private isClaiming = false;
+  private readonly claiming = new SharedStatement(async (requests: readonly ClaimRequest[]) => {
+    const sentAt = this.clock.monotonicMs();
+    const rows: { attempt: string; won: number }[] = await this.dataSource.query(
+      CLAIM,
+      parametersOf(requests),
+    );
+    return { sentAt, wonBy: new Map(rows.map(({ attempt, won }) => [attempt, won])) };
+  });
+  private readonly finding = new SharedStatement(async (keys: readonly (readonly string[])[]) => {
+    const rows: ClaimRow[] = await this.dataSource.query(FIND, [arrayOf(keys.flat())]);
+    return new Map(rows.map((row) => [row.key, heldClaimOf(row)]));
+  });
+  private readonly releasing = new SharedStatement((calls: readonly (readonly ClaimId[])[]) => {
+    const claims = calls.flat();
+    const columns = [claims.map(({ key }) => key), claims.map(({ attempt }) => attempt)];
+    return this.dataSource.query<unknown>(RELEASE, columns.map(arrayOf));
+  });
   /** In an outage, nothing is claimed, so this list does not grow. */
   private readonly receipts: Receipt[] = [];
   private isSaveFailing = false;
@@ -146,30 +175,18 @@ export class PostgresClaimStore implements ClaimStore, BeforeApplicationShutdown
     await waitAtMost(LAST_SAVE_WITHIN_MS, lastSave);
   }
 
-  claim(attempt: string, claims: readonly Claim[]): Promise<Claimed> {
-    return new Promise((resolve, reject) => {
-      this.waiting.push({ attempt, claims, resolve, reject });
-      if (this.isClaiming) return;
-      this.isClaiming = true;
-      setImmediate(() => void this.claimWaiting());
-    });
+  async claim(attempt: string, claims: readonly Claim[]): Promise<Claimed> {
+    const { sentAt, wonBy } = await this.claiming.run({ attempt, claims }, claims.length);
+    return { sentAt, won: wonBy.get(attempt) ?? 0 };
   }
 
   async find(keys: readonly string[]): Promise<readonly HeldClaim[]> {
-    const rows: ClaimRow[] = await this.dataSource.query(FIND, [keys]);
-    if (rows.length === 0) return [];
-    const receipts: ReceiptRow[] = await this.dataSource.query(
-      'SELECT attempt, places FROM receipts WHERE attempt = ANY($1::uuid[])',
-      [[...new Set(rows.map(({ attempt }) => attempt))]],
-    );
-    const placesOf = new Map(receipts.map(({ attempt, places }) => [attempt, places]));
-    return rows.map((row) => heldClaimOf(row, placesOf.get(row.attempt)?.[row.index]));
+    const held = await this.finding.run(keys, keys.length);
+    return keys.flatMap((key) => held.get(key) ?? []);
   }
 
   async release(claims: readonly ClaimId[]): Promise<void> {
-    if (claims.length === 0) return;
-    const columns = [claims.map(({ key }) => key), claims.map(({ attempt }) => attempt)];
-    await this.dataSource.query(RELEASE, columns);
+    if (claims.length > 0) await this.releasing.run(claims, claims.length);
   }
 
   confirm(receipt: Receipt): void {
@@ -194,42 +211,14 @@ export class PostgresClaimStore implements ClaimStore, BeforeApplicationShutdown
     return bytes;
   }
 
-  private async claimWaiting(): Promise<void> {
-    while (this.waiting.length > 0) {
-      const requests = this.takeWaiting();
-      const sentAt = this.clock.monotonicMs();
-      try {
-        const rows: { attempt: string; won: number }[] = await this.dataSource.query(
-          CLAIM,
-          parametersOf(requests),
-        );
-        const wonBy = new Map(rows.map(({ attempt, won }) => [attempt, won]));
-        for (const { attempt, resolve } of requests)
-          resolve({ won: wonBy.get(attempt) ?? 0, sentAt });
-      } catch (error) {
-        // If Postgres is silent, the requests behind these must not wait for another timeout.
-        for (const { reject } of [...requests, ...this.waiting.splice(0)]) reject(error);
-      }
-    }
-    this.isClaiming = false;
-  }
-
-  private takeWaiting(): readonly WaitingRequest[] {
-    let count = 0;
-    for (let claims = 0; claims < CLAIMS_PER_STATEMENT && count < this.waiting.length; count += 1) {
-      claims += this.waiting[count]!.claims.length;
-    }
-    return this.waiting.splice(0, count);
-  }
-
   private async saveReceipts(): Promise<void> {
     for (let left = this.receipts.length; left > 0; left -= RECEIPTS_PER_STATEMENT) {
-      const rows = this.receipts.slice(0, RECEIPTS_PER_STATEMENT).map((receipt) => ({
-        attempt: receipt.attempt,
-        seconds: receipt.windowSeconds,
-        places: receipt.places.map((at) => at && [at.partition, at.offset, at.leaderEpoch]),
-      }));
-      await this.dataSource.query(SAVE_RECEIPTS, [JSON.stringify(rows)]);
+      const rows = this.receipts.slice(0, RECEIPTS_PER_STATEMENT);
+      await this.dataSource.query(SAVE_RECEIPTS, [
+        arrayOf(rows.map(({ attempt }) => attempt)),
+        arrayOf(rows.map(({ windowSeconds }) => windowSeconds)),
+        rows.map(({ places }) => bytesOf(places)),
+      ]);
       this.receipts.splice(0, rows.length);
     }
     this.isSaveFailing = false;

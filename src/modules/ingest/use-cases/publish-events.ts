@@ -1,6 +1,7 @@
 import { Inject, Injectable, Optional } from '@nestjs/common';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
+import { EventError } from '#common/events/event.errors.js';
 import type { Quota } from '#common/quota/quota.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
@@ -11,13 +12,14 @@ import { holderOf } from '#shared/auth/holder.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { EventTracer } from '#shared/tracing/event-tracer.js';
-import { acceptAll, type AcceptedEvent } from '../domain/accept-event.js';
+import { acceptAll, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import {
   isNew,
   isRejectedWithoutKey,
   storedEvents,
   withMissingKeys,
+  type Position,
   type PublishOutcome,
   type StoredEvents,
 } from '../domain/stored-events.js';
@@ -38,6 +40,12 @@ export interface Publication {
   /** For each event, by index. The topic's `deduplicationSeconds` applies as well. */
   readonly deduplication?: readonly (Deduplication | undefined)[];
 }
+
+/** Who publishes, and with which keys. */
+type Caller = Pick<Publication, 'principal' | 'deduplication'>;
+
+const isDeduplicated = ({ deduplicationSeconds = 0 }: TopicState, caller: Caller): boolean =>
+  deduplicationSeconds > 0 || caller.deduplication !== undefined;
 
 const failuresIn = (outcomes: readonly PublishOutcome[]): number => {
   let failures = 0;
@@ -79,8 +87,36 @@ export class PublishEvents {
     const { topic: name, events, batch, principal } = publication;
     requirePublishing(principal, name);
     const topic = await this.rules.topicFor(name, events);
-    const accepted = acceptAll(events, batch, this.rules.admission(topic, principal.tenant));
+    const admission = this.rules.admission(topic, principal.tenant);
+    let accepted: readonly AcceptedEvent[];
+    try {
+      accepted = acceptAll(events, batch, admission);
+    } catch (refusal) {
+      if (!(refusal instanceof EventError && isDeduplicated(topic, publication))) throw refusal;
+      accepted = acceptAll(events, batch, withoutTopicRules(admission));
+      const positions = await this.findRepeats(topic, accepted, publication);
+      if (!positions.every((position) => position !== undefined)) throw refusal;
+      return { topic: name, accepted, positions };
+    }
     return storedEvents(name, accepted, await this.storeAccepted(topic, accepted, publication));
+  }
+
+  /**
+   * Finds and counts the repeats among events that the topic refuses now. It may have stored them
+   * before its rules changed, and a refusal would tell their publisher the opposite.
+   * @returns for each repeat, the position of its original
+   * @throws an error of `StoreOnce`
+   */
+  async findRepeats(
+    topic: TopicState,
+    accepted: readonly AcceptedEvent[],
+    { principal, deduplication }: Caller,
+  ): Promise<readonly (Position | undefined)[]> {
+    const holder = holderOf(principal);
+    const positions = await this.once.findRepeats({ topic, accepted, deduplication, holder });
+    const duplicates = positions.filter((position) => position !== undefined).length;
+    this.metrics.count(topic.name, { stored: 0, duplicates, failures: 0, bytes: 0 });
+    return positions;
   }
 
   /**
@@ -91,7 +127,7 @@ export class PublishEvents {
   async storeAccepted(
     topic: TopicState,
     accepted: readonly AcceptedEvent[],
-    publication: Pick<Publication, 'principal' | 'deduplication'>,
+    publication: Caller,
   ): Promise<readonly PublishOutcome[]> {
     const { name } = topic;
     const { principal } = publication;
@@ -123,12 +159,11 @@ export class PublishEvents {
   private store(
     topic: TopicState,
     accepted: readonly AcceptedEvent[],
-    { principal, deduplication }: Pick<Publication, 'principal' | 'deduplication'>,
+    caller: Caller,
   ): Promise<readonly PublishOutcome[]> {
-    const { name, deduplicationSeconds = 0 } = topic;
-    if (deduplication === undefined && deduplicationSeconds === 0) {
-      return this.send(principal, name, accepted);
-    }
+    const { name } = topic;
+    const { principal, deduplication } = caller;
+    if (!isDeduplicated(topic, caller)) return this.send(principal, name, accepted);
     const publication = { topic, accepted, deduplication, holder: holderOf(principal) };
     return this.once.execute(publication, (events) => this.send(principal, name, events));
   }

@@ -7,7 +7,7 @@ import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StoreEntry } from '#kafka/contracts/ingest.contracts.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { eventOf } from '#shared/ingest/attached-events.js';
-import { acceptEvent, type AcceptedEvent } from '../domain/accept-event.js';
+import { acceptEvent, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
 import { asEventError, type Position } from '../domain/stored-events.js';
 import { TopicRules } from '../publishing/topic-rules.js';
 import { PublishEvents } from './publish-events.js';
@@ -19,6 +19,27 @@ interface AcceptedEntry {
   readonly index: number;
   readonly entry: StoreEntry;
   readonly accepted: AcceptedEvent;
+  /** Set if a rule of the topic refuses the event. It is the outcome, unless the event is a repeat. */
+  readonly refusal?: EventError;
+}
+
+function orRefusal<T>(accept: () => T): T | EventError {
+  try {
+    return accept();
+  } catch (error) {
+    if (error instanceof EventError) return error;
+    throw error;
+  }
+}
+
+/** The arguments with which to publish the entries of one tenant. */
+function publicationOf(group: readonly AcceptedEntry[]) {
+  const { entry, accepted } = group[0]!;
+  const { keyUid } = entry.principal;
+  // The sender has checked the rights.
+  const principal = { ...ADMIN, keyUid, keyId: keyUid, tenant: accepted.event.tenant ?? null };
+  const deduplication = group.map((each) => each.entry.deduplication);
+  return [group.map((each) => each.accepted), { principal, deduplication }] as const;
 }
 
 /** Stores the events that another module publishes. One that fails does not fail the others. */
@@ -45,57 +66,56 @@ export class StoreEntries {
     const outcomes = Array.from<EntryOutcome>({ length: entries.length });
     const byTenant = new Map<string | undefined, AcceptedEntry[]>();
     entries.forEach((entry, index) => {
-      const accepted = this.accept(topic, entry, payloads[index]);
-      if (accepted instanceof Error) outcomes[index] = accepted;
+      const checked = this.accept(topic, entry, payloads[index]);
+      if (checked instanceof Error) outcomes[index] = checked;
       else {
-        const group = byTenant.get(accepted.event.tenant) ?? [];
-        group.push({ index, entry, accepted });
-        byTenant.set(accepted.event.tenant, group);
+        const { tenant } = checked.accepted.event;
+        const group = byTenant.get(tenant) ?? [];
+        group.push({ index, entry, ...checked });
+        byTenant.set(tenant, group);
       }
     });
-    await Promise.all(
-      [...byTenant.values()].map(async (group) => {
-        const stored = await this.store(topic, group);
-        group.forEach(({ index }, at) => (outcomes[index] = stored[at]!));
-      }),
-    );
+    await Promise.all([...byTenant.values()].map((group) => this.store(topic, group, outcomes)));
     return outcomes;
   }
 
   private accept(
     topic: TopicState,
-    { topicUid = topic.uid, principal, event }: StoreEntry,
+    { topicUid = topic.uid, principal, event: attached }: StoreEntry,
     payload: Buffer | undefined,
-  ): AcceptedEvent | MillraceError {
+  ): Pick<AcceptedEntry, 'accepted' | 'refusal'> | MillraceError {
     if (topicUid !== topic.uid) return new TopicNotFound(topic.name);
-    try {
-      return acceptEvent(eventOf(event, payload), this.rules.admission(topic, principal.tenant));
-    } catch (error) {
-      if (error instanceof EventError) return error;
-      throw error;
-    }
+    const admission = this.rules.admission(topic, principal.tenant);
+    return orRefusal(() => {
+      const event = eventOf(attached, payload);
+      const accepted = orRefusal(() => acceptEvent(event, admission));
+      if (!(accepted instanceof Error)) return { accepted };
+      return { accepted: acceptEvent(event, withoutTopicRules(admission)), refusal: accepted };
+    });
   }
 
+  /** Sets the outcomes of one tenant's entries. */
   private async store(
     topic: TopicState,
     group: readonly AcceptedEntry[],
-  ): Promise<readonly EntryOutcome[]> {
-    const { entry, accepted } = group[0]!;
-    const { keyUid } = entry.principal;
+    outcomes: EntryOutcome[],
+  ): Promise<void> {
+    const refused = group.filter(({ refusal }) => refusal !== undefined);
+    const allowed = group.filter(({ refusal }) => refusal === undefined);
     try {
-      const outcomes = await this.publish.storeAccepted(
-        topic,
-        group.map((each) => each.accepted),
-        {
-          // The sender has checked the rights.
-          principal: { ...ADMIN, keyUid, keyId: keyUid, tenant: accepted.event.tenant ?? null },
-          deduplication: group.map((each) => each.entry.deduplication),
-        },
-      );
-      return outcomes.map((each) => (each instanceof MillraceError ? asEventError(each) : each));
+      if (refused.length > 0) {
+        const repeats = await this.publish.findRepeats(topic, ...publicationOf(refused));
+        refused.forEach(({ index, refusal }, at) => (outcomes[index] = repeats[at] ?? refusal!));
+      }
+      if (allowed.length === 0) return;
+      const stored = await this.publish.storeAccepted(topic, ...publicationOf(allowed));
+      allowed.forEach(({ index }, at) => {
+        const outcome = stored[at]!;
+        outcomes[index] = outcome instanceof MillraceError ? asEventError(outcome) : outcome;
+      });
     } catch (error) {
-      if (error instanceof MillraceError) return group.map(() => error);
-      throw error;
+      if (!(error instanceof MillraceError)) throw error;
+      for (const { index } of group) outcomes[index] ??= error;
     }
   }
 }

@@ -7,11 +7,15 @@ import { MillraceError } from '#common/errors/millrace-error.js';
 import type { Holder } from '#common/quota/quota.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import { Deduplicator, type Send } from '../publishing/deduplication/deduplicator.js';
+import {
+  Deduplicator,
+  type OnceRequest,
+  type Send,
+} from '../publishing/deduplication/deduplicator.js';
 import { TopicLogs } from '../publishing/deduplication/topic-logs.js';
 import type { AcceptedEvent } from '../domain/accept-event.js';
 import { identitiesOf, type Deduplication } from '../domain/deduplication.js';
-import type { PublishOutcome } from '../domain/stored-events.js';
+import type { Position, PublishOutcome } from '../domain/stored-events.js';
 import { PostgresClaimStore } from '../persistence/claim.store.js';
 import { PublishMetrics } from '../publishing/publish-metrics.js';
 
@@ -49,10 +53,23 @@ export class StoreOnce {
    * @returns the outcome of each event; a repeat has the position of its original
    * @throws IdempotencyKeyReused, RepeatUndecided, DatabaseUnavailable, LogError; nothing was stored
    */
-  async execute(
+  execute(publication: OncePublication, send: Send): Promise<readonly PublishOutcome[]> {
+    return this.run(publication, (request) => this.deduplicator.publish(request, send));
+  }
+
+  /**
+   * Stores nothing.
+   * @returns for each repeat, the position of its original
+   * @throws as `execute` does
+   */
+  findRepeats(publication: OncePublication): Promise<readonly (Position | undefined)[]> {
+    return this.run(publication, (request) => this.deduplicator.findRepeats(request));
+  }
+
+  private async run<T>(
     { topic, accepted, deduplication, holder }: OncePublication,
-    send: Send,
-  ): Promise<readonly PublishOutcome[]> {
+    work: (request: OnceRequest) => Promise<T>,
+  ): Promise<T> {
     try {
       const log = await this.logs.open(topic, holder);
       const identities = accepted.map(({ event }, index) =>
@@ -63,7 +80,7 @@ export class StoreOnce {
           deduplication?.[index],
         ),
       );
-      return await this.deduplicator.publish({ log, accepted, identities, send });
+      return await work({ log, accepted, identities });
     } catch (cause) {
       const error = translateDatabaseError(cause);
       if (error instanceof MillraceError && error.kind === 'unavailable')

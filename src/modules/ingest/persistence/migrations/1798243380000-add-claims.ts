@@ -3,6 +3,7 @@ import type { MigrationInterface, QueryRunner } from 'typeorm';
 /**
  * The claims of deduplicated events, and one receipt for all events of a request (ADR 178). No row
  * is ever updated. `key` and `fingerprint` are hashes: `uuid` is Postgres's type for 16 bytes.
+ * `places` is not compressed, so that Postgres can read a part of it.
  */
 export class AddClaims1798243380000 implements MigrationInterface {
   readonly name = 'AddClaims1798243380000';
@@ -24,8 +25,9 @@ export class AddClaims1798243380000 implements MigrationInterface {
       CREATE TABLE receipts (
         attempt uuid PRIMARY KEY,
         expires_at timestamptz NOT NULL,
-        places json NOT NULL
+        places bytea NOT NULL
       );
+      ALTER TABLE receipts ALTER places SET STORAGE EXTERNAL;
       CREATE INDEX receipts_by_expiry ON receipts (expires_at)`);
   }
 

@@ -14,10 +14,15 @@ export type SentOutcomes = readonly (PublishOutcome | undefined)[];
 const mayBeStored = (outcome: PublishOutcome | undefined): boolean =>
   !(outcome instanceof Error) || outcome instanceof LogUnavailable;
 
-const duplicateOf = ({ partition, offset }: Position, id: string | undefined): Position =>
-  id === undefined
+/** The answer to the repeat of the event at a position. */
+export const duplicateOf = (
+  { partition, offset }: Position,
+  originalId: string | undefined,
+  { event }: AcceptedEvent,
+): Position =>
+  originalId === undefined || originalId === event.id
     ? { partition, offset, duplicate: true }
-    : { partition, offset, duplicate: true, id };
+    : { partition, offset, duplicate: true, id: originalId };
 
 /** One attempt to carry out a plan: its claims, its records, and the meaning of their outcomes. */
 export class Attempt {
@@ -78,13 +83,12 @@ export class Attempt {
   outcomes(sent: SentOutcomes): readonly PublishOutcome[] {
     return this.plan.representatives.map((representative, index) => {
       if (representative === index) return sent[index]!;
-      const { id } = this.accepted[index]!.event;
       const [outcome, originalId] =
         typeof representative === 'number'
           ? [sent[representative]!, this.accepted[representative]!.event.id]
           : [representative, representative.eventId];
       if (outcome instanceof Error) return outcome;
-      return duplicateOf(outcome, originalId === id ? undefined : originalId);
+      return duplicateOf(outcome, originalId, this.accepted[index]!);
     });
   }
 }

@@ -65,13 +65,16 @@ function publish(world: SimulatedWorld, request: Request): Promise<readonly Publ
     pause: world.pause,
     onTakeover: () => undefined,
     onReleaseFailed: () => undefined,
-  }).publish({
-    ...ports,
-    accepted,
-    identities: accepted.map(({ event }, at) =>
-      identitiesOf('topic', topicSeconds, event, keys?.[at]),
-    ),
-  });
+  }).publish(
+    {
+      log: ports.log,
+      accepted,
+      identities: accepted.map(({ event }, at) =>
+        identitiesOf('topic', topicSeconds, event, keys?.[at]),
+      ),
+    },
+    ports.send,
+  );
 }
 
 /** Runs the world until a request has ended. */

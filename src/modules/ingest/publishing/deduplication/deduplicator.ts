@@ -3,8 +3,8 @@ import type { Clock } from '#common/time/clock.js';
 import type { AcceptedEvent } from '../../domain/accept-event.js';
 import { planOf, type Identity } from '../../domain/deduplication.js';
 import { RepeatUndecided } from '../../domain/ingest.errors.js';
-import type { PublishOutcome } from '../../domain/stored-events.js';
-import { Attempt } from './attempt.js';
+import type { Position, PublishOutcome } from '../../domain/stored-events.js';
+import { Attempt, duplicateOf } from './attempt.js';
 import { LEASE_MS, SEND_WITHIN_MS } from './claim-terms.js';
 import { Originals } from './originals.js';
 import type { ClaimId, ClaimStore, TopicLog } from './ports.js';
@@ -22,7 +22,6 @@ export interface OnceRequest {
   readonly accepted: readonly AcceptedEvent[];
   /** Of each event. */
   readonly identities: readonly (readonly Identity[])[];
-  readonly send: Send;
 }
 
 /** What a deduplicator needs, and to whom it reports. */
@@ -48,12 +47,10 @@ export class Deduplicator {
    * @returns the outcome of each event; a repeat has the position of its original
    * @throws IdempotencyKeyReused, RepeatUndecided, and the errors of the ports; it has sent nothing
    */
-  async publish({
-    log,
-    accepted,
-    identities,
-    send,
-  }: OnceRequest): Promise<readonly PublishOutcome[]> {
+  async publish(
+    { log, accepted, identities }: OnceRequest,
+    send: Send,
+  ): Promise<readonly PublishOutcome[]> {
     const { store, clock, onTakeover } = this.parts;
     const arrivedAt = clock.monotonicMs();
     const originals = new Originals(store, log, onTakeover);
@@ -63,10 +60,38 @@ export class Deduplicator {
       // The second round is the normal end of a batch with repeats, however long the first took.
       if (round > 0) await this.pause(round, arrivedAt);
       const wanted = attempt.claims.map(({ identity }) => identity);
-      let polls = 0;
-      while (!(await originals.decide(wanted, clock.monotonicMs() - arrivedAt))) {
-        await this.pause((polls += 1), arrivedAt);
-      }
+      await this.decide(originals, wanted, arrivedAt);
+    }
+  }
+
+  /**
+   * Claims and sends nothing.
+   * @returns for each repeat, the position of its original
+   * @throws as `publish` does
+   */
+  async findRepeats({
+    log,
+    accepted,
+    identities,
+  }: OnceRequest): Promise<readonly (Position | undefined)[]> {
+    const { store, clock, onTakeover } = this.parts;
+    const originals = new Originals(store, log, onTakeover);
+    await this.decide(originals, identities.flat(), clock.monotonicMs());
+    return identities.map((names, index) => {
+      const [original] = names.flatMap(({ key }) => originals.found.get(key) ?? []);
+      return original && duplicateOf(original, original.eventId, accepted[index]!);
+    });
+  }
+
+  /** Waits until no other request may still store one of these events. */
+  private async decide(
+    originals: Originals,
+    wanted: readonly Identity[],
+    arrivedAt: number,
+  ): Promise<void> {
+    let polls = 0;
+    while (!(await originals.decide(wanted, this.parts.clock.monotonicMs() - arrivedAt))) {
+      await this.pause((polls += 1), arrivedAt);
     }
   }
 

@@ -1,0 +1,52 @@
+/** A statement takes no further caller beyond this number of rows. */
+const ROWS_PER_STATEMENT = 4_000;
+
+interface Waiting<Call, Result> {
+  readonly call: Call;
+  readonly rows: number;
+  readonly resolve: (result: Result) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/**
+ * A statement that concurrent callers share (group commit). Those that arrive while it runs share
+ * its next run. So it takes one connection, however many call it.
+ */
+export class SharedStatement<Call, Result> {
+  private readonly waiting: Waiting<Call, Result>[] = [];
+  private isRunning = false;
+
+  constructor(private readonly execute: (calls: readonly Call[]) => Promise<Result>) {}
+
+  /** @returns the result of a run that began after this call, which is the same for all its callers */
+  run(call: Call, rows: number): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      this.waiting.push({ call, rows, resolve, reject });
+      if (this.isRunning) return;
+      this.isRunning = true;
+      setImmediate(() => void this.runWaiting());
+    });
+  }
+
+  private async runWaiting(): Promise<void> {
+    while (this.waiting.length > 0) {
+      const callers = this.takeWaiting();
+      try {
+        const result = await this.execute(callers.map(({ call }) => call));
+        for (const { resolve } of callers) resolve(result);
+      } catch (error) {
+        // If Postgres is silent, the callers behind these must not wait for another timeout.
+        for (const { reject } of [...callers, ...this.waiting.splice(0)]) reject(error);
+      }
+    }
+    this.isRunning = false;
+  }
+
+  private takeWaiting(): readonly Waiting<Call, Result>[] {
+    let count = 0;
+    for (let rows = 0; rows < ROWS_PER_STATEMENT && count < this.waiting.length; count += 1) {
+      rows += this.waiting[count]!.rows;
+    }
+    return this.waiting.splice(0, count);
+  }
+}
