@@ -27,7 +27,7 @@ describe('kill -9 under load', () => {
     expect(faults).toEqual([]);
   });
 
-  it('publishes each scheduled event exactly once, in the order of its key', async () => {
+  it('publishes each scheduled event and each run exactly once, in the order of its key', async () => {
     const { scheduled, stored } = await scheduledThroughKill(millrace);
     expect(stored).toEqual(scheduled);
   });

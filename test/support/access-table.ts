@@ -114,7 +114,7 @@ export const routes: Readonly<Record<string, Route>> = {
     limit: 'publish',
     request: json(1),
   },
-  'GET /v1/topics/{topic}/scheduled-events': scheduled,
+  'GET /v1/topics/{topic}/scheduled-events': { scope: manage, limit: 'topic' },
   'GET /v1/topics/{topic}/scheduled-events/{id}': scheduled,
   'PATCH /v1/topics/{topic}/scheduled-events/{id}': { ...scheduled, request: json({}) },
   'DELETE /v1/topics/{topic}/scheduled-events/{id}': scheduled,

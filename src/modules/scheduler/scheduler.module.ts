@@ -17,7 +17,7 @@ import { ChangeScheduledEvent } from './use-cases/change-scheduled-event.js';
 import { ControlSchedule } from './use-cases/control-schedule.js';
 import { DispatchEvents } from './use-cases/dispatch-events.js';
 import { FindScheduledEvents } from './use-cases/find-scheduled-events.js';
-import { ForgetPublishedEvents } from './use-cases/forget-published-events.js';
+import { ForgetOldEvents } from './use-cases/forget-old-events.js';
 import { InspectSchedules } from './use-cases/inspect-schedules.js';
 import { PublishDueEvents } from './use-cases/publish-due-events.js';
 import { PutSchedule } from './use-cases/put-schedule.js';
@@ -45,7 +45,7 @@ import { StoreSteps } from './use-cases/store-steps.js';
     ChangeScheduledEvent,
     DispatchEvents,
     PublishDueEvents,
-    ForgetPublishedEvents,
+    ForgetOldEvents,
     SchedulerMetrics,
     ScheduledEventStore,
     DueEventStore,

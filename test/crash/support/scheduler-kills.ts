@@ -1,3 +1,6 @@
+import { messageId } from '#common/events/message-id.js';
+import { runId } from '#modules/scheduler/domain/run-event.js';
+import type { ScheduleView } from '#modules/scheduler/http/schedule.dto.js';
 import { eventually } from '../../support/eventually.js';
 import { readAll } from './read-all.js';
 import { createLoadTopic, type RealMillrace } from './real-millrace.js';
@@ -5,6 +8,7 @@ import { call } from './rest.js';
 
 const TOPIC = 'later';
 const PATH = `/v1/topics/${TOPIC}/scheduled-events`;
+const SCHEDULE = '/v1/schedules/tick';
 const KEYS = 8;
 const BATCH = 1_000;
 
@@ -34,13 +38,30 @@ async function scheduleBatch({ url, adminKey }: RealMillrace, batch: number): Pr
   return answer.status;
 }
 
+/** Pauses the schedule. @returns the message id of each second up to its last run */
+async function endSchedule(millrace: RealMillrace): Promise<string[]> {
+  const { createdAt, lastRun } = await call<ScheduleView>(millrace, 'POST', `${SCHEDULE}/pause`);
+  const ids: string[] = [];
+  for (let at = Date.parse(lastRun!.at); at > Date.parse(createdAt); at -= 1_000)
+    ids.unshift(messageId(TOPIC, { source: '/schedules/tick', id: runId('tick', new Date(at)) }));
+  return ids;
+}
+
 /**
- * Kills everything while scheduled events go out: each batch is due as soon as it is accepted.
- * @returns for each key, the numbers that were scheduled and those that are in the topic
+ * Kills everything while scheduled events go out: each batch is due as soon as it is accepted, and
+ * a schedule runs every second.
+ * @returns for each key, the events that were scheduled and those that are in the topic
  */
 export async function scheduledThroughKill(millrace: RealMillrace) {
   const batches = 3;
   await createLoadTopic(millrace, TOPIC, [TOPIC]);
+  const event = { partitionkey: 'tick', data: { key: 'tick' } };
+  await call(millrace, 'PUT', SCHEDULE, {
+    cron: '* * * * * *',
+    missed: 'all',
+    topic: TOPIC,
+    event,
+  });
   for (let batch = 0; batch < batches; batch += 1)
     await eventually(
       () => scheduleBatch(millrace, batch),
@@ -53,6 +74,13 @@ export async function scheduledThroughKill(millrace: RealMillrace) {
     () => scheduleBatch(millrace, batches - 1),
     (status) => status === 202,
   );
+  const restartedAt = Date.now();
+  await eventually(
+    () => call<ScheduleView>(millrace, 'GET', SCHEDULE),
+    ({ nextRuns }) => Date.parse(nextRuns[0]!) > restartedAt,
+    120,
+  );
+  const runs = await endSchedule(millrace);
   await eventually(
     () => call<{ data: unknown[] }>(millrace, 'GET', `${PATH}?limit=1`),
     ({ data }) => data.length === 0,
@@ -63,5 +91,7 @@ export async function scheduledThroughKill(millrace: RealMillrace) {
       events.filter(({ key }) => key === `k${at}`).map(({ sequence }) => sequence),
     );
   const scheduled = Array.from({ length: batches * BATCH }, (_, at) => eventOf(at).data);
-  return { scheduled: byKey(scheduled), stored: byKey(await readAll(millrace, TOPIC)) };
+  const stored = await readAll(millrace, TOPIC);
+  const storedRuns = stored.filter(({ key }) => key === 'tick').map((run) => run.messageId);
+  return { scheduled: [...byKey(scheduled), runs], stored: [...byKey(stored), storedRuns] };
 }

@@ -8,7 +8,7 @@ import { OutgoingMessages } from '#kafka/transport/outbox/outgoing-messages.js';
 import { MAX_DAILY_BYTES, tenantLimits } from '#modules/scheduler/domain/scheduled-event.js';
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
 import { DispatchEvents } from '#modules/scheduler/use-cases/dispatch-events.js';
-import { ForgetPublishedEvents } from '#modules/scheduler/use-cases/forget-published-events.js';
+import { ForgetOldEvents } from '#modules/scheduler/use-cases/forget-old-events.js';
 import { PublishDueEvents } from '#modules/scheduler/use-cases/publish-due-events.js';
 import { eventually } from '../../support/eventually.js';
 import { eventOf, FAR, NOW, SchedulerApp } from './scheduler-app.js';
@@ -112,6 +112,7 @@ describe('scheduling', () => {
       app.schedule(topic, `${FAR}&tenant=globex`, { key }),
       app.schedule(topic, FAR, { json: 'x'.repeat(2_000) }),
       app.schedule(topic, `${FAR}&id=${'x'.repeat(1_025)}`),
+      app.schedule(topic, `${FAR}&id=..`),
       app.scheduleBatch(topic, FAR, [eventOf('a', { data: {} }), eventOf('b', { data: 1 })]),
     ]);
     expect(answers.map(({ body }) => body.code)).toEqual([
@@ -119,6 +120,7 @@ describe('scheduling', () => {
       'CATALOG.TOPIC_NOT_FOUND',
       'AUTH.TENANT_FORBIDDEN',
       'INGEST.EVENT_TOO_LARGE',
+      'EVENTS.ATTRIBUTE_INVALID',
       'EVENTS.ATTRIBUTE_INVALID',
       'INGEST.SCHEMA_MISMATCH',
     ]);
@@ -221,7 +223,9 @@ describe('scheduled events', () => {
     expect(await read('', key)).toEqual({ ...(await read('?tenant=acme')), event: undefined });
     expect((await read('?source=/crm', key)).code).toBe('SCHEDULER.EVENT_NOT_FOUND');
     expect((await read('?tenant=globex', key)).code).toBe('AUTH.TENANT_FORBIDDEN');
-    expect((await app.list(topic, '', key)).map(({ tenant }) => tenant)).toEqual(['acme']);
+    expect((await app.call('GET', topic, '', { key })).body.code).toBe('AUTH.SCOPE_MISSING');
+    const manager = app.createKey({ tenant: 'acme', scopes: ['manage'] }).key;
+    expect((await app.list(topic, '', manager)).map(({ tenant }) => tenant)).toEqual(['acme']);
   });
 
   it('are listed by time, page by page', async () => {
@@ -270,11 +274,11 @@ describe('scheduled events', () => {
         expect(body.code).toBe('SCHEDULER.TOO_LATE');
       release();
     }
-    await get(ForgetPublishedEvents).execute();
+    await get(ForgetOldEvents).execute();
     await app.until(topic, 'a', 'published');
     await app.sql(`UPDATE scheduled_events SET sweep_at = now() WHERE topic = $1`, topic);
     await app.sql(`UPDATE idempotency_keys SET sweep_at = now() WHERE key LIKE '% old'`);
-    await get(ForgetPublishedEvents).execute();
+    await get(ForgetOldEvents).execute();
     await eventually(
       () => app.call('GET', topic, '/a'),
       ({ status }) => status === 404,

@@ -4,9 +4,8 @@ import type { Page } from '#common/collections/paging.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { stopApp } from '#platform/application.js';
 import type { ScheduleView } from '#modules/scheduler/http/schedule.dto.js';
-import { ScheduleStore } from '#modules/scheduler/persistence/schedule.store.js';
-import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';
 import { DispatchEvents } from '#modules/scheduler/use-cases/dispatch-events.js';
+import { ForgetOldEvents } from '#modules/scheduler/use-cases/forget-old-events.js';
 import { RunSchedules } from '#modules/scheduler/use-cases/run-schedules.js';
 import { uniqueName, type CallOptions } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
@@ -76,7 +75,7 @@ describe('schedules, in two processes', () => {
 
     // A published event is forgotten after a day, but a last run must not look cancelled then.
     await main.sql(`UPDATE scheduled_events SET sweep_at = '2000-01-01'`);
-    await main.app.get(ScheduledEventStore, { strict: false }).sweep();
+    await main.app.get(ForgetOldEvents, { strict: false }).execute();
     expect((await read(id)).lastRun?.status).toBe('published');
   });
 
@@ -138,7 +137,7 @@ describe('schedules, in two processes', () => {
 
   it('keeps the newest failed runs, and runs again when its topic is back', async () => {
     const { id, topic } = await create({ missed: 'all' });
-    const forget = () => main.app.get(ScheduleStore, { strict: false }).forgetFailedRuns();
+    const forget = () => main.app.get(ForgetOldEvents, { strict: false }).execute();
     const failed = () =>
       main.sql<{ failed: number }>(`SELECT failed::int FROM lanes WHERE topic = $1`, topic.name);
     main.apply(topicsState, topic.uid, null);
@@ -163,6 +162,25 @@ describe('schedules, in two processes', () => {
       () => unpublished(topic.name),
       (count) => count === 0,
     );
+  });
+
+  it('can be read, deleted and mended if Node does not know its zone', async () => {
+    const [mended, deleted, witness] = [await create(), await create(), await create()];
+    for (const { id } of [mended, deleted]) {
+      await main.sql(`UPDATE schedules SET timezone = 'Mars/Olympus' WHERE id = $1`, id);
+      await setBack(id, 1);
+    }
+    await setBack(witness.id, 2);
+    wake();
+    await afterLastRun(witness.id, 'published');
+    expect(await read(deleted.id)).toMatchObject({ nextRuns: [], lastRun: null });
+    expect((await call('POST', `${deleted.id}/pause`)).status).toBe(200);
+    expect((await call('POST', `${deleted.id}/resume`)).status).toBe(400);
+    expect((await call('DELETE', deleted.id)).status).toBe(204);
+    expect((await call('PUT', mended.id, { json: mended.json })).status).toBe(200);
+    await setBack(mended.id, 1);
+    wake();
+    await afterLastRun(mended.id, 'published');
   });
 
   it('checks rights, size and schema at once', async () => {

@@ -23,6 +23,10 @@ const changes = [
   ['America/Santiago', '2026-09-06T04:00Z', '0 0', '04:00'],
   ['America/Santiago', '2026-04-05T03:00Z', '30 23', '02:30'],
   ['America/Havana', '2026-11-01T05:00Z', '0 0', '04:00'],
+  // Up to midnight.
+  ['America/Nuuk', '2026-03-29T01:00Z', '30 23', '01:00'],
+  ['America/Nuuk', '2026-03-29T01:00Z', '0,30 12,23', '01:00'],
+  ['America/Nuuk', '2026-10-25T01:00Z', '30 23', '00:30'],
   // By two hours.
   ['Antarctica/Troll', '2026-03-29T01:00Z', '30 1', '01:00'],
   ['Antarctica/Troll', '2026-10-25T01:00Z', '30 1', '23:30'],

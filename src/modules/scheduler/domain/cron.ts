@@ -1,7 +1,7 @@
-import { Cron } from 'croner';
+import { Cron, CronDate, CronPattern } from 'croner';
 
 import { messageOf } from '#common/errors/message-of.js';
-import { ScheduleInvalid } from './schedule.errors.js';
+import { ScheduleInvalid } from './scheduler.errors.js';
 
 /** When a schedule runs. */
 export interface Recurrence {
@@ -15,32 +15,65 @@ const EXPRESSION = /^\s*(?:@[a-z]+|(?:[\w*?,/#-]+[ \t]+){4,5}[\w*?,/#-]+)\s*$/i;
 const MAX_LENGTH = 200;
 const FIELDS_WITH_SECONDS = 6;
 
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+const LAST_HOUR = 23;
+
+/** By default, croner would run "30 2,14 * * *" twice in the repeated hour. */
+const RULE = { fixedTimeRule: 'no-wildcard' } as const;
+
+/** What the clocks of a zone show at a time, as if that were UTC. */
+function wallClock(time: number, timezone: string): number {
+  const { year, month, day, hour, minute, second } = new CronDate(new Date(time), timezone);
+  return Date.UTC(year, month, day, hour, minute, second);
+}
+
 /**
  * The times that a cron expression names in a time zone. When daylight saving begins or ends, a
  * fixed time runs once, and an interval keeps running (ADR 181).
  */
 export class CronTimes {
   private readonly cron: Cron;
+  private readonly isFixedInLastHour: boolean;
 
-  constructor({ cron, timezone }: Recurrence) {
-    // By default, croner would run "30 2,14 * * *" twice in the repeated hour.
-    this.cron = new Cron(cron, { timezone, fixedTimeRule: 'no-wildcard' });
+  constructor(private readonly recurrence: Recurrence) {
+    const { cron, timezone } = recurrence;
+    this.cron = new Cron(cron, { timezone, ...RULE });
+    const { isFixedTime, hour } = new CronPattern(cron, timezone, RULE);
+    this.isFixedInLastHour = isFixedTime && hour[LAST_HOUR] === 1;
   }
 
   /** The first time after `time`. @throws ScheduleInvalid if there is none */
   after(time: Date): Date {
     const next = this.cron.nextRun(time);
     if (next === null) throw new ScheduleInvalid('cron', 'The cron expression matches no date.');
-    return next;
+    return this.skippedToMidnight(time) ?? next;
   }
 
   /** The last time at or before `time`. */
   upTo(time: Date): Date | undefined {
-    return this.cron.previousRuns(1, new Date(time.getTime() + 1))[0];
+    const [last] = this.cron.previousRuns(1, new Date(time.getTime() + 1));
+    const skipped = last && this.skippedToMidnight(last);
+    return skipped && skipped <= time ? skipped : last;
+  }
+
+  /** Greenland's clocks jump from 23:00 to 00:00, and croner moves no run into another day. */
+  private skippedToMidnight(after: Date): Date | undefined {
+    if (!this.isFixedInLastHour) return undefined;
+    const { cron, timezone } = this.recurrence;
+    const wanted = new Cron(cron, { utcOffset: 0 }).nextRun(new Date(wallClock(+after, timezone)));
+    if (wanted?.getUTCHours() !== LAST_HOUR) return undefined;
+    const lastHour = +wanted - (+wanted % HOUR_MS);
+    const offset = wallClock(lastHour - DAY_MS, timezone) - (lastHour - DAY_MS);
+    const jump = lastHour - offset;
+    const isSkipped =
+      wallClock(jump - 1, timezone) < lastHour && wallClock(jump, timezone) > +wanted;
+    return isSkipped ? new Date(jump) : undefined;
   }
 }
 
-function isTimezoneName(timeZone: string): boolean {
+/** Whether this process knows a zone. A newer Node may have stored one that it does not. */
+export function isTimezoneName(timeZone: string): boolean {
   // Newer versions of Node also take an offset, which an older one could not run.
   if (!/^[a-z]/i.test(timeZone)) return false;
   try {

@@ -1,7 +1,7 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { parseJsonEventBytes } from '#common/events/codec/json-format.js';
 import { membersOf } from '#common/json/json-members.js';
-import { ScheduleInvalid } from './schedule.errors.js';
+import { ScheduleInvalid } from './scheduler.errors.js';
 import type { Schedule } from './schedule.js';
 
 /** Every run stores a copy, and a page of the list shows up to 500 events. */

@@ -1,4 +1,4 @@
-import { CronTimes, type Recurrence } from './cron.js';
+import { CronTimes, isTimezoneName, type Recurrence } from './cron.js';
 
 /** Which runs are published after a downtime. */
 export const missedPolicies = ['skip', 'latest', 'all'] as const;
@@ -96,7 +96,7 @@ export function advance(schedule: Schedule, now: Date): Step {
 
 /** Like `advance`, but it pauses the schedule, and skips the runs that are still due then. */
 export function halt(schedule: Schedule, now: Date): Step {
-  const step = advance(schedule, now);
+  const step = isTimezoneName(schedule.timezone) ? advance(schedule, now) : { schedule, runs: [] };
   const left = step.schedule.nextRunAt;
   const halted = { ...step, schedule: { ...step.schedule, nextRunAt: null } };
   return left !== null && left <= now ? skipping(halted, left, now, 'changed') : halted;
@@ -132,9 +132,9 @@ export function redefine(
   return { step, changed: keepsTimes ? changed : started(changed, now) };
 }
 
-/** The next runs; none while the schedule is paused. */
+/** The next runs; none while the schedule is paused, or if this process does not know its zone. */
 export function upcomingRuns(schedule: Schedule, count: number): Date[] {
-  if (schedule.nextRunAt === null) return [];
+  if (schedule.nextRunAt === null || !isTimezoneName(schedule.timezone)) return [];
   const times = new CronTimes(schedule);
   const runs = [schedule.nextRunAt];
   while (runs.length < count) runs.push(times.after(runs.at(-1)!));

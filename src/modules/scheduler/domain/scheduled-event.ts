@@ -79,8 +79,13 @@ export const REMEMBER_SECONDS = 86_400;
 /** Two such names fit into a URL and into an index of Postgres. */
 const MAX_NAME_BYTES = 1_024;
 
-/** @throws AttributeInvalid if an attribute by which the event is found or listed is too long */
-export function requireShortNames(event: CloudEvent): void {
+/** @throws AttributeInvalid if no URL could name the event, so that nobody could cancel it */
+export function requireUsableNames(event: CloudEvent): void {
+  // Clients remove these from a path, also when they are escaped.
+  if (event.id === '.' || event.id === '..')
+    throw new AttributeInvalid('The id of a scheduled event cannot be "." or "..".', {
+      attribute: 'id',
+    });
   for (const attribute of ['id', 'source', 'type', 'partitionkey', 'tenant'] as const)
     if (Buffer.byteLength(event[attribute] ?? '') > MAX_NAME_BYTES)
       throw new AttributeInvalid(

@@ -1,5 +1,3 @@
-import { NotContains } from 'class-validator';
-
 import { bodyOf, OptionalText, QueryFlag } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
@@ -8,7 +6,6 @@ import { missedPolicies, SCHEDULE_DEFAULTS } from '../domain/schedule.js';
 import type { ShownSchedule } from '../use-cases/inspect-schedules.js';
 
 const MAX_NAME = 255;
-const NO_NUL = { message: '$property must not contain a NUL character' };
 
 const definition = {
   cron: s.string('Minute, hour, day of month, month and day of week. Seconds may stand first.'),
@@ -35,7 +32,6 @@ export class ScheduleBody extends bodyOf(scheduleFields) {}
 /** Query of the routes of one schedule. */
 export class ScheduleQuery {
   @OptionalText(MAX_NAME, "Each tenant has its own ids. Default: the key's tenant, or none.")
-  @NotContains('\0', NO_NUL)
   readonly tenant?: string;
 }
 
@@ -48,11 +44,9 @@ export class PutScheduleQuery extends ScheduleQuery {
 /** Query of GET /v1/schedules. */
 export class ScheduleListQuery extends PageQuery {
   @OptionalText(MAX_NAME, 'Only the schedules of this topic.')
-  @NotContains('\0', NO_NUL)
   readonly topic?: string;
 
   @OptionalText(MAX_NAME, 'Only the schedules of this tenant.')
-  @NotContains('\0', NO_NUL)
   readonly tenant?: string;
 }
 

@@ -52,7 +52,7 @@ export class ScheduledEventsController {
   ) {}
 
   @Get()
-  @RequireScope('publish', 'manage')
+  @RequireScope('manage')
   @Explain({
     summary: "List a topic's scheduled events",
     description:

@@ -41,7 +41,7 @@ const INSPECT = `
 /** Those that are on time come first, so that schedules that catch up cannot delay them. */
 const LOCK_DUE = `
   SELECT ${FIELDS} FROM schedules c
-  WHERE next_run_at <= $1 AND uid <> ALL($2::uuid[]) AND NOT EXISTS (
+  WHERE next_run_at <= $1 AND concat(uid, ' ', version) <> ALL($2::text[]) AND NOT EXISTS (
     SELECT FROM unpublished_events e
     WHERE e.schedule_uid = c.uid AND e.waiting AND e.publish_at <= clock_timestamp() + interval '1 s')
   ORDER BY next_run_at DESC LIMIT $3 FOR UPDATE SKIP LOCKED`;
@@ -130,7 +130,10 @@ export class ScheduleStore {
     return schedule;
   }
 
-  /** Locks schedules that are due, unless another process has them or an earlier run still waits. */
+  /**
+   * Locks schedules that are due, unless another process has them or an earlier run still waits.
+   * @param except each is a uid, a space and a version
+   */
   lockDue(
     manager: EntityManager,
     now: Date,

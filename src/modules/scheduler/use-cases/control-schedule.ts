@@ -8,6 +8,7 @@ import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
 import { recordAction } from '#shared/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { requireRecurrence } from '../domain/cron.js';
 import { halt, started, type Schedule } from '../domain/schedule.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 import {
@@ -33,7 +34,7 @@ export class ControlSchedule {
     @InjectUnitOfWork('scheduler') private readonly unitOfWork: UnitOfWork,
   ) {}
 
-  /** Pauses or resumes a schedule. Idempotent. @throws ScheduleNotFound */
+  /** Pauses or resumes a schedule. Idempotent. @throws ScheduleNotFound, ScheduleInvalid */
   async setPaused(
     principal: Principal,
     requested: RequestedSchedule,
@@ -44,6 +45,7 @@ export class ControlSchedule {
       const { present, now } = await this.lock(transaction, principal, requested);
       if (paused === (present.nextRunAt === null))
         return { steps: [], stored: await this.store.find(present, manager) };
+      if (!paused) requireRecurrence(present, now);
       const step = paused ? halt(present, now) : { schedule: started(present, now), runs: [] };
       await this.storeSteps.execute(transaction, [step]);
       await this.store.save(manager, {

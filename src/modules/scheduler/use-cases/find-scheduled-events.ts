@@ -25,16 +25,13 @@ import {
 const MAX_CURSOR_PART = Date.UTC(9999, 0);
 
 /**
- * Narrows a name or a filter to what a key may see.
+ * Narrows a name to what a key may reach.
  * @throws TopicForbidden, TenantForbidden
  */
-export function permitted<Of extends Pick<ListFilter, 'topic' | 'tenant'>>(
-  principal: Principal,
-  selection: Of,
-): Of {
-  if (hasScope(principal, 'publish')) requirePublishing(principal, selection.topic);
-  else requireTopic(principal, selection.topic);
-  return { ...selection, tenant: tenantFor(principal, selection.tenant) };
+export function permitted(principal: Principal, name: ScheduledEventName): ScheduledEventName {
+  if (hasScope(principal, 'publish')) requirePublishing(principal, name.topic);
+  else requireTopic(principal, name.topic);
+  return { ...name, tenant: tenantFor(principal, name.tenant) };
 }
 
 const isCursorPart = (part: unknown): boolean =>
@@ -68,7 +65,8 @@ export class FindScheduledEvents {
     asked: ListFilter,
     { limit, cursor }: { readonly limit: number; readonly cursor?: string },
   ): Promise<Page<ScheduledEvent>> {
-    const filter = permitted(principal, asked);
+    requireTopic(principal, asked.topic);
+    const filter = { ...asked, tenant: tenantFor(principal, asked.tenant) };
     const after = cursor === undefined ? null : positionIn(cursor);
     const rows = await this.store.list(filter, after, limit + 1);
     if (rows.length === 0 && !(await this.isKnown(filter))) throw new TopicNotFound(filter.topic);

@@ -7,7 +7,7 @@ import { LatestReading } from '#common/metrics/latest-reading.js';
 import { defineGauge, MetricsRegistry, type Sample } from '#common/metrics/metrics-registry.js';
 import { seesTenant, tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { ScheduleNotFound } from '../domain/schedule.errors.js';
+import { ScheduleNotFound } from '../domain/scheduler.errors.js';
 import { upcomingRuns, type Schedule, type ScheduleName } from '../domain/schedule.js';
 import { ScheduleStore, type InspectedSchedule } from '../persistence/schedule.store.js';
 

@@ -14,7 +14,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { IngestClient } from '#shared/ingest/ingest-client.js';
 import { repeatsWithinMinute, requireRecurrence } from '../domain/cron.js';
 import { eventOfRun, requireTemplate } from '../domain/run-event.js';
-import { ScheduleInvalid, TooManySchedules } from '../domain/schedule.errors.js';
+import { ScheduleInvalid, TooManySchedules } from '../domain/scheduler.errors.js';
 import {
   changedFields,
   redefine,
@@ -25,7 +25,7 @@ import {
   type ScheduleName,
   type Step,
 } from '../domain/schedule.js';
-import { requireShortNames } from '../domain/scheduled-event.js';
+import { requireUsableNames } from '../domain/scheduled-event.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 import {
   nameFor,
@@ -103,7 +103,7 @@ export class PutSchedule {
       throw new ScheduleInvalid('cron', "A tenant's key can schedule at most one run a minute.");
     requireTemplate(definition.event);
     const event = eventOfRun({ ...name, ...definition }, now);
-    requireShortNames(event);
+    requireUsableNames(event);
     await this.ingest.check({ topic, principal, events: [event], batch: false });
   }
 

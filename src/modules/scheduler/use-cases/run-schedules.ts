@@ -20,13 +20,12 @@ const IDLE_MS = 5_000;
 const HELD_MS = 250;
 const AFTER_ERROR_MS = 1_000;
 const SCHEDULES_AT_ONCE = 100;
-const FORGET_EVERY_MS = 60_000;
 
 /** Starts the runs of schedules at their time. Every process does this; row locks divide the work. */
 @Injectable()
 export class RunSchedules implements OnApplicationBootstrap, OnModuleDestroy {
   private readonly logger = new Logger('Schedules');
-  /** Left to other processes, so that they stop no others: a time zone may be newer than Node. */
+  /** Left to other processes until they change: a time zone may be newer than this Node. */
   private readonly unreadable: string[] = [];
   private pauseMs = IDLE_MS;
   private readonly running = new PeriodicTask({
@@ -35,13 +34,6 @@ export class RunSchedules implements OnApplicationBootstrap, OnModuleDestroy {
     onError: (error, failures) => {
       this.pauseMs = AFTER_ERROR_MS;
       if (failures === 1) this.logger.warn(`Schedules run later: ${messageOf(error)}`);
-    },
-  });
-  private readonly forgetting = new PeriodicTask({
-    pauseMs: () => FORGET_EVERY_MS,
-    run: () => this.forgetFailedRuns(),
-    onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Failed runs are removed later: ${messageOf(error)}`);
     },
   });
 
@@ -53,11 +45,10 @@ export class RunSchedules implements OnApplicationBootstrap, OnModuleDestroy {
 
   onApplicationBootstrap(): void {
     this.running.start({ now: true });
-    this.forgetting.start();
   }
 
-  async onModuleDestroy(): Promise<void> {
-    await Promise.all([this.running.abandon(), this.forgetting.abandon()]);
+  onModuleDestroy(): Promise<void> {
+    return this.running.abandon();
   }
 
   /** Call it after a commit that has set the next run of a schedule. */
@@ -98,19 +89,12 @@ export class RunSchedules implements OnApplicationBootstrap, OnModuleDestroy {
         steps.push(step);
         runs += step.runs.length;
       } catch (error) {
-        this.unreadable.push(schedule.uid);
+        this.unreadable.push(`${schedule.uid} ${schedule.version}`);
         this.logger.error(
           `This process cannot run the schedule ${schedule.id}: ${messageOf(error)}`,
         );
       }
     }
     return steps;
-  }
-
-  private async forgetFailedRuns(): Promise<void> {
-    const count = await this.store.forgetFailedRuns();
-    if (count === 0) return;
-    this.logger.warn(`Removed ${count} failed runs that were old, or whose schedule is deleted.`);
-    this.forgetting.wake();
   }
 }

@@ -12,7 +12,7 @@ import { IngestClient } from '#shared/ingest/ingest-client.js';
 import {
   laneOf,
   MAX_DAILY_BYTES,
-  requireShortNames,
+  requireUsableNames,
   tenantLimits,
   type ScheduledEvent,
 } from '../domain/scheduled-event.js';
@@ -74,7 +74,7 @@ export class ScheduleEvents {
   async execute(scheduling: Scheduling): Promise<readonly Accepted[]> {
     const { topic, events, batch, principal } = scheduling;
     const timing = timingOf(scheduling.time, this.clock.now());
-    each(events, batch, requireShortNames);
+    each(events, batch, requireUsableNames);
     const { topicUid } = await this.ingest.check({ topic, principal, events, batch });
     const rows = events.map((event) => ({
       topic,
