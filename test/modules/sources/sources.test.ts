@@ -267,6 +267,26 @@ describe('a request to a source', () => {
     expect(values).toEqual(bodies.map((body) => body.toString('hex')));
   });
 
+  it('is no repeat of one to another source, or to a deleted one with the same id', async () => {
+    const { id, path, json, topic } = await createSource();
+    const beside = await createSource({ topic: topic.name });
+    const headers = signed('{}');
+    for (const each of [id, beside.id]) await deliver(each, '{}', headers);
+    await app.client.must('DELETE', path);
+    await eventually(() => !isKnown(app, id), Boolean);
+    await app.client.must('PUT', path, { json });
+    await eventually(() => isKnown(app, id), Boolean);
+    await deliver(id, '{}', headers);
+    expect(await recordsOf(topic.name)).toHaveLength(3);
+  });
+
+  it('may have a slash after the id', async () => {
+    const { id } = await createSource();
+    storeAtOnce();
+    const head = { ...signed('{}'), 'content-length': 2, connection: 'close' };
+    expect((await answerOf(begin(`${id}/`, head, '{}'))).status).toBe(200);
+  });
+
   it('gets 503 if storing is slow, and its event is still stored', async () => {
     const { id, path } = await createSource();
     let finish = (): void => undefined;
@@ -373,6 +393,19 @@ describe('the budget of a source', () => {
     expect((await answerOf(begin(id, large, 'x'.repeat(65_537)))).status).toBe(429);
     expect((await send(id, '{}')).status).toBe(200);
     expect((await send(beside.id, LARGE)).status).toBe(200);
+  });
+
+  it('counts the body of an unsigned handshake as forged', async () => {
+    const { id } = await createSource({
+      provider: 'standard',
+      maxBodyBytes: 9_000_000,
+      timeoutSeconds: 25,
+    });
+    freezeBudgets();
+    const challenge = { 'webhook-challenge': 'hello' };
+    expect((await send(id, Buffer.alloc(9_000_000), challenge)).status).toBe(204);
+    const large = { ...challenge, 'content-length': LARGE.length };
+    expect((await answerOf(begin(id, large, 'x'.repeat(65_537)))).status).toBe(429);
   });
 
   it('holds memory for the bytes that have arrived, until their sender leaves', async () => {

@@ -55,9 +55,15 @@ describe('the settings of a source', () => {
     ['the same attribute', { keepHeaders: ['X-Shop', 'shop'] }],
     ['may hold a credential', { typeFrom: 'header:Authorization' }],
     ['may hold a credential', { ...hmac({}), keepHeaders: ['x-proof'] }],
-    ...['Cookie', 'X-Api-Key', 'apikey', 'X-Hub-Signature', 'Shopify-Hmac-Sha256'].map(
-      (header): [string, object] => ['may hold a credential', { keepHeaders: [header] }],
-    ),
+    ...[
+      'Cookie',
+      'X-Api-Key',
+      'apikey',
+      'AccessKey',
+      'X-Pass',
+      'X-Hub-Signature',
+      'Shopify-Hmac-Sha256',
+    ].map((header): [string, object] => ['may hold a credential', { keepHeaders: [header] }]),
   ])('are refused with "%s": %j', (words, settings) => {
     expect(faultOf(settings)).toContain(words);
     expect(faultOf(settings)).not.toContain(SECRET);

@@ -6,10 +6,10 @@ import type { HmacSettings, ProviderOptions, SourceSettings } from './source-set
 import { piecesOf, placeOf } from './templates.js';
 
 /** Each secret costs a forged request's hash once more. */
-export const MAX_SECRETS = 5;
-export const MAX_KEPT_HEADERS = 20;
+const MAX_SECRETS = 5;
+const MAX_KEPT_HEADERS = 20;
 /** Far below the time for which repeats are dropped. */
-export const MAX_TOLERANCE_SECONDS = 24 * 3_600;
+const MAX_TOLERANCE_SECONDS = 24 * 3_600;
 const MIN_SECRET_LENGTH = 8;
 const MAX_TEXT_LENGTH = 512;
 
@@ -18,7 +18,7 @@ const BODY_PATH = /^[^\s\p{C}.{}]{1,64}(?:\.[^\s\p{C}.{}]{1,64}){0,7}$/u;
 const PREFIX = /^[\x21-\x7e][\x20-\x7e]{0,31}$/;
 const URL_WITHOUT_QUERY = /^https?:\/\/[^/?#@]+\/[^?#]*$/;
 const CREDENTIALS =
-  /auth(?!or\b)|cookie|token|secret|signature|\bsig\b|hmac|passw|credential|session|jwt|assertion|(?:\b|_|api)key/i;
+  /auth(?!or\b)|cookie|token|secret|signature|\bsig\b|hmac|pass(?:w|ph|code|\b)|pwd|credential|session|jwt|assertion|(?:\b|_|api|app|access|private)key/i;
 
 type Fault = string | undefined;
 

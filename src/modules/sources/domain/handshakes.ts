@@ -7,7 +7,7 @@ import { headerOf, type InboundRequest, type ProviderResponse } from './receptio
 export const EMPTY_OK: ProviderResponse = { status: 200, headers: {}, body: '' };
 
 /** A handshake that is not signed has a body of at most this size. */
-export const MAX_UNSIGNED_BYTES = 1_024;
+const MAX_UNSIGNED_BYTES = 1_024;
 
 /** Slack tests the certificate of a command's URL with a form that it does not sign. */
 export function slackSslCheck(request: InboundRequest): ProviderResponse | undefined {

@@ -1,7 +1,6 @@
 import { createHmac } from 'node:crypto';
 import * as fc from 'fast-check';
 import { attributeFault } from '#common/events/attribute-rules.js';
-import { receiverOf } from './receiver.js';
 import type { InboundRequest, Reception, Verified } from './reception.js';
 import type { HmacSettings, ProviderOptions, SourceSettings } from './source-settings.js';
 import { eventIn, NOW_MS, NOW_SECONDS, post, receive, summaryOf } from './testing/requests.js';
@@ -116,11 +115,10 @@ describe('the deduplication key', () => {
     expect(new Set([...keys, undefined]).size).toBe(keys.length + 1);
   });
 
-  it('differs between sources', () => {
-    const keys = ['a', 'b'].map((id) =>
-      keyOf(receiverOf(id, { ...token, idFrom: 'body:id' })(post('{"id":1}', bearer), NOW_MS)),
+  it('differs if the source takes its ids from another place', () => {
+    expect(keyOf(withToken('{"receipt":1}', { idFrom: 'body:receipt' }))).not.toBe(
+      keyFor('{"id":1}'),
     );
-    expect(keys[0]).not.toBe(keys[1]);
   });
 
   it.each(['{}', '{"id":""}', '{"id":null}', '{"id":true}', '{"id":{}}', '[{"id":1}]', ''])(

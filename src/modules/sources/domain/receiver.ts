@@ -86,7 +86,8 @@ function eventReader(
   const extensionsOf = extensionsReader(provider, settings);
 
   const deduplicationKeyOf = ({ id, type, data }: PlainEvent): string => {
-    const hash = createHash('sha256').update(`${source}\n${id}\n`);
+    // After a change of the definition, an equal id may name another event.
+    const hash = createHash('sha256').update(`${settings.provider}\n${settings.idFrom}\n${id}\n`);
     if (!isIdProved) hash.update(`${type}\n`).update(data?.bytes ?? '');
     return hash.digest('base64url');
   };

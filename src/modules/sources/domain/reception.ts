@@ -1,5 +1,6 @@
 /** What goes into a source's receiver, and what comes out. */
 import type { PlainEvent } from '#common/events/cloud-event.js';
+import type { Reason } from './source-activity.js';
 
 /** A request to a source, as it came. */
 export interface InboundRequest {
@@ -20,24 +21,10 @@ export interface ProviderResponse {
   readonly body: string;
 }
 
-/**
- * Why a receiver refuses a request. The first is a 405, all others are a 401. The body plays no part
- * in the first three, except in a small handshake.
- */
-export const refusalReasons = [
-  'method-not-allowed',
-  'signature-missing',
-  'secret-missing',
-  'signature-malformed',
-  'signature-mismatch',
-  'time-out-of-range',
-] as const;
-export type RefusalReason = (typeof refusalReasons)[number];
-
 /** A request that is not shown to come from the provider. */
 export interface Refused {
   readonly outcome: 'refused';
-  readonly reason: RefusalReason;
+  readonly reason: Reason;
   /** For the source's owner, not for the sender. It has no secret and no text of the request. */
   readonly detail: string;
 }
@@ -55,7 +42,7 @@ export interface Verified {
   readonly outcome: 'event';
   /** Valid, and without `tenant` and `time`. */
   readonly event: PlainEvent;
-  /** The same for the provider's retries, and different between sources. Undefined without an id. */
+  /** The same for the provider's retries. It counts within one source. Undefined without an id. */
   readonly deduplicationKey: string | undefined;
   /** The answer once the event is stored, and to a repeat. */
   readonly response: ProviderResponse;
@@ -67,7 +54,7 @@ export type Reception = Verified | Handshake | Refused;
 export type Receiver = (request: InboundRequest, nowMs: number) => Reception;
 
 /** A refusal. */
-export const refused = (reason: RefusalReason, detail: string): Refused => ({
+export const refused = (reason: Reason, detail: string): Refused => ({
   outcome: 'refused',
   reason,
   detail,

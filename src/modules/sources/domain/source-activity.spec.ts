@@ -61,7 +61,7 @@ describe('the health of a source', () => {
     expect(history([0, wrong, wrong, 'signature-missing'])[0]).toContain(wrong);
   });
 
-  it.each(['too-large', 'rate-limited', 'rejected', 'unavailable'] as const)(
+  it.each(['too-large', 'flooded', 'rate-limited', 'rejected', 'unavailable'] as const)(
     'fails at one loss by %s, also among accepted requests',
     (loss) => {
       expect(history([0, 'accepted', loss, 'accepted'])).toEqual([

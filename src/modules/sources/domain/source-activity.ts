@@ -17,9 +17,9 @@ const REASONS = {
   'time-out-of-range': ['suspect', 'Its requests were signed too long ago, or a clock is wrong.'],
   'secret-missing': ['suspect', 'It has no secret to verify its requests with.'],
   incomplete: ['suspect', 'The bodies of its requests do not arrive in time.'],
-  flooded: ['suspect', 'Forged requests have used up its budget for large bodies.'],
-  // It cannot be verified. But it has the provider's header, and GitHub would not send it again.
-  'too-large': ['loss', 'A request was larger than maxBodyBytes.'],
+  // These two are not verified. But they have the provider's header, and GitHub would not try again.
+  flooded: ['loss', 'Forged requests have used up its budget for large bodies.'],
+  'too-large': ['loss', 'A request was larger than maxBodyBytes, and could not be verified.'],
   'rate-limited': ['loss', 'The provider has sent more than maxRequestsPerSecond.'],
   rejected: ['loss', 'Its topic is gone, or has rejected an event.'],
   unavailable: ['loss', 'An event could not be stored in time.'],

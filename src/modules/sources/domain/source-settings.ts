@@ -44,7 +44,7 @@ export interface HmacSettings {
   readonly timeFrom?: string;
 }
 
-/** The settings that hold no secret. `checkSettings` says which of them a provider takes. */
+/** The settings that hold no secret. `settingsFault` says which of them a provider takes. */
 export interface ProviderOptions {
   /** The URL that the provider calls, without a query. For providers that sign it. */
   readonly publicUrl?: string;

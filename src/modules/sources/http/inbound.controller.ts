@@ -34,8 +34,9 @@ export class InboundHttpRoute implements OnModuleInit {
     const receive = (request: FastifyRequest<InboundRoute>, reply: FastifyReply): void =>
       void this.receive(request, reply);
     const options = { config: READS_OWN_BODY, exposeHeadRoute: false, onRequest: receive };
-    server.post<InboundRoute>('/in/:id', options, receive);
-    server.get<InboundRoute>('/in/:id', options, receive);
+    // People add a slash when they paste a URL, and providers follow no redirect.
+    for (const url of ['/in/:id', '/in/:id/'])
+      server.route<InboundRoute>({ method: ['POST', 'GET'], url, ...options, handler: receive });
     this.openApi.add('/in/{id}', 'post', inboundOperations.post);
     this.openApi.add('/in/{id}', 'get', inboundOperations.get);
   }

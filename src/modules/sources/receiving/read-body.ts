@@ -1,5 +1,7 @@
 import type { Readable } from 'node:stream';
 
+const GROWTH = 2;
+
 /** The limits of one body. */
 export interface BodyLimits {
   readonly maxBytes: number;
@@ -15,15 +17,18 @@ export type BodyFault = 'too-large' | 'too-slow' | 'not-admitted' | 'aborted';
 export function readBody(stream: Readable, limits: BodyLimits): Promise<Buffer | BodyFault> {
   if (stream.destroyed) return Promise.resolve('aborted');
   return new Promise((resolve) => {
-    const chunks: Buffer[] = [];
+    // Not a list of the chunks: one of a single byte takes a hundred times its size in memory.
+    let buffer: Buffer = Buffer.alloc(0);
     let bytes = 0;
     const onData = (chunk: Buffer): void => {
-      chunks.push(chunk);
-      bytes += chunk.length;
-      if (bytes > limits.maxBytes) finish('too-large');
-      else if (!limits.admits(bytes)) finish('not-admitted');
+      const needed = bytes + chunk.length;
+      if (needed > limits.maxBytes) return finish('too-large');
+      if (!limits.admits(needed)) return finish('not-admitted');
+      if (needed > buffer.length)
+        buffer = Buffer.concat([buffer], Math.max(needed, bytes * GROWTH));
+      bytes += chunk.copy(buffer, bytes);
     };
-    const onEnd = (): void => finish(Buffer.concat(chunks, bytes));
+    const onEnd = (): void => finish(buffer.subarray(0, bytes));
     const onClose = (): void => finish('aborted');
     const timer = setTimeout(() => finish('too-slow'), limits.withinMs);
     const finish = (result: Buffer | BodyFault): void => {

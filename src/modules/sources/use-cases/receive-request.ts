@@ -18,7 +18,7 @@ import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { IngestClient, isFinal } from '#shared/ingest/ingest-client.js';
 import { REPEAT_WINDOW_SECONDS } from '../domain/receiver.js';
-import type { InboundRequest, ProviderResponse, Verified } from '../domain/reception.js';
+import type { InboundRequest, ProviderResponse, Reception, Verified } from '../domain/reception.js';
 import type { Reason } from '../domain/source-activity.js';
 import { BudgetUsedUp, NotStored, NotVerified } from '../domain/source.errors.js';
 import type { OpenSource } from '../receiving/open-sources.js';
@@ -78,6 +78,9 @@ const sizeOf = ({ headers }: UnreadRequest): number | undefined =>
 const dependsOnBody = ({ provider }: OpenSource, reason: Reason): boolean =>
   reason === 'signature-mismatch' && provider !== 'token';
 
+const isVerified = (reception: Reception): boolean =>
+  reception.outcome === 'handshake' ? reception.isVerified : reception.outcome === 'event';
+
 /** An error may quote a payload, and Postgres takes no NUL. */
 const shortened = (text: string): string => text.slice(0, MAX_TEXT_LENGTH).replace(/\p{Cc}/gu, ' ');
 
@@ -106,10 +109,9 @@ export class ReceiveRequest {
     const { method, query, headers, stream } = request;
     const body = await this.read(source, stream);
     const reception = source.receiver({ method, query, headers, body }, this.clock.now().getTime());
-    if (reception.outcome === 'refused') {
-      this.chargeForged(source, body.length);
+    if (!isVerified(reception)) this.chargeForged(source, body.length);
+    if (reception.outcome === 'refused')
       throw this.refuse(source, reception.reason, reception.detail);
-    }
     if (reception.outcome === 'event') {
       // Storing goes on after a late answer, because GitHub and Twilio do not try again.
       const storing = this.store(source, reception, body.length);
@@ -130,7 +132,7 @@ export class ReceiveRequest {
     if (head.outcome === 'refused' && !dependsOnBody(source, head.reason))
       throw this.refuse(source, head.reason, head.detail);
     if (size !== undefined && size > budget.maxBodyBytes) {
-      const detail = `The body has ${size} bytes, and maxBodyBytes is ${budget.maxBodyBytes}.`;
+      const detail = `The body has ${size} bytes, and maxBodyBytes is ${budget.maxBodyBytes}. The topic's maxEventBytes must be larger than the body too.`;
       throw this.refuse(source, 'too-large', detail);
     }
   }
@@ -161,7 +163,9 @@ export class ReceiveRequest {
 
   private async store(source: OpenSource, verified: Verified, bytes: number): Promise<void> {
     const { uid, topic, tenant, budget } = source;
-    const { event, deduplicationKey: key = newUid() } = verified;
+    const { event, deduplicationKey = newUid() } = verified;
+    // A later source with the same id may have another sender, whose ids start anew.
+    const key = `${uid}:${deduplicationKey}`;
     if (!source.requests.take(this.clock.monotonicMs())) {
       const detail = `The provider sends more than ${budget.maxRequestsPerSecond} requests a second.`;
       throw this.refuse(source, 'rate-limited', detail, event);

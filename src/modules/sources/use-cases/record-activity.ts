@@ -54,14 +54,8 @@ export class RecordActivity implements BeforeApplicationShutdown {
     return tally;
   }
 
-  /** Tries to save all that was counted before this call. Never rejects. */
-  async flush(): Promise<void> {
-    await this.task.idle();
-    await this.task.run();
-  }
-
   beforeApplicationShutdown(): Promise<void> {
-    const lastSave = this.task.stop().then(() => this.flush());
+    const lastSave = this.task.stop().then(() => this.task.run());
     return waitAtMost(LAST_SAVE_WITHIN_MS, lastSave);
   }
 
