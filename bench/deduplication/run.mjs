@@ -12,8 +12,8 @@ import { Platform } from '../webhooks/platform.mjs';
 import { formatTable, showSpread } from '../webhooks/table.mjs';
 
 const WARM_UP_MS = 700;
-/** Half of the load's requests with 100 events, as in a group commit. */
-const FLOOR_KEYS = 3_200;
+/** As many as in a full group commit. */
+const FLOOR_KEYS = 1_000;
 
 const option = (value) => ({ type: 'string', default: value });
 const { values } = parseArgs({
@@ -60,12 +60,15 @@ async function floor() {
 /** Builds the indexes afterwards, which is faster, and as full as random inserts leave them. */
 async function fill(ids) {
   await database.query(`
+    SET maintenance_work_mem = '512MB';
     TRUNCATE claims, receipts;
     ALTER TABLE claims DROP CONSTRAINT claims_pkey;
+    DROP INDEX claims_by_expiry;
     INSERT INTO claims (key, attempt, expires_at, from_offset, window_seconds, partition, event_index)
     SELECT md5(n::text)::uuid, '00000000-0000-0000-0000-000000000000', now() + interval '1 hour',
       0, 3600, 0, 0
-    FROM generate_series(1, ${ids}) AS n;
+    FROM (SELECT generate_series(1, ${ids}) AS n) AS numbers;
+    CREATE INDEX claims_by_expiry ON claims (expires_at);
     ALTER TABLE claims ADD PRIMARY KEY (key) WITH (fillfactor = 70)`);
   await database.query('VACUUM ANALYZE claims');
   await database.query('CHECKPOINT');

@@ -1,5 +1,8 @@
-/** A statement takes no further caller beyond this number of rows. */
-const ROWS_PER_STATEMENT = 4_000;
+/**
+ * A statement takes no further caller beyond this number of rows. With more, all callers wait for
+ * the same statement, and this process has nothing to do meanwhile.
+ */
+const ROWS_PER_STATEMENT = 1_000;
 
 interface Waiting<Call, Result> {
   readonly call: Call;
