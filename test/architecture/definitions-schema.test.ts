@@ -9,6 +9,9 @@ import {
   topicInputSchema,
 } from '#kafka/contracts/catalog.contracts.js';
 import { definitionSchema } from '#kafka/contracts/subscription-shapes.js';
+import { scheduleFields } from '#modules/scheduler/http/schedule.dto.js';
+import { sourceSchema } from '#modules/sources/http/source.dto.js';
+import { definedPartOf } from '../../packages/cli/src/apply/definitions.js';
 
 const TARGET = resolve(
   import.meta.dirname,
@@ -24,6 +27,9 @@ const bare = <Of>(fields: Of): Of =>
 const byName = (values: object, pattern: string, description: string) =>
   s.optional(s.record(values, { propertyNames: { pattern, description } }));
 
+const byId = (values: object) =>
+  byName(values, ENTITY_ID.source, '1 to 64 of a-z, 0-9, ".", "_" and "-", and begin with a letter or digit');
+
 const topic = bare(topicInputSchema);
 const subscription = bare(definitionSchema);
 const { allowReorder: _, ...topicFields } = topic.properties;
@@ -37,26 +43,35 @@ const schemas = byName(
   '^\\P{Cc}{1,256}$',
   'an event type of 1 to 256 characters, or *',
 );
+// A source shows every field of its definition, except for the secrets.
+const source = bare({
+  ...s.closed({}),
+  required: ['topic', 'provider'],
+  properties: {
+    ...definedPartOf(sourceSchema.properties),
+    hmac: { ...sourceSchema.properties.hmac, additionalProperties: false },
+    secrets: s.array(s.string()),
+  },
+});
 const patterns = s.optional(s.array(s.string({ pattern: '^[\\w.-]*\\*?$', minLength: 1 })));
 
 const fileSchema = s.closed({
-  owns: s.optional(s.closed({ topics: patterns, subscriptions: patterns })),
+  owns: s.optional(s.closed({ topics: patterns, subscriptions: patterns, schedules: patterns, sources: patterns })),
   topics: byName(
     s.nullable({ ...topic, properties: { ...topicFields, schemas } } as s.Schema),
     `^(?!millrace\\.|__)${TOPIC_NAME.source.slice(1)}`,
     'letters, digits, ".", "_" and "-", and do not begin with "millrace." or "__"',
   ),
-  subscriptions: byName(
+  subscriptions: byId(
     {
       ...subscription,
       properties: {
         ...subscriptionFields,
         start: s.annotated(start, 'earliest, latest, { time: RFC 3339 } or { offsets: { 0: 12 } }'),
       },
-    },
-    ENTITY_ID.source,
-    '1 to 64 of a-z, 0-9, ".", "_" and "-", and begin with a letter or digit',
-  ),
+    }),
+  schedules: byId(bare(s.closed(scheduleFields))),
+  sources: byId(source),
 });
 
 const generated = `/**

@@ -51,6 +51,37 @@ describe('the client', () => {
     ]);
   });
 
+  it('stores and schedules an event once, although each first response is lost', async () => {
+    const { topic } = await setUp();
+    const { installation } = millrace();
+    const seen = new Set<string>();
+    const client = new Millrace({
+      apiKey: installation.adminKey,
+      onRetry: () => {},
+      fetch: async (url, init) => {
+        const { pathname, search } = new URL(url);
+        const response = await fetch(installation.url('POST', pathname + search), init);
+        if (!response.ok || seen.has(url)) return response;
+        seen.add(url);
+        await response.text();
+        throw new Error('lost');
+      },
+    });
+    // Each click has a trace of its own.
+    const click = (data: number, span: number) => {
+      const traceparent = `00-${'1'.repeat(32)}-${`${span}`.repeat(16)}-01`;
+      return client.publish(topic, { data, extensions: { traceparent } }, { idempotencyKey: 'pay-7' });
+    };
+    const repeat = { id: 'pay-7', offset: 0, duplicate: true };
+    expect(await Promise.all([click(1, 1), click(1, 2)])).toMatchObject([repeat, repeat]);
+    await expect(click(2, 3)).rejects.toMatchObject({ code: 'INGEST.IDEMPOTENCY_KEY_REUSED', mayBeStored: false });
+
+    const later = await client.schedule(topic, { data: 1 }, { delaySeconds: 86_400 });
+    expect(later).toMatchObject({ status: 'waiting', duplicate: true });
+    const path = `/v1/topics/${topic}/scheduled-events`;
+    expect(await millrace().must('GET', path)).toMatchObject({ data: [{ id: later.id }] });
+  });
+
   it('delivers the event in hand again after break, but not after an abort', async () => {
     const { client, id } = await setUp('abcd');
     const read = async (last: string, leave: 'break' | 'abort') => {

@@ -1,4 +1,5 @@
 import { Millrace } from '@millrace/client';
+import { createHmac } from 'node:crypto';
 import { Readable } from 'node:stream';
 
 import type { Host } from '../../packages/cli/src/session.js';
@@ -29,11 +30,11 @@ const routed: Host['fetch'] = (url, init) => {
   const { pathname, search } = new URL(url);
   return fetch(millrace().installation.url(init.method ?? 'GET', pathname + search), init);
 };
-const start = (line: string, host: Partial<Host> = {}) => {
+const start = (line: string | readonly string[], host: Partial<Host> = {}) => {
   const env = { MILLRACE_API_KEY: millrace().installation.adminKey, ...host.env };
   return startCommand(line, { ...host, env, fetch: routed });
 };
-const must = async (line: string, host?: Partial<Host>) => {
+const must = async (line: string | readonly string[], host?: Partial<Host>) => {
   const { code, stdout, stderr } = await start(line, host).ended;
   if (code !== 0) throw new Error(`millrace ${line} ended with ${code}: ${stderr}`);
   return stdout;
@@ -137,6 +138,95 @@ ${hook}
     });
     await must(`subscriptions delete ${id}-theirs`);
     await must(`subscriptions delete ${id}-hook`);
+  });
+
+  it('applies schedules and sources, keeps a pause, and replaces a secret', async () => {
+    const [topic, id] = [uniqueName('topic'), uniqueName('applied')];
+    const head = `owns: { topics: ['${topic}*'], schedules: ['${id}*'], sources: ['${id}*'] }
+topics: { ${topic}: { partitions: 1, deduplicationSeconds: 60 } }`;
+    const whole = `${head}
+schedules:
+  ${id}: { topic: ${topic}, cron: '0 0 29 2 *', event: { data: { b: 1, a: 2 } } }
+sources:
+  ${id}: { topic: ${topic}, provider: github, keepHeaders: [X-Extra], secrets: ['\${SECRET}'] }`;
+    const apply = (text: string, SECRET = 'first-secret', flags = '') =>
+      must(`apply -f - ${flags}`.trim(), { stdin: Readable.from([text]), env: { SECRET } });
+
+    expect(await apply(whole)).toBe(`+ topic ${topic}\n+ schedule ${id}\n+ source ${id}\n`);
+    await must(`schedules pause ${id}`);
+    expect(await apply(whole)).toBe('');
+    expect(await apply(whole.replace('0 0 29', '0 9 29'), 'second-secret')).toBe(`~ schedule ${id}
+    cron: "0 0 29 2 *" → "0 9 29 2 *"
+~ source ${id}
+    secrets: "[hidden]" → "[hidden]"
+`);
+    expect(await json(`schedules show ${id}`)).toMatchObject([{ status: 'paused' }]);
+    expect(await apply(`${head}\nschedules: {}\nsources: {}`, '', '--prune')).toBe(`- schedule ${id}\n- source ${id}\n`);
+  });
+
+  it('drops repeats, and schedules, moves and cancels events', async () => {
+    const topic = uniqueName('topic');
+    await must(`topics create ${topic} --partitions 1 --deduplication 1h`);
+    for (const naming of ['--id one', '--idempotency-key two']) {
+      expect(await must(`publish ${topic} 1 ${naming}`)).toMatch(/^Stored msg_/);
+      expect(await must(`publish ${topic} 1 ${naming}`)).toMatch(/^A duplicate: msg_/);
+    }
+    const later = `publish ${topic} 12345678901234567890 --id a/b --tenant blue --in 30d`;
+    expect(await must(later)).toMatch(/^Scheduled a\/b for /);
+    expect(await must(later)).toMatch(/^A duplicate: a\/b /);
+    await must(`publish ${topic} 2 --id dropped --in 1d`);
+    expect(await must(`scheduled-events list ${topic}`)).toMatch(/\ndropped .*waiting.*\na\/b .*blue/);
+    await must(`scheduled-events cancel ${topic} dropped`);
+    await must(`scheduled-events move ${topic} a/b --tenant blue --at 2020-01-01`);
+    await eventually(
+      () => must(`scheduled-events show ${topic} a/b --tenant blue`),
+      (text) => /status +published/.test(text),
+    );
+    expect((await start(`scheduled-events cancel ${topic} a/b --tenant blue`).ended).code).toBe(1);
+    expect((await must(`export ${topic}`)).match(/(?<="data":)\d+/g)).toEqual(['1', '1', '12345678901234567890']);
+  });
+
+  it("creates, pauses and deletes a tenant's schedule", async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const id = uniqueName('leap');
+    const options = `--topic ${topic} --timezone Asia/Tokyo --type leap --key k --tenant blue`;
+    const create = (...more: string[]) =>
+      must(['schedules', 'create', id, '[1]', '--cron', '0 9 29 2 *', ...options.split(' '), ...more]);
+    expect(await create('--dry-run')).toMatch(/would be active.*(\n {2}\d+-02-29T00:00:00.000Z){5}\n$/);
+    expect(await json(`schedules --topic ${topic}`)).toEqual([]);
+    await create();
+    await must(`schedules pause ${id} --tenant blue`);
+    expect(await json(`schedules --topic ${topic}`)).toMatchObject([
+      { id, status: 'paused', tenant: 'blue', event: { type: 'leap', partitionkey: 'k', data: [1] } },
+    ]);
+    await must(`schedules resume ${id} --tenant blue`);
+    expect(await must(`schedules show ${id} --tenant blue`)).toContain('NEXT RUN');
+    await must(`schedules delete ${id} --tenant blue`);
+  });
+
+  it("creates a source with a tenant's key, and finds and replaces a wrong secret", async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const key = await millrace().createKey({ scopes: ['manage', 'publish'], tenant: uniqueName('blue') });
+    const env = { MILLRACE_API_KEY: key, WRONG: 'wrong-secret' };
+    const create = `sources create hub --topic ${topic} --provider github --settings {"timeoutSeconds":24}`;
+    const [id] = /src-\S+/.exec(await must(`${create} --secret-env WRONG`, { env }))!;
+    expect(jsonLines(await must(`${create} --json`, { env }))).toMatchObject([{ id, secretCount: 1 }]);
+    const signature = createHmac('sha256', 'right-secret').update('{}').digest('hex');
+    const headers = {
+      'content-type': 'application/json',
+      'x-github-event': 'push',
+      'x-github-delivery': 'one',
+      'x-hub-signature-256': `sha256=${signature}`,
+    };
+    const deliver = async () => (await routed(`http://source/in/${id}`, { method: 'POST', headers, body: '{}' })).status;
+    await eventually(deliver, (status) => status === 401);
+    await eventually(() => must(`sources refusals ${id}`), (text) => text.includes('signature-mismatch'));
+    const stdin = Readable.from(['right-secret\r\nformer-secret\n']);
+    await must(`sources set-secrets ${id} --secret-file -`, { stdin });
+    await eventually(deliver, (status) => status === 200);
+    expect(await must(`sources show ${id}`)).toMatch(/name +hub\n[^]*secretCount +2\n[^]*timeoutSeconds +24\n/);
+    await must(`sources delete ${id}`);
+    expect(await json(`sources --topic ${topic}`)).toEqual([]);
   });
 
   it('does not apply a file over a concurrent change', async () => {

@@ -26,6 +26,13 @@ export class Failure extends Error {
 export const codeOf = (error: unknown): string | undefined =>
   (error as { code?: string } | undefined)?.code;
 
+/** Resolves to undefined if the request fails with this code. */
+export const unless = <Result>(code: string, request: Promise<Result>): Promise<Result | undefined> =>
+  request.catch((error: unknown) => {
+    if (codeOf(error) !== code) throw error;
+    return undefined;
+  });
+
 const KEY_HINT =
   "Set MILLRACE_API_KEY to a valid key. For a Millrace on this machine, you can run the command in Millrace's folder instead.";
 

@@ -153,6 +153,13 @@ describe('millrace', () => {
     ['backup file --url http://localhost:1', 'backup does not take --url'],
     ['publish t {', 'not JSON'],
     ['publish t --id 1', 'names one event'],
+    ['publish t --idempotency-key 1', '--idempotency-key names one event'],
+    ['publish t 1 --at 2031-03-01 --in 1h', 'cannot be used with'],
+    ['scheduled-events move t 1', 'with --at or --in'],
+    ['schedules create s 12345678901234567890 --topic t --cron @daily', 'beyond 2^53'],
+    ['sources set-secrets s', 'with --secret-env or --secret-file'],
+    ['sources set-secrets s --secret-env UNSET', 'empty or not exported'],
+    ['sources set-secrets s --secret-file -', 'is empty'],
     ['subscriptions create s --topic t --kind webhook', 'needs --endpoint'],
     ['subscriptions create s --topic t --kind stream --ordering key', 'not take --ordering'],
   ])('explains wrong usage: %s', async (line, text) => {

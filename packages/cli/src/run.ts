@@ -12,8 +12,11 @@ import { addExport } from './commands/export.js';
 import { addKeys } from './commands/keys.js';
 import { addListen } from './commands/listen.js';
 import { addPublish } from './commands/publish.js';
+import { addScheduledEvents } from './commands/scheduled-events.js';
+import { addSchedules } from './commands/schedules.js';
 import { addSeek } from './commands/seek.js';
 import { addServe } from './commands/serve.js';
+import { addSources } from './commands/sources.js';
 import { addSubscriptions } from './commands/subscriptions.js';
 import { addTail } from './commands/tail.js';
 import { addTopics } from './commands/topics.js';
@@ -31,6 +34,9 @@ const commands = [
   addListen,
   addTopics,
   addSubscriptions,
+  addScheduledEvents,
+  addSchedules,
+  addSources,
   addApply,
   addDeadLetters,
   addSeek,

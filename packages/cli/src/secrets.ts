@@ -2,8 +2,11 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { addAbortSignal } from 'node:stream';
+import { text as textOf } from 'node:stream/consumers';
 
-import { codeOf } from './failure.js';
+import { codeOf, Failure } from './failure.js';
+import type { Host } from './session.js';
 
 const isLocal = (url: string): boolean =>
   URL.canParse(url) && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(new URL(url).hostname);
@@ -35,4 +38,35 @@ function createSecret(file: string): void {
   } finally {
     rmSync(draft);
   }
+}
+
+/** Where the secrets of a source are. No option takes one, because other users can see options. */
+export interface SecretOptions {
+  readonly secretEnv?: readonly string[];
+  readonly secretFile?: string;
+}
+
+/** The messages name neither variable nor file: the caller may have given the secret by mistake. */
+function secretIn(env: NodeJS.ProcessEnv, name: string): string {
+  const secret = env[name]?.trim();
+  if (secret) return secret;
+  throw new Failure('usage', 'A variable of --secret-env is empty or not exported. Give its name, without $.');
+}
+
+async function secretsIn({ stdin, signal }: Host, file: string): Promise<string[]> {
+  if (file !== '-' && !existsSync(file))
+    throw new Failure('usage', 'The file of --secret-file does not exist.');
+  const text = file === '-' ? await textOf(addAbortSignal(signal, stdin)) : readFileSync(file, 'utf8');
+  const secrets = text.split('\n').map((line) => line.trim()).filter(Boolean);
+  if (secrets.length === 0) throw new Failure('usage', 'The file of --secret-file is empty.');
+  return secrets;
+}
+
+/**
+ * Reads the secrets of a source, without the white space around them; undefined: none is named.
+ * @throws Failure if a variable or the file has no secret
+ */
+export async function sourceSecrets(host: Host, { secretEnv, secretFile }: SecretOptions): Promise<string[] | undefined> {
+  if (secretFile !== undefined) return secretsIn(host, secretFile);
+  return secretEnv?.map((name) => secretIn(host.env, name));
 }

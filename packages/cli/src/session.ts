@@ -1,4 +1,4 @@
-import { Millrace } from '@millrace/client';
+import { Millrace, type Method, type PathOf, type RequestOptions } from '@millrace/client';
 import type { Readable, Writable } from 'node:stream';
 
 import { Failure } from './failure.js';
@@ -40,7 +40,7 @@ type PageReader<Entry> = (query: { limit: number; cursor?: string }) => Promise<
 const PROGRESS_MS = 2_000;
 
 /** Yields the entries of each page of a list. */
-export async function* pagesOf<Entry>(pageAt: PageReader<Entry>): AsyncGenerator<readonly Entry[]> {
+async function* pagesOf<Entry>(pageAt: PageReader<Entry>): AsyncGenerator<readonly Entry[]> {
   let cursor: string | undefined;
   do {
     const { data, nextCursor } = await pageAt({ limit: 500, cursor });
@@ -49,11 +49,20 @@ export async function* pagesOf<Entry>(pageAt: PageReader<Entry>): AsyncGenerator
   } while (cursor !== undefined);
 }
 
+/** Reads all pages of a list. */
+export async function entriesOf<Entry>(pageAt: PageReader<Entry>): Promise<Entry[]> {
+  const entries: Entry[] = [];
+  for await (const page of pagesOf(pageAt)) entries.push(...page);
+  return entries;
+}
+
 /** One run of a command: its client, its output, and the signal that stops it. */
 export class Session {
   readonly url: string;
   readonly json: boolean;
   readonly client: Millrace;
+  /** The client's `request`, which stops with the command. */
+  readonly request: Millrace['request'];
   readonly patience: Patience;
   private readonly apiKey: string;
   private readonly stopped = new AbortController();
@@ -72,11 +81,8 @@ export class Session {
     this.patience = new Patience(options.patience, (text) => this.note(text), stop);
     this.apiKey = keyFor(this.url, host.env);
     this.client = this.clientOn(host.fetch);
+    this.request = this.requestOf(this.client);
   }
-
-  /** The client's `request`, which stops with the command. */
-  readonly request: Millrace['request'] = (method, path, options) =>
-    this.client.request(method, path, { ...options, signal: this.signal });
 
   /** Sends one request, and adds the `ETag` of its response to the entity. */
   async tagged<Entity extends object>(
@@ -89,9 +95,7 @@ export class Session {
       etag = response.headers.get('etag')?.replace(/^W\//, '');
       return response;
     });
-    const entity = await send((method, path, options) =>
-      client.request(method, path, { ...options, signal: this.signal }),
-    );
+    const entity = await send(this.requestOf(client));
     if (etag === undefined)
       throw new Failure('failed', 'The response has no ETag. Let the proxy pass that header on.');
     return { ...entity, etag };
@@ -144,6 +148,12 @@ export class Session {
   close(): void {
     clearInterval(this.progressTimer);
     this.patience.stop();
+  }
+
+  private requestOf(client: Millrace): Millrace['request'] {
+    // To infer the type arguments, TypeScript would combine all routes, which are too many for it.
+    return <M extends Method, P extends PathOf<M>>(method: M, path: P, options?: RequestOptions<M, P>) =>
+      client.request<M, P>(method, path, { ...options, signal: this.signal });
   }
 
   private clientOn(fetch: Host['fetch']): Millrace {

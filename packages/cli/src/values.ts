@@ -54,20 +54,24 @@ export function position(text: string): Position {
   return { offsets: Object.fromEntries(pairs.map(([, partition, at]) => [partition, Number(at)])) };
 }
 
-/** A JSON object. It rejects long numbers, which JavaScript would round. */
-export function jsonObject(text: string): Record<string, unknown> {
+/** Any JSON value. It rejects long numbers, which JavaScript would round. */
+export function jsonValue(text: string, expected = 'JSON'): unknown {
   try {
-    if (!text.trimStart().startsWith('{')) throw new Error('It must begin with {');
     return JSON.parse(text, (_, value: unknown) => {
       if (Number.isInteger(value) && !Number.isSafeInteger(value))
         throw new Error('Numbers beyond 2^53 need the REST API');
       return value;
     });
   } catch (error) {
-    throw new InvalidArgumentError(
-      `Use a JSON object in single quotes. ${(error as Error).message}.`,
-    );
+    throw new InvalidArgumentError(`Use ${expected} in single quotes. ${(error as Error).message}.`);
   }
+}
+
+/** Like `jsonValue`, for an object. */
+export function jsonObject(text: string): Record<string, unknown> {
+  if (!text.trimStart().startsWith('{'))
+    throw new InvalidArgumentError('Use a JSON object in single quotes. It must begin with {.');
+  return jsonValue(text, 'a JSON object') as Record<string, unknown>;
 }
 
 /** An HTTP address. */
@@ -96,3 +100,25 @@ export const filterOption = () =>
 /** The filter expression of both options. */
 export const filterOf = ({ type, filter }: FilterOptions) =>
   type === undefined ? filter : { exact: { type } };
+
+/** The values of `--at` and `--in`. */
+export interface TimeOptions {
+  readonly at?: string;
+  readonly in?: number;
+}
+
+/** `--at`, the time of a scheduled event. */
+export const atOption = () =>
+  new Option('--at <time>', 'publish it at this time: 2031-03-01T12:00:00Z, or 2031-03-01 (UTC)')
+    .argParser(futureTime)
+    .conflicts('in');
+
+/** `--in`, which counts by Millrace's clock. */
+export const inOption = () =>
+  new Option('--in <duration>', 'publish it after this time, such as 15m or 30d').argParser(duration);
+
+/** The time of both options; undefined: neither was given. */
+export function timingOf({ at, in: delaySeconds }: TimeOptions) {
+  if (at !== undefined) return { publishAt: at };
+  return delaySeconds === undefined ? undefined : { delaySeconds };
+}

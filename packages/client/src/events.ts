@@ -49,6 +49,8 @@ export interface EventPosition {
 /** The result of publishing an event. */
 export interface Published extends EventPosition {
   readonly id: string;
+  /** An earlier request has stored the event. The other fields describe that event. */
+  readonly duplicate?: true;
 }
 
 /** A delivered event. */

@@ -2,7 +2,7 @@ import { Connection, type ConnectionOptions } from './connection.js';
 import type { ReadOptions } from './control.js';
 import type { Message, NewEvent, Published } from './events.js';
 import { known } from './options.js';
-import { Publisher } from './publisher.js';
+import { Publisher, type PublishOptions, type Scheduled, type ScheduleOptions } from './publisher.js';
 import {
   request,
   type Method,
@@ -22,6 +22,7 @@ export interface MillraceOptions extends ConnectionOptions {
   readonly maxPendingBytes?: number;
 }
 
+const PUBLISH = ['signal', 'idempotencyKey'] as const;
 const READ = ['signal', 'onGap'] as const;
 const TAIL = [...READ, 'from', 'to', 'filter', 'key', 'partition', 'onRange'] as const;
 
@@ -57,9 +58,19 @@ export class Millrace {
   publish(
     topic: string,
     event: NewEvent,
-    options: { readonly signal?: AbortSignal } = {},
+    options: PublishOptions = {},
   ): Promise<Published> {
-    return this.publisher.publish(topic, event, known(options, 'signal').signal);
+    return this.publisher.publish(topic, event, known(options, ...PUBLISH));
+  }
+
+  /**
+   * Resolves when Millrace has stored the event for later. It retries like `publish`, and a retry
+   * schedules nothing twice. Calls with the same time share a request.
+   * @throws PublishError
+   */
+  schedule(topic: string, event: NewEvent, options: ScheduleOptions): Promise<Scheduled> {
+    known(options, ...PUBLISH, 'publishAt', 'delaySeconds');
+    return this.publisher.schedule(topic, event, options);
   }
 
   /**

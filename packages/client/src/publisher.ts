@@ -1,11 +1,12 @@
 import type { Connection } from './connection.js';
 import { messageOf, MillraceError, requireThat } from './errors.js';
 import { encodeEvent, type NewEvent, type Published } from './events.js';
+import type { components } from './openapi.generated.js';
 import { onAbort } from './signals.js';
-import { TopicSender, type Pending } from './topic-sender.js';
+import { TopicSender, type Pending, type Route, type Timing } from './topic-sender.js';
 import { withCallersTrace } from './trace.js';
 
-/** The error of one call of `publish`. `mayBeStored` covers all its attempts. */
+/** The error of one call of `publish` or `schedule`. `mayBeStored` covers all its attempts. */
 export class PublishError extends MillraceError {
   constructor(
     reason: unknown,
@@ -25,6 +26,30 @@ export class PublishError extends MillraceError {
     super(error.code, error.message, { ...error, cause: error.cause, mayBeStored });
   }
 }
+
+/** Options of one call of `publish`. */
+export interface PublishOptions {
+  /** Stops the retries. */
+  readonly signal?: AbortSignal;
+  /**
+   * Millrace stores one event for this key, its topic and its tenant within 24 hours. It is also
+   * the default of the event's `id`. Such an event gets a request of its own.
+   */
+  readonly idempotencyKey?: string;
+}
+
+/** Options of one call of `schedule`: either a time or a delay. */
+export type ScheduleOptions = PublishOptions &
+  (
+    | { readonly publishAt: Date | string; readonly delaySeconds?: undefined }
+    | { readonly delaySeconds: number; readonly publishAt?: undefined }
+  );
+
+/** An event that Millrace publishes later. */
+export type Scheduled = components['schemas']['ScheduledEventView'];
+
+/** What a header carries unchanged. Millrace limits the length. */
+const IDEMPOTENCY_KEY = /^[!-~]+$/;
 
 /** The memory that a waiting call takes beside its event, roughly. */
 const CALL_BYTES = 500;
@@ -52,9 +77,37 @@ export class Publisher {
   }
 
   /** @throws PublishError */
-  async publish(topic: string, event: NewEvent, signal?: AbortSignal): Promise<Published> {
+  publish(topic: string, event: NewEvent, options: PublishOptions): Promise<Published> {
+    return this.#send('events', topic, event, options);
+  }
+
+  /** @throws PublishError */
+  async schedule(topic: string, event: NewEvent, options: ScheduleOptions): Promise<Scheduled> {
+    const { publishAt: at, delaySeconds } = options;
+    // An invalid Date gives null.
+    const publishAt = typeof at === 'object' ? at?.toJSON() : at;
+    requireThat(
+      at === undefined ? typeof delaySeconds === 'number' : publishAt && delaySeconds === undefined,
+      'Pass either a time as "publishAt", or a number as "delaySeconds".',
+    );
+    return this.#send('scheduled-events', topic, event, options, { publishAt, delaySeconds });
+  }
+
+  async #send<Result>(
+    route: Route,
+    topic: string,
+    event: NewEvent,
+    { signal, idempotencyKey }: PublishOptions,
+    timing?: Timing,
+  ): Promise<Result> {
     requireThat(typeof topic === 'string' && event, 'Pass a topic and an event: { type, data }.');
-    const id = event.id ?? crypto.randomUUID();
+    requireThat(
+      idempotencyKey === undefined ||
+        (typeof idempotencyKey === 'string' && IDEMPOTENCY_KEY.test(idempotencyKey)),
+      '"idempotencyKey" must be a text of visible ASCII characters, without spaces.',
+    );
+    // With a random id, a repeat would have another body, which Millrace refuses.
+    const id = event.id ?? idempotencyKey ?? crypto.randomUUID();
     let pending: Pending | undefined;
     let cancel: (() => void) | undefined;
     try {
@@ -63,9 +116,9 @@ export class Publisher {
       const bytes = byteLength(json);
       if (this.#pendingBytes + bytes + CALL_BYTES > this.#maxPendingBytes) throw bufferFull();
       this.#pendingBytes += bytes + CALL_BYTES;
-      return await new Promise<Published>((resolve, reject) => {
-        const sender = this.#senderOf(topic);
-        pending = { json, bytes, doubts: 0, resolve, reject };
+      return await new Promise<Result>((resolve, reject) => {
+        const sender = this.#senderOf(route, topic);
+        pending = { json, bytes, idempotencyKey, timing, doubts: 0, resolve, reject };
         sender.add(pending);
         cancel = onAbort(signal, () => sender.fail(pending!, signal!.reason));
       });
@@ -77,11 +130,13 @@ export class Publisher {
     }
   }
 
-  #senderOf(topic: string): TopicSender {
-    let sender = this.#senders.get(topic);
+  /** Each route has its own senders, because one module may be down while the other works. */
+  #senderOf(route: Route, topic: string): TopicSender {
+    const name = `${route} ${topic}`;
+    let sender = this.#senders.get(name);
     if (sender === undefined) {
-      sender = new TopicSender(this.#connection, topic, () => this.#senders.delete(topic));
-      this.#senders.set(topic, sender);
+      sender = new TopicSender(this.#connection, route, topic, () => this.#senders.delete(name));
+      this.#senders.set(name, sender);
     }
     return sender;
   }

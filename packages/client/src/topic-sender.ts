@@ -1,25 +1,47 @@
 import type { Connection } from './connection.js';
 import { MillraceError, unexpectedResponse } from './errors.js';
-import type { Published } from './events.js';
 import { nextTurn } from './signals.js';
 import { outsideTrace } from './trace.js';
+
+/** The routes that take events: now, or for later. */
+export type Route = 'events' | 'scheduled-events';
+
+/** When a scheduled event is due. */
+export interface Timing {
+  readonly publishAt?: string;
+  readonly delaySeconds?: number;
+}
 
 /** An event whose caller waits. */
 export interface Pending {
   readonly json: string;
   readonly bytes: number;
+  readonly idempotencyKey?: string;
+  readonly timing?: Timing;
   /** The number of attempts that may have stored it. */
   doubts: number;
-  resolve(published: Published): void;
+  resolve(result: unknown): void;
   reject(reason: unknown): void;
 }
 
-type Outcome = Published & { readonly error?: { readonly code: string; readonly detail: string } };
+interface Outcome {
+  readonly error?: { readonly code: string; readonly detail: string };
+}
+
+/** The errors of single events that a retry may cure. */
+const TRANSIENT = ['LOG.UNAVAILABLE', 'DATABASE.UNAVAILABLE', 'INGEST.REPEAT_UNDECIDED'];
 
 /** Millrace's limit. */
 const MAX_BATCH_EVENTS = 1_000;
 /** Below nginx's default limit of 1 MiB. A larger event is sent alone. */
 const MAX_BATCH_BYTES = 512 * 1024;
+
+/** An Idempotency-Key and a time hold for a whole request. */
+const shareRequest = (one: Pending, other: Pending): boolean =>
+  !one.idempotencyKey &&
+  !other.idempotencyKey &&
+  one.timing?.publishAt === other.timing?.publishAt &&
+  one.timing?.delaySeconds === other.timing?.delaySeconds;
 
 /**
  * Sends the events of one topic in the order of the calls, until none is left. Only one request is
@@ -27,6 +49,7 @@ const MAX_BATCH_BYTES = 512 * 1024;
  */
 export class TopicSender {
   readonly #connection: Connection;
+  readonly #route: Route;
   readonly #topic: string;
   readonly #onEmpty: () => void;
   readonly #waiting = new Set<Pending>();
@@ -37,8 +60,9 @@ export class TopicSender {
   #failures = 0;
 
   /** @param onEmpty is called when the last event has left; add none after that */
-  constructor(connection: Connection, topic: string, onEmpty: () => void) {
+  constructor(connection: Connection, route: Route, topic: string, onEmpty: () => void) {
     this.#connection = connection;
+    this.#route = route;
     this.#topic = topic;
     this.#onEmpty = onEmpty;
     void Promise.resolve()
@@ -58,6 +82,11 @@ export class TopicSender {
     if (this.#waiting.size === 0) this.#abandoned.abort();
   }
 
+  #succeed(pending: Pending, result: unknown): void {
+    this.#remove(pending);
+    pending.resolve(result);
+  }
+
   #remove(pending: Pending): void {
     if (this.#waiting.delete(pending) && this.#waiting.size === 0) this.#onEmpty();
   }
@@ -71,7 +100,8 @@ export class TopicSender {
       try {
         const send = () => this.#send(batch);
         const isFirstAlone = batch.length === 1 && first.has(batch[0]!);
-        this.#settle(batch, await (isFirstAlone ? send() : outsideTrace(send)));
+        const results = await (isFirstAlone ? send() : outsideTrace(send));
+        batch.forEach((pending, index) => this.#succeed(pending, results[index]));
         this.#failures = 0;
         this.#maxEvents = Math.min(MAX_BATCH_EVENTS, this.#maxEvents * 2);
       } catch (error) {
@@ -90,17 +120,20 @@ export class TopicSender {
     for (const pending of this.#waiting) {
       bytes += pending.bytes;
       if (batch.length >= this.#maxEvents || (batch.length > 0 && bytes > this.#maxBytes)) break;
+      if (batch.length > 0 && !shareRequest(batch[0]!, pending)) break;
       batch.push(pending);
     }
     return batch;
   }
 
-  async #send(batch: readonly Pending[]): Promise<readonly Outcome[]> {
-    const answer = await this.#connection.attempt<{ events?: Outcome[] } | undefined>({
+  async #send(batch: readonly Pending[]): Promise<readonly unknown[]> {
+    const { idempotencyKey, timing } = batch[0]!;
+    const answer = await this.#connection.attempt<{ events?: unknown[] } | undefined>({
       method: 'POST',
-      path: '/v1/topics/{topic}/events',
+      path: `/v1/topics/{topic}/${this.#route}`,
       params: { topic: this.#topic },
-      headers: { 'content-type': 'application/cloudevents-batch+json' },
+      query: timing,
+      headers: { 'content-type': 'application/cloudevents-batch+json', ...(idempotencyKey && { 'idempotency-key': idempotencyKey }) },
       body: `[${batch.map(({ json }) => json).join(',')}]`,
       signal: this.#abandoned.signal,
     });
@@ -113,16 +146,14 @@ export class TopicSender {
     batch.forEach((pending, index) => {
       const outcome = outcomes[index]!;
       const { error } = outcome;
-      if (error === undefined) {
-        this.#remove(pending);
-        pending.resolve(outcome);
-      } else if (error.code === 'LOG.RECORD_TOO_LARGE') {
+      if (error === undefined) this.#succeed(pending, outcome);
+      else if (error.code === 'LOG.RECORD_TOO_LARGE') {
         pending.doubts -= 1;
         this.fail(
           pending,
           new MillraceError('INGEST.EVENT_TOO_LARGE', error.detail, { status: 413 }),
         );
-      } else if (error.code !== 'LOG.UNAVAILABLE')
+      } else if (!TRANSIENT.includes(error.code))
         this.fail(pending, new MillraceError(error.code, error.detail));
     });
   }

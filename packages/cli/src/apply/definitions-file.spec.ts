@@ -13,7 +13,9 @@ const hook = (webhook: string) =>
 describe('a file of definitions', () => {
   it('can be the example of the docs', async () => {
     const page = readFileSync(join(import.meta.dirname, '../../../../docs/definitions.md'), 'utf8');
-    const { definitions } = await parse(/```yaml\n([^`]+)/.exec(page)![1]!, { CRM_TOKEN: 'a: #b' });
+    const env = { CRM_TOKEN: 'a: #b', STRIPE_SECRET: 'whsec_1' };
+    const { definitions } = await parse(/```yaml\n([^`]+)/.exec(page)![1]!, env);
+    expect(definitions.sources!['shop-stripe']!.secrets).toEqual(['whsec_1']);
     expect(definitions.subscriptions!['shop-crm']!.webhook!.headers).toEqual({
       authorization: 'Bearer a: #b',
     });
@@ -61,6 +63,9 @@ subscriptions:
       'm.yaml:2: subscriptions.s.start must be earliest,',
     ],
     [hook('\n      retry:\n        scheduleSeconds:\n          - 1\n          - 5m'), 'm.yaml:9: '],
+    ['sources:\n  s: { topic: t, provider: slack, secrets: [abc] }', 'm.yaml:2: sources.s.secrets.0 is a secret.'],
+    ['sources:\n  s: { topic: t, provider: strip }', 'm.yaml:2: sources.s.provider must be one of stripe,'],
+    ['schedules:\n  s: { topic: t, event: {} }', 'm.yaml:2: schedules.s needs the field "cron".'],
     [hook('{ secret: whsec_abc }'), 'm.yaml:5: subscriptions.s.webhook.secret is a secret.'],
     [
       hook('{ secret: "${S}" }'),

@@ -2,7 +2,7 @@ import type { Document, LineCounter, YAMLError } from 'yaml';
 
 import { Failure } from '../failure.js';
 import { printable } from '../text.js';
-import { isMapping, type Definitions, type Fault, type Path } from './definitions.js';
+import type { Definitions, Fault, Path } from './definitions.js';
 import { faultsOf } from './validate.js';
 import { Variables } from './variables.js';
 
@@ -101,10 +101,7 @@ export async function parseDefinitions(
     );
   const written = contentOf(document, name);
   if (written === null) throw new Failure('usage', `${name} is empty. Nothing was changed.`);
-  const content =
-    isMapping(written) && 'subscriptions' in written
-      ? { ...written, subscriptions: variables.fill(written['subscriptions'], ['subscriptions']) }
-      : written;
+  const content = variables.fillFile(written);
   const faults = [...variables.faults, ...(await faultsOf(content))];
   if (faults.length > 0) throw new Failure('usage', explain(faults));
   return { definitions: content as Definitions, hide: variables.hide, explain };

@@ -13,12 +13,24 @@ export type TopicDefinition = Omit<Schemas['TopicBody'], 'allowReorder'> & {
 /** A whole subscription, as the body of its PUT. */
 export type SubscriptionDefinition = Omit<Schemas['PutSubscriptionBody'], 'id'>;
 
+/** A whole schedule, as the body of its PUT. */
+export type ScheduleDefinition = Schemas['ScheduleBody'];
+
+/** A whole source, as the body of its PUT. */
+export type SourceDefinition = Schemas['SourceBody'];
+
+/** The sections of a file that define something. */
+export const sections = ['topics', 'subscriptions', 'schedules', 'sources'] as const;
+export type Section = (typeof sections)[number];
+
 /** The content of a valid file, with its variables replaced. */
 export interface Definitions {
   /** Patterns of the names that `--prune` may delete. */
-  readonly owns?: Partial<Record<'topics' | 'subscriptions', readonly string[]>>;
+  readonly owns?: Partial<Record<Section, readonly string[]>>;
   readonly topics?: Readonly<Record<string, TopicDefinition | null>>;
   readonly subscriptions?: Readonly<Record<string, SubscriptionDefinition>>;
+  readonly schedules?: Readonly<Record<string, ScheduleDefinition>>;
+  readonly sources?: Readonly<Record<string, SourceDefinition>>;
 }
 
 /** The keys that lead to a value of the file. */
@@ -33,3 +45,17 @@ export interface Fault {
 /** Whether a value is a mapping. */
 export const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** The fields of views that no definition sets. */
+const OBSERVED = new Set(
+  [
+    'etag id uid status createdAt updatedAt health',
+    'startOffsets reason since',
+    'nextRuns lastRun lastSkipped',
+    'url secretCount lastAcceptedAt lastRefusedAt refused',
+  ].flatMap((names) => names.split(' ')),
+);
+
+/** The part of a subscription's, schedule's or source's view that its definition sets. */
+export const definedPartOf = (view: object): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(view).filter(([field]) => !OBSERVED.has(field)));

@@ -2,13 +2,16 @@
 import { MillraceError } from '@millrace/client';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { codeOf } from '../failure.js';
-import { pagesOf, type Session } from '../session.js';
-import type { Definitions, SubscriptionDefinition } from './definitions.js';
+import { codeOf, unless } from '../failure.js';
+import { entriesOf, type Session } from '../session.js';
+import type { Definitions } from './definitions.js';
 import {
-  isSurplusSubscription,
+  isSurplus,
   isSurplusTopic,
   type Change,
+  type Dependent,
+  type DependentKind,
+  type Dependents,
   type Rehearsal,
   type Rejection,
   type State,
@@ -16,17 +19,15 @@ import {
 
 const TOPIC = '/v1/topics/{topic}';
 const SCHEMA = '/v1/topics/{topic}/schemas/{type}';
-const SUBSCRIPTION = '/v1/subscriptions/{id}';
+const NOT_FOUND: Readonly<Record<DependentKind, string>> = {
+  subscription: 'SUBSCRIPTIONS.NOT_FOUND',
+  schedule: 'SCHEDULER.SCHEDULE_NOT_FOUND',
+  source: 'SOURCES.NOT_FOUND',
+};
 /** A change reaches all processes within a second. */
 const SPREAD = { attempts: 15, pauseMs: 200 };
 
 const ifMatch = (etag?: string): Record<string, string> => (etag ? { 'if-match': etag } : {});
-
-async function all<Entry>(pages: AsyncIterable<readonly Entry[]>): Promise<Entry[]> {
-  const entries: Entry[] = [];
-  for await (const page of pages) entries.push(...page);
-  return entries;
-}
 
 /** Reads those entities that exist. */
 async function readEach<Entity>(
@@ -35,35 +36,25 @@ async function readEach<Entity>(
   read: (name: string) => Promise<Entity>,
 ) {
   const found = new Map<string, Entity>();
-  for (const name of names)
-    try {
-      found.set(name, await read(name));
-    } catch (error) {
-      if (codeOf(error) !== missing) throw error;
-    }
+  for (const name of names) {
+    const entity = await unless(missing, read(name));
+    if (entity !== undefined) found.set(name, entity);
+  }
   return found;
 }
 
-/** POST fails if somebody has created the subscription meanwhile, where PUT would replace it. */
-const saveSubscription = (
+/** POST fails if somebody has created the entity meanwhile, where PUT would replace it. */
+function saveDependent(
   request: Session['request'],
-  id: string,
-  body: SubscriptionDefinition,
-  etag?: string,
+  { kind, name: id, body, etag }: { kind: DependentKind; name: string; body?: object; etag?: string },
   dryRun?: true,
-) =>
-  etag === undefined
-    ? request('POST', '/v1/subscriptions', {
-        body: { id, ...body },
-        query: { dryRun },
-        retry: true,
-      })
-    : request('PUT', SUBSCRIPTION, {
-        params: { id },
-        body,
-        query: { dryRun },
-        headers: ifMatch(etag),
-      });
+): Promise<object> {
+  const query = { dryRun };
+  // Schedules have no POST.
+  return etag === undefined && kind !== 'schedule'
+    ? request('POST', `/v1/${kind}s`, { body: { id, ...body } as never, query, retry: true })
+    : request('PUT', `/v1/${kind}s/{id}`, { params: { id }, body: body as never, query, headers: ifMatch(etag) });
+}
 
 function rejectionOf(error: unknown): Rejection {
   const isAboutDefinition =
@@ -74,10 +65,8 @@ function rejectionOf(error: unknown): Rejection {
 }
 
 async function readSchemas(session: Session, topic: string) {
-  const types = await all(
-    pagesOf((query) =>
+  const types = await entriesOf((query) =>
       session.request('GET', '/v1/topics/{topic}/schemas', { params: { topic }, query }),
-    ),
   );
   const schemas = await readEach(
     types.map(({ type }) => type),
@@ -87,44 +76,65 @@ async function readSchemas(session: Session, topic: string) {
   return schemas.values();
 }
 
-async function readOwned(session: Session, file: Definitions) {
-  if (file.owns === undefined) return { topics: [], subscriptions: [], subscribers: [] };
-  const topics = await all(pagesOf((query) => session.request('GET', '/v1/topics', { query })));
-  const subscriptions = await all(
-    pagesOf((query) => session.request('GET', '/v1/subscriptions', { query })),
+/** An installation may run without the module of a kind, and then has none of it. */
+const listDependents = (session: Session, kind: DependentKind): Promise<Dependent[]> =>
+  entriesOf<Dependent>((query) => session.request('GET', `/v1/${kind}s`, { query })).catch(
+    (error: unknown) => {
+      if (kind === 'subscription' || codeOf(error) !== 'REQUEST.ROUTE_NOT_FOUND') throw error;
+      return [];
+    },
   );
-  return {
-    topics: topics.filter((each) => isSurplusTopic(file, each)).map(({ name }) => name),
-    subscriptions: subscriptions
-      .filter((each) => isSurplusSubscription(file, each))
-      .map(({ id }) => id),
-    subscribers: subscriptions.filter(({ topic }) => isSurplusTopic(file, { name: topic })),
-  };
+
+async function readDependents(
+  session: Session,
+  file: Definitions,
+  kind: DependentKind,
+  surplusTopics: readonly string[],
+): Promise<Dependents> {
+  const defined = Object.entries<object>(file[`${kind}s`] ?? {});
+  const mayDelete = file.owns?.[`${kind}s`] !== undefined || surplusTopics.length > 0;
+  const all = mayDelete ? await listDependents(session, kind) : [];
+  const surplus = all.filter((each) => isSurplus(file, kind, each));
+  const ids = [...defined.map(([id]) => id), ...surplus.map(({ id }) => id)];
+  const present = await readEach(ids, NOT_FOUND[kind], (id) =>
+    session.tagged<Dependent>((request) => request('GET', `/v1/${kind}s/{id}`, { params: { id } })),
+  );
+  const rehearsals = new Map<string, Rehearsal>();
+  for (const [name, body] of defined) {
+    const dryRun = saveDependent(session.request, { kind, name, body, etag: present.get(name)?.etag }, true);
+    rehearsals.set(name, await dryRun.then((result) => ({ result }), rejectionOf));
+  }
+  const ofSurplusTopics = all.filter(({ topic }) => surplusTopics.includes(topic));
+  return { present, rehearsals, ofSurplusTopics };
 }
 
-/** Reads what a file names or owns, and tries its subscriptions in dry runs. It changes nothing. */
+async function readSurplusTopics(session: Session, file: Definitions): Promise<string[]> {
+  if (file.owns?.topics === undefined) return [];
+  const topics = await entriesOf((query) => session.request('GET', '/v1/topics', { query }));
+  return topics.filter((each) => isSurplusTopic(file, each)).map(({ name }) => name);
+}
+
+/**
+ * Reads what a file names or owns, and tries its subscriptions, schedules and sources in dry runs.
+ * It changes nothing.
+ */
 export async function readState(session: Session, file: Definitions): Promise<State> {
-  const owned = await readOwned(session, file);
-  const [names, defined] = [
-    Object.keys(file.topics ?? {}),
-    Object.entries(file.subscriptions ?? {}),
-  ];
-  const topics = await readEach([...names, ...owned.topics], 'CATALOG.TOPIC_NOT_FOUND', (topic) =>
+  const surplus = await readSurplusTopics(session, file);
+  const names = Object.keys(file.topics ?? {});
+  const topics = await readEach([...names, ...surplus], 'CATALOG.TOPIC_NOT_FOUND', (topic) =>
     session.tagged((request) => request('GET', TOPIC, { params: { topic } })),
   );
   const schemas: State['schemas'][number][] = [];
   for (const topic of names.filter((name) => topics.has(name)))
     schemas.push(...(await readSchemas(session, topic)));
-  const ids = [...defined.map(([id]) => id), ...owned.subscriptions];
-  const subscriptions = await readEach(ids, 'SUBSCRIPTIONS.NOT_FOUND', (id) =>
-    session.tagged((request) => request('GET', SUBSCRIPTION, { params: { id } })),
-  );
-  const rehearsals = new Map<string, Rehearsal>();
-  for (const [id, body] of defined) {
-    const dryRun = saveSubscription(session.request, id, body, subscriptions.get(id)?.etag, true);
-    rehearsals.set(id, await dryRun.then((result) => ({ result }), rejectionOf));
-  }
-  return { topics, schemas, subscriptions, rehearsals, subscribers: owned.subscribers };
+  const read = (kind: DependentKind) => readDependents(session, file, kind, surplus);
+  return {
+    topics,
+    schemas,
+    subscriptions: (await read('subscription')) as State['subscriptions'],
+    schedules: await read('schedule'),
+    sources: await read('source'),
+  };
 }
 
 function saveInCatalog(
@@ -152,7 +162,7 @@ export async function rejectionsOf(
 ): Promise<ReadonlyMap<Change, Rejection>> {
   const rejections = new Map<Change, Rejection>();
   for (const change of changes)
-    if (change.kind !== 'subscription' && change.action !== 'delete')
+    if ((change.kind === 'topic' || change.kind === 'schema') && change.action !== 'delete')
       await saveInCatalog(session, change, true).catch((error: unknown) =>
         rejections.set(change, rejectionOf(error)),
       );
@@ -162,13 +172,12 @@ export async function rejectionsOf(
 async function send(session: Session, change: Change): Promise<boolean> {
   const { name, etag } = change;
   const headers = ifMatch(etag);
-  if (change.kind === 'subscription') {
-    const { body } = change;
-    if (body !== undefined) {
-      const saved = await session.tagged((request) => saveSubscription(request, name, body, etag));
+  if (change.kind !== 'topic' && change.kind !== 'schema') {
+    if (change.body !== undefined) {
+      const saved = await session.tagged((request) => saveDependent(request, change));
       return saved.etag !== etag;
     }
-    await session.request('DELETE', SUBSCRIPTION, { params: { id: name }, headers });
+    await session.request('DELETE', `/v1/${change.kind}s/{id}`, { params: { id: name }, headers });
   } else if (change.kind === 'topic' && change.action === 'delete') {
     const query = change.withEvents ? ({ data: 'delete' } as const) : {};
     await session.request('DELETE', TOPIC, { params: { topic: name }, query, headers });

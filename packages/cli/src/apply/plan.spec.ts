@@ -25,6 +25,8 @@ const jobs = { topic: 'orders', kind: 'queue' } as const;
 interface Present {
   readonly topics?: ReturnType<typeof topic>[];
   readonly subscriptions?: ReturnType<typeof subscription>[];
+  readonly schedules?: { id: string }[];
+  readonly sources?: { id: string }[];
   readonly schemas?: object[];
   readonly rehearsals?: Record<string, object>;
   /** By the kind of the rejected changes. */
@@ -32,12 +34,17 @@ interface Present {
 }
 
 function planned(file: Definitions, present: Present, may: Permissions = {}) {
-  const { topics = [topic('orders')], subscriptions = [], schemas = [], rehearsals = {} } = present;
+  const { topics = [topic('orders')], subscriptions, schemas = [], rehearsals = {} } = present;
+  const dependents = (views: { id: string }[] = []) => ({
+    present: new Map(views.map((each) => [each.id, each])),
+    rehearsals: new Map(Object.entries(rehearsals)),
+    ofSurplusTopics: views,
+  });
   const state = {
     topics: new Map(topics.map((each) => [each.name, each])),
-    subscriptions: new Map(subscriptions.map((each) => [each.id, each])),
-    rehearsals: new Map(Object.entries(rehearsals)),
-    subscribers: subscriptions,
+    subscriptions: dependents(subscriptions),
+    schedules: dependents(present.schedules),
+    sources: dependents(present.sources),
     schemas,
   } as unknown as State;
   const untried = plan(file, state, may);
@@ -204,6 +211,84 @@ describe('the plan', () => {
       expect(refused.includes(code)).toBe(!changes);
     },
   );
+});
+
+describe('the plan of schedules and sources', () => {
+  const daily = { topic: 'orders', cron: '0 9 * * *', event: {} };
+  const stripe = { topic: 'orders', provider: 'stripe' } as const;
+  const view = (id: string, more: object) => ({ id, etag: `"${id}"`, tenant: null, ...more });
+
+  it('ignores runs, health and a pause, and sends secrets again', () => {
+    const file = { schedules: { daily }, sources: { kept: stripe, sent: { ...stripe, secrets: ['s'] } } };
+    const source = (id: string, lastAcceptedAt: string) => view(id, { ...stripe, secretCount: 1, lastAcceptedAt });
+    const { steps } = planned(file, {
+      schedules: [view('daily', { ...daily, status: 'paused', nextRuns: [], lastRun: null })],
+      sources: [source('kept', 'then'), source('sent', 'then')],
+      rehearsals: {
+        daily: { result: view('daily', { ...daily, nextRuns: ['soon'], lastRun: {} }) },
+        kept: { result: source('kept', 'now') },
+        sent: { result: source('sent', 'now') },
+      },
+    });
+    expect(steps).toEqual(['resend source sent']);
+  });
+
+  it('shows that a source loses its secrets', () => {
+    const { changes } = planned(
+      { sources: { s: { ...stripe, secrets: [] } } },
+      {
+        sources: [view('s', { ...stripe, secretCount: 2 })],
+        rehearsals: { s: { result: view('s', { ...stripe, secretCount: 0 }) } },
+      },
+    );
+    expect(changes).toMatchObject([{ differences: [{ field: 'secretCount', from: 2, to: 0 }] }]);
+  });
+
+  it('begins to publish after the subscriptions exist, and stops before they go', () => {
+    const missing = { code: 'CATALOG.TOPIC_NOT_FOUND' };
+    const file = {
+      owns: { subscriptions: ['*'], schedules: ['*'] },
+      topics: { orders: null },
+      schedules: { daily },
+      subscriptions: { jobs },
+    };
+    const present = {
+      topics: [],
+      subscriptions: [subscription('old')],
+      schedules: [view('gone', daily), view('theirs', { ...daily, tenant: 'acme' })],
+      rehearsals: { jobs: missing, daily: missing },
+    };
+    expect(planned(file, present, { prune: true }).steps).toEqual([
+      'create topic orders',
+      'create subscription jobs',
+      'create schedule daily',
+      'delete schedule gone',
+      'delete subscription old',
+    ]);
+  });
+
+  it.each([
+    ['INGEST.SCHEMA_MISMATCH', { a: { schema: true } }, /^$/],
+    ['INGEST.SCHEMA_MISMATCH', {}, /^schedules.daily: No./],
+    ['CATALOG.TOPIC_NOT_FOUND', { a: { schema: true } }, /^schedules.daily: No./],
+  ])('judges a schedule that gets %s, with the new schemas %j', (code, schemas, refused) => {
+    const file = { topics: { orders: { schemas } }, schedules: { daily } };
+    expect(planned(file, { rehearsals: { daily: { code, message: 'No.' } } }).refused).toMatch(refused);
+  });
+
+  it.each([
+    ['a source that the file does not own', { sources: [view('s', { topic: 'old' })] }, /the source s stays/],
+    ["a tenant's schedule of the same id", { schedules: [view('daily', { topic: 'old', tenant: 'a' })] }, /the schedule daily stays/],
+    ['a schedule that moves away', { schedules: [view('daily', { topic: 'old' })] }, /^$/],
+  ])('judges the deletion of the topic of %s', (_, users, refused) => {
+    const file = { owns: { topics: ['*'] }, topics: { orders: null }, schedules: { daily } };
+    const present = {
+      ...users,
+      topics: [topic('orders'), topic('old')],
+      rehearsals: { daily: { result: view('daily', daily) } },
+    };
+    expect(planned(file, present, { prune: true, withEvents: true }).refused).toMatch(refused);
+  });
 });
 
 describe('the plan of --prune', () => {

@@ -3,10 +3,15 @@ import type { components } from '@millrace/client';
 import { isDeepStrictEqual } from 'node:util';
 
 import {
+  definedPartOf,
   isMapping,
+  sections,
   type Definitions,
   type Fault,
+  type ScheduleDefinition,
   type SchemaDefinition,
+  type Section,
+  type SourceDefinition,
   type SubscriptionDefinition,
   type TopicDefinition,
 } from './definitions.js';
@@ -26,19 +31,38 @@ export interface Rejection {
   readonly queues?: readonly string[];
 }
 
-/** Millrace's answer to the dry run of a subscription. */
-export type Rehearsal = { readonly result: Subscription } | Rejection;
+/** Millrace's answer to the dry run of a subscription, a schedule or a source. */
+export type Rehearsal = { readonly result: object } | Rejection;
+
+/** The kinds of entities that depend on a topic: they read from it, or publish to it. */
+export const dependentKinds = ['subscription', 'schedule', 'source'] as const;
+export type DependentKind = (typeof dependentKinds)[number];
+
+/** What the views of those kinds share. */
+export interface Dependent {
+  readonly id: string;
+  readonly topic: string;
+  readonly tenant: string | null;
+}
+
+/** The entities of one such kind. */
+export interface Dependents<View extends Dependent = Dependent> {
+  /** Those that the file names or owns. */
+  readonly present: ReadonlyMap<string, Tagged<View>>;
+  /** One for each that the file defines. */
+  readonly rehearsals: ReadonlyMap<string, Rehearsal>;
+  /** Those that use an owned topic which the file lacks. */
+  readonly ofSurplusTopics: readonly Dependent[];
+}
 
 /** The part of an installation that a file names or owns. */
 export interface State {
   readonly topics: ReadonlyMap<string, Tagged<Topic>>;
   /** Those of the file's topics. */
   readonly schemas: readonly Tagged<Views['SchemaView']>[];
-  readonly subscriptions: ReadonlyMap<string, Tagged<Subscription>>;
-  /** One for each subscription of the file. */
-  readonly rehearsals: ReadonlyMap<string, Rehearsal>;
-  /** The subscriptions of the owned topics that the file lacks. */
-  readonly subscribers: readonly Pick<Subscription, 'id' | 'topic'>[];
+  readonly subscriptions: Dependents<Subscription>;
+  readonly schedules: Dependents;
+  readonly sources: Dependents;
 }
 
 /** What the command line has allowed. */
@@ -59,7 +83,7 @@ export interface Difference {
 export type Change = {
   /** `resend`: only values that Millrace does not show can differ. */
   readonly action: 'create' | 'update' | 'resend' | 'delete';
-  /** Of the topic or the subscription. */
+  /** Of the entity, or of a schema's topic. */
   readonly name: string;
   /** The state that the change was planned on; undefined: there was none. */
   readonly etag?: string;
@@ -70,6 +94,8 @@ export type Change = {
   | { readonly kind: 'topic'; readonly body?: Views['TopicBody']; readonly withEvents?: boolean }
   | { readonly kind: 'schema'; readonly type: string; readonly body: SchemaDefinition }
   | { readonly kind: 'subscription'; readonly body?: SubscriptionDefinition }
+  | { readonly kind: 'schedule'; readonly body?: ScheduleDefinition }
+  | { readonly kind: 'source'; readonly body?: SourceDefinition }
 );
 
 /** The changes in their order. With a refusal, none of them may be made. */
@@ -83,15 +109,14 @@ export interface Plan {
 /** The share of one definition in a plan. */
 type Part = Partial<Plan>;
 
-/** The fields of a subscription's view that no definition sets. */
-const OBSERVED = new Set('etag uid startOffsets status reason since createdAt health'.split(' '));
 /** The default topic of notifications is in the catalog, like those of users. */
 const OWN_TOPIC = /^millrace[.-]/;
+const EVENT_REFUSED = ['INGEST.SCHEMA_MISMATCH', 'INGEST.SCHEMA_MISSING', 'INGEST.EVENT_TOO_LARGE'];
 
 const matches = (pattern: string, name: string): boolean =>
   pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 
-const isUnlisted = (file: Definitions, section: 'topics' | 'subscriptions', name: string) =>
+const isUnlisted = (file: Definitions, section: Section, name: string) =>
   !Object.hasOwn(file[section] ?? {}, name) &&
   (file.owns?.[section] ?? []).some((pattern) => matches(pattern, name));
 
@@ -99,9 +124,13 @@ const isUnlisted = (file: Definitions, section: 'topics' | 'subscriptions', name
 export const isSurplusTopic = (file: Definitions, { name }: Pick<Topic, 'name'>): boolean =>
   !OWN_TOPIC.test(name) && isUnlisted(file, 'topics', name);
 
-/** Whether a file owns a subscription, and no longer defines it. It never owns a tenant's. */
-export const isSurplusSubscription = (file: Definitions, { id, tenant }: Subscription): boolean =>
-  tenant === null && isUnlisted(file, 'subscriptions', id);
+/** Whether a file owns an entity, and no longer defines it. It never owns a tenant's. */
+export const isSurplus = (file: Definitions, kind: DependentKind, { id, tenant }: Dependent): boolean =>
+  tenant === null && isUnlisted(file, `${kind}s`, id);
+
+const refusal = (kind: DependentKind, name: string, reason: string): Part => ({
+  refusals: [{ path: [`${kind}s`, name], message: `${kind}s.${name}: ${reason}` }],
+});
 
 function differencesOf(from: unknown, to: unknown, field = ''): Difference[] {
   if (isDeepStrictEqual(from, to)) return [];
@@ -145,9 +174,6 @@ function planSchemas(name: string, { schemas = {} }: TopicDefinition, state: Sta
   return { changes, notes };
 }
 
-const definedPartOf = (subscription: object) =>
-  Object.fromEntries(Object.entries(subscription).filter(([field]) => !OBSERVED.has(field)));
-
 const hasHiddenValues = ({ webhook, batch }: SubscriptionDefinition): boolean =>
   Object.keys(webhook?.headers ?? {}).length > 0 || Boolean(batch?.files?.s3?.secretAccessKey);
 
@@ -190,11 +216,9 @@ function planSubscription(
   state: State,
   earlier: readonly Change[],
 ): Part {
-  const present = state.subscriptions.get(name);
-  const rehearsal = state.rehearsals.get(name)!;
-  const refused = (reason: string): Part => ({
-    refusals: [{ path: ['subscriptions', name], message: `subscriptions.${name}: ${reason}` }],
-  });
+  const present = state.subscriptions.present.get(name);
+  const rehearsal = state.subscriptions.rehearsals.get(name)!;
+  const refused = (reason: string): Part => refusal('subscription', name, reason);
   if (present?.status === 'broken') return refused('Its topic was deleted. Delete it first.');
   const ofTopic = earlier.find((each) => each.kind === 'topic' && each.name === body.topic);
   if ('code' in rehearsal && !isCured(body, rehearsal.code, ofTopic))
@@ -214,45 +238,81 @@ function planSubscription(
   return hasHiddenValues(body) ? { changes: [{ ...change, action: 'resend' }] } : {};
 }
 
+/** Whether a planned change of its topic may remove the reason why a schedule or source was rejected. */
+function mayBeCured(code: string, topic: string, earlier: readonly Change[]): boolean {
+  const ofTopic = earlier.filter(({ name }) => name === topic);
+  if (code === 'CATALOG.TOPIC_NOT_FOUND') return ofTopic.some(({ kind, action }) => kind === 'topic' && action === 'create');
+  // A dry run checks a schedule's event against the present schemas and size limit.
+  return EVENT_REFUSED.includes(code) && ofTopic.length > 0;
+}
+
+function planPublisher(
+  change: Change & { kind: 'schedule' | 'source' },
+  state: State,
+  earlier: readonly Change[],
+): Part {
+  const { kind, name } = change;
+  const { secrets = [], ...body } = change.body as SourceDefinition;
+  const present = state[`${kind}s`].present.get(name);
+  const rehearsal = state[`${kind}s`].rehearsals.get(name)!;
+  if ('code' in rehearsal && !mayBeCured(rehearsal.code, body.topic, earlier))
+    return refusal(kind, name, `${rehearsal.message} (${rehearsal.code})`);
+  const awaits = 'code' in rehearsal ? rehearsal.code : undefined;
+  const tried = { ...change, awaits, etag: present?.etag };
+  if (present === undefined) return { changes: [tried] };
+  const wanted = 'result' in rehearsal ? rehearsal.result : { ...present, ...body };
+  const differences = differencesOf(definedPartOf(present), definedPartOf(wanted));
+  const counts = [present, wanted].map((view) => (view as { secretCount?: number }).secretCount);
+  differences.push(...differencesOf(counts[0], counts[1], 'secretCount'));
+  if (differences.length > 0) return { changes: [{ ...tried, action: 'update', differences }] };
+  return secrets.length > 0 ? { changes: [{ ...tried, action: 'resend' }] } : {};
+}
+
 /** A file that was cut off, or rendered from nothing, must not delete everything that it owns. */
 function doubtAbout(file: Definitions): string | undefined {
-  const { owns, topics, subscriptions } = file;
+  const { owns } = file;
   if (owns === undefined)
     return "--prune deletes only what the file owns. Name that, such as owns: { subscriptions: ['shop-*'] }.";
-  if (Object.keys({ ...topics, ...subscriptions }).length === 0)
+  if (sections.every((name) => Object.keys(file[name] ?? {}).length === 0))
     return 'The file defines nothing, so --prune would delete all that it owns.';
-  const lacking = (['topics', 'subscriptions'] as const).find((name) => owns[name] && !file[name]);
+  const lacking = sections.find((name) => owns[name] && !file[name]);
   return (
     lacking &&
     `The file owns ${lacking}, but has no such section. To delete them all, write ${lacking}: {}.`
   );
 }
 
-function obstacleToDeleting(
-  { name, managed }: Topic,
-  staying: State['subscribers'],
-  may: Permissions,
-) {
-  const subscriber = staying.find(({ topic }) => topic === name);
-  if (subscriber !== undefined)
-    return `--prune cannot delete the topic ${name}, because the subscription ${subscriber.id} stays.`;
+/** The entities that would still use a topic after the changes, such as `source stripe`. */
+const dependentsStayingOn = (topic: string, file: Definitions, state: State): string[] =>
+  dependentKinds.flatMap((kind) => {
+    const defined = file[`${kind}s`] ?? {};
+    // A schedule or source of the file may move to another topic. A tenant's schedule is another one.
+    const others = state[`${kind}s`].ofSurplusTopics.filter(
+      (each) =>
+        !isSurplus(file, kind, each) &&
+        !(Object.hasOwn(defined, each.id) && (kind !== 'schedule' || each.tenant === null)),
+    );
+    return [...others, ...Object.entries(defined).map(([id, body]) => ({ id, topic: body.topic }))]
+      .filter((each) => each.topic === topic)
+      .map(({ id }) => `${kind} ${id}`);
+  });
+
+function obstacleToDeleting({ name, managed }: Topic, [staying]: readonly string[], may: Permissions) {
+  if (staying !== undefined)
+    return `--prune cannot delete the topic ${name}, because the ${staying} stays.`;
   return managed && !may.withEvents
     ? `--prune would delete the topic ${name} with all its events. Confirm with --with-events.`
     : undefined;
 }
 
 function planDeletions(file: Definitions, state: State, may: Permissions): Part {
-  const subscriptions = [...state.subscriptions.values()].filter((each) =>
-    isSurplusSubscription(file, each),
-  );
   const topics = [...state.topics.values()].filter((each) => isSurplusTopic(file, each));
   const changes = [
-    ...subscriptions.map(({ id, etag }): Change => ({
-      kind: 'subscription',
-      action: 'delete',
-      name: id,
-      etag,
-    })),
+    ...dependentKinds.flatMap((kind) =>
+      [...state[`${kind}s`].present.values()]
+        .filter((each) => isSurplus(file, kind, each))
+        .map(({ id, etag }): Change => ({ kind, action: 'delete', name: id, etag })),
+    ),
     ...topics.map(({ name, etag, managed }): Change => ({
       kind: 'topic',
       action: 'delete',
@@ -267,13 +327,9 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
         ({ kind, name }) => `The ${kind} ${name} is not in the file. --prune deletes it.`,
       ),
     };
-  const staying = [
-    ...state.subscribers.filter(({ id }) => !subscriptions.some((each) => each.id === id)),
-    ...Object.entries(file.subscriptions ?? {}).map(([id, { topic }]) => ({ id, topic })),
-  ];
   const reasons = [
     doubtAbout(file),
-    ...topics.map((topic) => obstacleToDeleting(topic, staying, may)),
+    ...topics.map((topic) => obstacleToDeleting(topic, dependentsStayingOn(topic.name, file, state), may)),
   ];
   return {
     changes,
@@ -281,15 +337,19 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
   };
 }
 
-/** An existing topic has its schemas before it enforces them. Whatever loses data comes last. */
+/**
+ * An existing topic has its schemas before it enforces them. Subscriptions exist before a schedule
+ * or a source publishes. Whatever loses data comes last.
+ */
 function rankOf(change: Change, state: State): number {
   const { kind, action, name } = change;
-  if (action === 'delete') return kind === 'subscription' ? 4 : 6;
+  if (kind === 'schedule' || kind === 'source') return action === 'delete' ? 5 : 4;
+  if (action === 'delete') return kind === 'subscription' ? 6 : 8;
   if (kind === 'schema') return state.topics.has(name) ? 0 : 2;
   if (kind === 'subscription') return 3;
   const { from, to } = retentionChangeOf(change) ?? { from: -1, to: -1 };
   const shortens = to !== -1 && (from === -1 || Number(to) < Number(from));
-  return shortens ? 5 : 1;
+  return shortens ? 7 : 1;
 }
 
 /** The changes that make an installation match a file. It never deletes an entity to replace it. */
@@ -302,7 +362,12 @@ export function plan(file: Definitions, state: State, may: Permissions): Plan {
   const ofSubscriptions = Object.entries(file.subscriptions ?? {}).map(([id, body]) =>
     planSubscription(id, body, state, earlier),
   );
-  const parts = [...ofTopics, ...ofSubscriptions, planDeletions(file, state, may)];
+  const ofPublishers = (['schedule', 'source'] as const).flatMap((kind) =>
+    Object.entries(file[`${kind}s`] ?? {}).map(([name, body]) =>
+      planPublisher({ kind, action: 'create', name, body }, state, earlier),
+    ),
+  );
+  const parts = [...ofTopics, ...ofSubscriptions, ...ofPublishers, planDeletions(file, state, may)];
   return {
     changes: parts
       .flatMap(({ changes = [] }) => changes)

@@ -2,11 +2,13 @@ import { isMapping, type Fault, type Path } from './definitions.js';
 
 /** `$${` stands for `${`. Any other `${` must begin a variable. */
 const REFERENCE = /\$\$\{|\$\{(?:([A-Za-z_]\w*)\})?/g;
-const SECRET_FIELD = /^(webhook\.secret|batch\.files\.s3\.(secretAccessKey|sessionToken))$/;
+const SECRET_FIELD = /^(webhook\.secret|batch\.files\.s3\.(secretAccessKey|sessionToken)|secrets\.\d+)$/;
+/** A topic's JSON Schemas stay as they are written. */
+const FILLED_SECTIONS = new Set(['subscriptions', 'schedules', 'sources']);
 /** A shorter value is no secret, and hiding it would garble every message. */
 const MIN_HIDDEN_LENGTH = 4;
 
-/** Fills in the environment variables of subscriptions, and keeps their values out of the output. */
+/** Fills in the environment variables of a file, and keeps their values out of the output. */
 export class Variables {
   readonly faults: Fault[] = [];
   private readonly namesByValue = new Map<string, string>();
@@ -14,7 +16,14 @@ export class Variables {
   constructor(private readonly env: NodeJS.ProcessEnv) {}
 
   /** Replaces each `${NAME}` in parsed values, so a variable cannot change the file's structure. */
-  fill(value: unknown, path: Path): unknown {
+  fillFile(file: unknown): unknown {
+    if (!isMapping(file)) return file;
+    return Object.fromEntries(
+      Object.entries(file).map(([name, section]) => [name, FILLED_SECTIONS.has(name) ? this.fill(section, [name]) : section]),
+    );
+  }
+
+  private fill(value: unknown, path: Path): unknown {
     if (typeof value === 'string') return this.fillText(value, path);
     if (Array.isArray(value)) return value.map((item, at) => this.fill(item, [...path, `${at}`]));
     if (!isMapping(value)) return value;

@@ -29,7 +29,7 @@ const CONCURRENT_CHANGE = /PRECONDITION_FAILED|ID_TAKEN|SCHEMA_VERSION_CONFLICT/
 export function addApply(program: Command, session: () => Session): void {
   program
     .command('apply')
-    .summary('make topics, schemas and subscriptions match a YAML file')
+    .summary('make topics, subscriptions, schedules and sources match a YAML file')
     .description(
       'Checks the whole file, and then creates and changes what differs. It deletes only with --prune, and only what the file `owns`. docs/definitions.md describes the file.',
     )
@@ -74,7 +74,7 @@ async function preview(session: Session, file: DefinitionsFile, changes: readonl
   let count = 0;
   for (const change of changes)
     if (change.action === 'resend')
-      session.note(`A dry run cannot compare the headers or credentials of ${change.name}.`);
+      session.note(`A dry run cannot compare the ${hiddenValuesOf(change)} of ${change.name}.`);
     else {
       await show(session, file, change);
       count += 1;
@@ -104,6 +104,9 @@ function stopped(session: Session, file: DefinitionsFile, error: unknown, progre
   return new Failure(kind, `${reason}\n${progress}`);
 }
 
+const hiddenValuesOf = ({ kind }: Change): string =>
+  kind === 'source' ? 'secrets' : 'headers or credentials';
+
 const titleOf = (change: Change): string =>
   change.kind === 'schema'
     ? `schema ${change.type} of ${change.name}`
@@ -122,7 +125,7 @@ function show(session: Session, file: DefinitionsFile, change: Change): Promise<
   const { kind, name } = change;
   const isResent = change.action === 'resend';
   const differences = isResent
-    ? [{ field: 'headers or credentials', from: HIDDEN, to: HIDDEN }]
+    ? [{ field: hiddenValuesOf(change), from: HIDDEN, to: HIDDEN }]
     : (change.differences ?? []).map((each) => withoutSecrets(file, each));
   const lines = [
     `${SIGNS[change.action]} ${titleOf(change)}${'withEvents' in change && change.withEvents ? ', with its events' : ''}`,

@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 
-import { codeOf, Failure } from '../failure.js';
+import { codeOf, Failure, unless } from '../failure.js';
 import type { Session } from '../session.js';
 import { examples } from '../text.js';
 import {
@@ -14,6 +14,8 @@ import {
   type FilterOptions,
   type Position,
 } from '../values.js';
+
+const MISSING = 'SUBSCRIPTIONS.NOT_FOUND';
 
 /** The options that only some kinds take. */
 const OPTIONS_OF = {
@@ -96,13 +98,6 @@ function settingsOf(options: Options): object {
   return { [kind]: { url: endpoint, ordering, ...settings } };
 }
 
-/** Resolves to undefined if the subscription does not exist for this key. */
-const unlessMissing = <Result>(request: Promise<Result>): Promise<Result | undefined> =>
-  request.catch((error: unknown) => {
-    if (codeOf(error) !== 'SUBSCRIPTIONS.NOT_FOUND') throw error;
-    return undefined;
-  });
-
 const put = (session: Session, id: string, body: Definition) =>
   session.request('PUT', '/v1/subscriptions/{id}', { params: { id }, body });
 
@@ -129,11 +124,11 @@ async function saveAsTenant(session: Session, id: string, definition: Definition
 }
 
 async function save(session: Session, id: string, definition: Definition) {
-  const present = await unlessMissing(
+  const present = await unless(MISSING, 
     session.request('GET', '/v1/subscriptions/{id}', { params: { id } }),
   );
   const name = definition.name ?? present?.name;
-  const saved = await unlessMissing(put(session, id, { ...definition, name }));
+  const saved = await unless(MISSING, put(session, id, { ...definition, name }));
   return saved ? { saved, existed: !!present } : saveAsTenant(session, id, definition);
 }
 

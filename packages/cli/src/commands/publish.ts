@@ -1,19 +1,19 @@
-import type { NewEvent, Published, PublishError } from '@millrace/client';
+import type { NewEvent, Published, PublishError, Scheduled } from '@millrace/client';
 import type { Command } from 'commander';
 import { addAbortSignal } from 'node:stream';
 
 import { Failure } from '../failure.js';
 import type { Session } from '../session.js';
 import { examples } from '../text.js';
-import { duration } from '../values.js';
+import { atOption, duration, inOption, timingOf } from '../values.js';
 
 /** Adds `millrace publish`. */
 export function addPublish(program: Command, session: () => Session): void {
   program
     .command('publish')
-    .summary('publish events')
+    .summary('publish events, now or later')
     .description(
-      'Publishes an event, and prints its position when it is stored. Without a payload, it publishes each line of standard input. It stops after an error, and names the lines that failed.',
+      'Publishes an event, and prints its position when it is stored. Without a payload, it publishes each line of standard input. It stops after an error, and names the lines that failed. With --at or --in, Millrace keeps the events and publishes them later.',
     )
     .argument('<topic>')
     .argument('[json]', 'the payload')
@@ -23,18 +23,32 @@ export function addPublish(program: Command, session: () => Session): void {
     .option('--source <uri>', 'who publishes it')
     .option('--subject <subject>', 'what it is about')
     .option('--tenant <tenant>', 'the customer that it belongs to')
-    .option('--delay <duration>', 'how long queues hold it back, such as 90s or 2h', duration)
+    .option('--idempotency-key <key>', 'a repeat with this key within 24 hours stores nothing')
+    .addOption(atOption())
+    .addOption(inOption())
+    .option('--delay <duration>', 'publish it now, but let queues hold it back: 90s, 2h', duration)
     .addHelpText(
       'after',
       examples(
         `publish orders '{"total":25}' --type order.placed --key order-7`,
+        `publish trials '{"user":7}' --type trial.ended --id trial-7 --in 30d`,
         'publish orders < payloads.ndjson',
       ),
     )
-    .action((topic, json, { delay, ...attributes }) => {
+    .action((topic, json, { delay, idempotencyKey, at, in: after, ...attributes }) => {
       const extensions = delay === undefined ? undefined : { delayseconds: delay };
-      return publish(session(), topic, json, { ...attributes, extensions });
+      const timing = timingOf({ at, in: after });
+      const event = { ...attributes, extensions };
+      return publish(session(), json, { topic, event, idempotencyKey, timing });
     });
+}
+
+/** What all events of a command share. */
+interface Publication {
+  readonly topic: string;
+  readonly event: NewEvent;
+  readonly idempotencyKey?: string;
+  readonly timing: ReturnType<typeof timingOf>;
 }
 
 interface Line {
@@ -43,24 +57,22 @@ interface Line {
 }
 
 async function publish(
-  session: Session,
-  topic: string,
-  json: string | undefined,
-  attributes: NewEvent,
-) {
+session: Session, json: string | undefined, publication: Publication) {
   if (json !== undefined) {
     const lines = [{ number: 1, text: json }];
     requireJson(lines);
-    return send(session, topic, lines, attributes);
+    return send(session, lines, publication);
   }
   if (session.host.stdin.isTTY)
     throw new Failure('usage', 'Give a JSON payload, or pipe lines of JSON in.');
-  if (attributes.id !== undefined)
-    throw new Failure('usage', '--id names one event. Give its payload as an argument.');
+  const naming = { id: publication.event.id, 'idempotency-key': publication.idempotencyKey };
+  for (const [option, value] of Object.entries(naming))
+    if (value !== undefined)
+      throw new Failure('usage', `--${option} names one event. Give its payload as an argument.`);
   for await (const lines of inputOf(session)) {
     const filled = lines.filter(({ text }) => text.trim() !== '');
     requireJson(filled);
-    await send(session, topic, filled, attributes).catch((error: unknown) => {
+    await send(session, filled, publication).catch((error: unknown) => {
       session.note(`No line after line ${lines.at(-1)!.number} was sent.`);
       throw error;
     });
@@ -94,21 +106,32 @@ function requireJson(lines: readonly Line[]): void {
   }
 }
 
-const describe = ({ messageId, topic, partition, offset }: Published): string =>
-  `Stored ${messageId} in ${topic}, partition ${partition}, offset ${offset}.`;
+function describe(result: Published | Scheduled): string {
+  const { id, messageId, topic, duplicate } = result;
+  if ('publishAt' in result)
+    return duplicate
+      ? `A duplicate: ${id} is already scheduled for ${result.publishAt} in ${topic}. Its status is ${result.status}.`
+      : `Scheduled ${id} for ${result.publishAt} in ${topic}.`;
+  const place = `in ${topic}, partition ${result.partition}, offset ${result.offset}.`;
+  return duplicate ? `A duplicate: ${messageId} is already ${place}` : `Stored ${messageId} ${place}`;
+}
 
-async function send(session: Session, topic: string, lines: readonly Line[], attributes: NewEvent) {
-  const { client, signal } = session;
+function sendLine(
+  { client, signal }: Session,
+  { text }: Line,
+  { topic, event, idempotencyKey, timing }: Publication,
+): Promise<Published | Scheduled> {
   // As bytes, so that long numbers keep their digits.
-  const event = {
-    ...attributes,
-    extensions: { ...attributes.extensions, datacontenttype: 'application/json' },
-  };
-  const results = await Promise.allSettled(
-    lines.map(({ text }) =>
-      client.publish(topic, { ...event, data: Uint8Array.from(Buffer.from(text)) }, { signal }),
-    ),
-  );
+  const data = Uint8Array.from(Buffer.from(text));
+  const extensions = { ...event.extensions, datacontenttype: 'application/json' };
+  const [whole, options] = [{ ...event, extensions, data }, { signal, idempotencyKey }];
+  return timing === undefined
+    ? client.publish(topic, whole, options)
+    : client.schedule(topic, whole, { ...options, ...timing });
+}
+
+async function send(session: Session, lines: readonly Line[], publication: Publication) {
+  const results = await Promise.allSettled(lines.map((line) => sendLine(session, line, publication)));
   let firstError: PublishError | undefined;
   for (const [index, result] of results.entries()) {
     if (result.status === 'fulfilled') {

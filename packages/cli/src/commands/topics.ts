@@ -11,6 +11,8 @@ const PATH = '/v1/topics/{topic}';
 
 const retentionOf = (text: string): number => (text === 'forever' ? -1 : duration(text));
 
+const windowOf = (text: string): number => (text === 'off' ? 0 : duration(text));
+
 /** Adds `millrace topics`. */
 export function addTopics(program: Command, session: () => Session): void {
   const topics = program
@@ -32,6 +34,7 @@ export function addTopics(program: Command, session: () => Session): void {
     .description('create a topic, or change its settings')
     .option('--partitions <number>', 'how many readers can share a stream (default: 4)', atLeast(1))
     .option('--retention <duration>', 'how long events stay: 12h, 30d, forever', retentionOf)
+    .option('--deduplication <duration>', 'how long a repeated id is dropped: 1h, 7d, off', windowOf)
     .option('--settings <json>', 'other fields of the topic', jsonObject)
     .action((topic, options) => create(session(), topic, options));
   topics
@@ -59,11 +62,12 @@ const list = (session: Session) =>
 async function create(
   session: Session,
   topic: string,
-  options: { partitions?: number; retention?: number; settings?: object },
+  options: { partitions?: number; retention?: number; deduplication?: number; settings?: object },
 ) {
   const body = {
     partitions: options.partitions,
     retentionSeconds: options.retention,
+    deduplicationSeconds: options.deduplication,
     ...options.settings,
   };
   const saved = await session.request('PUT', PATH, { params: { topic }, body });
