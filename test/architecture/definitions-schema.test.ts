@@ -28,7 +28,11 @@ const byName = (values: object, pattern: string, description: string) =>
   s.optional(s.record(values, { propertyNames: { pattern, description } }));
 
 const byId = (values: object) =>
-  byName(values, ENTITY_ID.source, '1 to 64 of a-z, 0-9, ".", "_" and "-", and begin with a letter or digit');
+  byName(
+    values,
+    ENTITY_ID.source,
+    '1 to 64 of a-z, 0-9, ".", "_" and "-", and begin with a letter or digit',
+  );
 
 const topic = bare(topicInputSchema);
 const subscription = bare(definitionSchema);
@@ -56,20 +60,21 @@ const source = bare({
 const patterns = s.optional(s.array(s.string({ pattern: '^[\\w.-]*\\*?$', minLength: 1 })));
 
 const fileSchema = s.closed({
-  owns: s.optional(s.closed({ topics: patterns, subscriptions: patterns, schedules: patterns, sources: patterns })),
+  owns: s.optional(
+    s.closed({ topics: patterns, subscriptions: patterns, schedules: patterns, sources: patterns }),
+  ),
   topics: byName(
     s.nullable({ ...topic, properties: { ...topicFields, schemas } } as s.Schema),
     `^(?!millrace\\.|__)${TOPIC_NAME.source.slice(1)}`,
     'letters, digits, ".", "_" and "-", and do not begin with "millrace." or "__"',
   ),
-  subscriptions: byId(
-    {
-      ...subscription,
-      properties: {
-        ...subscriptionFields,
-        start: s.annotated(start, 'earliest, latest, { time: RFC 3339 } or { offsets: { 0: 12 } }'),
-      },
-    }),
+  subscriptions: byId({
+    ...subscription,
+    properties: {
+      ...subscriptionFields,
+      start: s.annotated(start, 'earliest, latest, { time: RFC 3339 } or { offsets: { 0: 12 } }'),
+    },
+  }),
   schedules: byId(bare(s.closed(scheduleFields))),
   sources: byId(source),
 });

@@ -70,11 +70,18 @@ describe('the client', () => {
     // Each click has a trace of its own.
     const click = (data: number, span: number) => {
       const traceparent = `00-${'1'.repeat(32)}-${`${span}`.repeat(16)}-01`;
-      return client.publish(topic, { data, extensions: { traceparent } }, { idempotencyKey: 'pay-7' });
+      return client.publish(
+        topic,
+        { data, extensions: { traceparent } },
+        { idempotencyKey: 'pay-7' },
+      );
     };
     const repeat = { id: 'pay-7', offset: 0, duplicate: true };
     expect(await Promise.all([click(1, 1), click(1, 2)])).toMatchObject([repeat, repeat]);
-    await expect(click(2, 3)).rejects.toMatchObject({ code: 'INGEST.IDEMPOTENCY_KEY_REUSED', mayBeStored: false });
+    await expect(click(2, 3)).rejects.toMatchObject({
+      code: 'INGEST.IDEMPOTENCY_KEY_REUSED',
+      mayBeStored: false,
+    });
 
     const later = await client.schedule(topic, { data: 1 }, { delaySeconds: 86_400 });
     expect(later).toMatchObject({ status: 'waiting', duplicate: true });

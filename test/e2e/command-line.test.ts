@@ -161,7 +161,9 @@ sources:
     secrets: "[hidden]" → "[hidden]"
 `);
     expect(await json(`schedules show ${id}`)).toMatchObject([{ status: 'paused' }]);
-    expect(await apply(`${head}\nschedules: {}\nsources: {}`, '', '--prune')).toBe(`- schedule ${id}\n- source ${id}\n`);
+    expect(await apply(`${head}\nschedules: {}\nsources: {}`, '', '--prune')).toBe(
+      `- schedule ${id}\n- source ${id}\n`,
+    );
   });
 
   it('drops repeats, and schedules, moves and cancels events', async () => {
@@ -175,7 +177,9 @@ sources:
     expect(await must(later)).toMatch(/^Scheduled a\/b for /);
     expect(await must(later)).toMatch(/^A duplicate: a\/b /);
     await must(`publish ${topic} 2 --id dropped --in 1d`);
-    expect(await must(`scheduled-events list ${topic}`)).toMatch(/\ndropped .*waiting.*\na\/b .*blue/);
+    expect(await must(`scheduled-events list ${topic}`)).toMatch(
+      /\ndropped .*waiting.*\na\/b .*blue/,
+    );
     await must(`scheduled-events cancel ${topic} dropped`);
     await must(`scheduled-events move ${topic} a/b --tenant blue --at 2020-01-01`);
     await eventually(
@@ -183,7 +187,11 @@ sources:
       (text) => /status +published/.test(text),
     );
     expect((await start(`scheduled-events cancel ${topic} a/b --tenant blue`).ended).code).toBe(1);
-    expect((await must(`export ${topic}`)).match(/(?<="data":)\d+/g)).toEqual(['1', '1', '12345678901234567890']);
+    expect((await must(`export ${topic}`)).match(/(?<="data":)\d+/g)).toEqual([
+      '1',
+      '1',
+      '12345678901234567890',
+    ]);
   });
 
   it("creates, pauses and deletes a tenant's schedule", async () => {
@@ -191,13 +199,29 @@ sources:
     const id = uniqueName('leap');
     const options = `--topic ${topic} --timezone Asia/Tokyo --type leap --key k --tenant blue`;
     const create = (...more: string[]) =>
-      must(['schedules', 'create', id, '[1]', '--cron', '0 9 29 2 *', ...options.split(' '), ...more]);
-    expect(await create('--dry-run')).toMatch(/would be active.*(\n {2}\d+-02-29T00:00:00.000Z){5}\n$/);
+      must([
+        'schedules',
+        'create',
+        id,
+        '[1]',
+        '--cron',
+        '0 9 29 2 *',
+        ...options.split(' '),
+        ...more,
+      ]);
+    expect(await create('--dry-run')).toMatch(
+      /would be active.*(\n {2}\d+-02-29T00:00:00.000Z){5}\n$/,
+    );
     expect(await json(`schedules --topic ${topic}`)).toEqual([]);
     await create();
     await must(`schedules pause ${id} --tenant blue`);
     expect(await json(`schedules --topic ${topic}`)).toMatchObject([
-      { id, status: 'paused', tenant: 'blue', event: { type: 'leap', partitionkey: 'k', data: [1] } },
+      {
+        id,
+        status: 'paused',
+        tenant: 'blue',
+        event: { type: 'leap', partitionkey: 'k', data: [1] },
+      },
     ]);
     await must(`schedules resume ${id} --tenant blue`);
     expect(await must(`schedules show ${id} --tenant blue`)).toContain('NEXT RUN');
@@ -206,11 +230,16 @@ sources:
 
   it("creates a source with a tenant's key, and finds and replaces a wrong secret", async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
-    const key = await millrace().createKey({ scopes: ['manage', 'publish'], tenant: uniqueName('blue') });
+    const key = await millrace().createKey({
+      scopes: ['manage', 'publish'],
+      tenant: uniqueName('blue'),
+    });
     const env = { MILLRACE_API_KEY: key, WRONG: 'wrong-secret' };
     const create = `sources create hub --topic ${topic} --provider github --settings {"timeoutSeconds":24}`;
     const [id] = /src-\S+/.exec(await must(`${create} --secret-env WRONG`, { env }))!;
-    expect(jsonLines(await must(`${create} --json`, { env }))).toMatchObject([{ id, secretCount: 1 }]);
+    expect(jsonLines(await must(`${create} --json`, { env }))).toMatchObject([
+      { id, secretCount: 1 },
+    ]);
     const signature = createHmac('sha256', 'right-secret').update('{}').digest('hex');
     const headers = {
       'content-type': 'application/json',
@@ -218,13 +247,19 @@ sources:
       'x-github-delivery': 'one',
       'x-hub-signature-256': `sha256=${signature}`,
     };
-    const deliver = async () => (await routed(`http://source/in/${id}`, { method: 'POST', headers, body: '{}' })).status;
+    const deliver = async () =>
+      (await routed(`http://source/in/${id}`, { method: 'POST', headers, body: '{}' })).status;
     await eventually(deliver, (status) => status === 401);
-    await eventually(() => must(`sources refusals ${id}`), (text) => text.includes('signature-mismatch'));
+    await eventually(
+      () => must(`sources refusals ${id}`),
+      (text) => text.includes('signature-mismatch'),
+    );
     const stdin = Readable.from(['right-secret\r\nformer-secret\n']);
     await must(`sources set-secrets ${id} --secret-file -`, { stdin });
     await eventually(deliver, (status) => status === 200);
-    expect(await must(`sources show ${id}`)).toMatch(/name +hub\n[^]*secretCount +2\n[^]*timeoutSeconds +24\n/);
+    expect(await must(`sources show ${id}`)).toMatch(
+      /name +hub\n[^]*secretCount +2\n[^]*timeoutSeconds +24\n/,
+    );
     await must(`sources delete ${id}`);
     expect(await json(`sources --topic ${topic}`)).toEqual([]);
   });

@@ -27,7 +27,10 @@ export const codeOf = (error: unknown): string | undefined =>
   (error as { code?: string } | undefined)?.code;
 
 /** Resolves to undefined if the request fails with this code. */
-export const unless = <Result>(code: string, request: Promise<Result>): Promise<Result | undefined> =>
+export const unless = <Result>(
+  code: string,
+  request: Promise<Result>,
+): Promise<Result | undefined> =>
   request.catch((error: unknown) => {
     if (codeOf(error) !== code) throw error;
     return undefined;

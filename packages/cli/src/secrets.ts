@@ -50,14 +50,21 @@ export interface SecretOptions {
 function secretIn(env: NodeJS.ProcessEnv, name: string): string {
   const secret = env[name]?.trim();
   if (secret) return secret;
-  throw new Failure('usage', 'A variable of --secret-env is empty or not exported. Give its name, without $.');
+  throw new Failure(
+    'usage',
+    'A variable of --secret-env is empty or not exported. Give its name, without $.',
+  );
 }
 
 async function secretsIn({ stdin, signal }: Host, file: string): Promise<string[]> {
   if (file !== '-' && !existsSync(file))
     throw new Failure('usage', 'The file of --secret-file does not exist.');
-  const text = file === '-' ? await textOf(addAbortSignal(signal, stdin)) : readFileSync(file, 'utf8');
-  const secrets = text.split('\n').map((line) => line.trim()).filter(Boolean);
+  const text =
+    file === '-' ? await textOf(addAbortSignal(signal, stdin)) : readFileSync(file, 'utf8');
+  const secrets = text
+    .split('\n')
+    .map((line) => line.trim())
+    .filter(Boolean);
   if (secrets.length === 0) throw new Failure('usage', 'The file of --secret-file is empty.');
   return secrets;
 }
@@ -66,7 +73,10 @@ async function secretsIn({ stdin, signal }: Host, file: string): Promise<string[
  * Reads the secrets of a source, without the white space around them; undefined: none is named.
  * @throws Failure if a variable or the file has no secret
  */
-export async function sourceSecrets(host: Host, { secretEnv, secretFile }: SecretOptions): Promise<string[] | undefined> {
+export async function sourceSecrets(
+  host: Host,
+  { secretEnv, secretFile }: SecretOptions,
+): Promise<string[] | undefined> {
   if (secretFile !== undefined) return secretsIn(host, secretFile);
   return secretEnv?.map((name) => secretIn(host.env, name));
 }

@@ -63,7 +63,9 @@ export function jsonValue(text: string, expected = 'JSON'): unknown {
       return value;
     });
   } catch (error) {
-    throw new InvalidArgumentError(`Use ${expected} in single quotes. ${(error as Error).message}.`);
+    throw new InvalidArgumentError(
+      `Use ${expected} in single quotes. ${(error as Error).message}.`,
+    );
   }
 }
 
@@ -115,7 +117,9 @@ export const atOption = () =>
 
 /** `--in`, which counts by Millrace's clock. */
 export const inOption = () =>
-  new Option('--in <duration>', 'publish it after this time, such as 15m or 30d').argParser(duration);
+  new Option('--in <duration>', 'publish it after this time, such as 15m or 30d').argParser(
+    duration,
+  );
 
 /** The time of both options; undefined: neither was given. */
 export function timingOf({ at, in: delaySeconds }: TimeOptions) {

@@ -4,7 +4,12 @@ export { MillraceError } from './errors.js';
 export type { CloudEvent, Gap, Message, NewEvent, Published } from './events.js';
 export { Millrace, type MillraceOptions } from './millrace.js';
 export type { components, paths } from './openapi.generated.js';
-export { PublishError, type PublishOptions, type Scheduled, type ScheduleOptions } from './publisher.js';
+export {
+  PublishError,
+  type PublishOptions,
+  type Scheduled,
+  type ScheduleOptions,
+} from './publisher.js';
 export type { Method, PathOf, RequestOptions, ResponseOf } from './request.js';
 export type { StreamHandler } from './subscribe.js';
 export type { PartitionRange, StoredMessage, TailOptions } from './tail.js';

@@ -2,7 +2,12 @@ import { Connection, type ConnectionOptions } from './connection.js';
 import type { ReadOptions } from './control.js';
 import type { Message, NewEvent, Published } from './events.js';
 import { known } from './options.js';
-import { Publisher, type PublishOptions, type Scheduled, type ScheduleOptions } from './publisher.js';
+import {
+  Publisher,
+  type PublishOptions,
+  type Scheduled,
+  type ScheduleOptions,
+} from './publisher.js';
 import {
   request,
   type Method,
@@ -55,11 +60,7 @@ export class Millrace {
    * rejects the event, or the signal aborts. Calls that come together share a request.
    * @throws PublishError
    */
-  publish(
-    topic: string,
-    event: NewEvent,
-    options: PublishOptions = {},
-  ): Promise<Published> {
+  publish(topic: string, event: NewEvent, options: PublishOptions = {}): Promise<Published> {
     return this.publisher.publish(topic, event, known(options, ...PUBLISH));
   }
 

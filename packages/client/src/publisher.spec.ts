@@ -55,16 +55,28 @@ describe('publish', () => {
 
   it('gives an event with an idempotency key its own request, the same for each attempt and call', async () => {
     const requests: unknown[] = [];
-    const noting = (answer: Answer): Answer => (init) => {
-      requests.push([new Headers(init.headers).get('idempotency-key'), init.body]);
-      return answer(init);
-    };
+    const noting =
+      (answer: Answer): Answer =>
+      (init) => {
+        requests.push([new Headers(init.headers).get('idempotency-key'), init.body]);
+        return answer(init);
+      };
     const accept = noting(({ body }) => Response.json({ events: JSON.parse(body as string) }));
     const { millrace, publish, batches } = setUp([accept, noting(hang), accept, accept, accept]);
     const click = () => millrace.publish('t', { data: 1 }, { idempotencyKey: 'K' });
-    await finish<unknown>([publish('a'), publish('b'), click(), click(), publish('c'), publish('d')]);
+    await finish<unknown>([
+      publish('a'),
+      publish('b'),
+      click(),
+      click(),
+      publish('c'),
+      publish('d'),
+    ]);
     expect(batches()).toEqual(['ab', 'K', 'K', 'K', 'cd']);
-    const [plain, keyed] = [[null, expect.any(String)], ['K', (requests[1] as string[])[1]]];
+    const [plain, keyed] = [
+      [null, expect.any(String)],
+      ['K', (requests[1] as string[])[1]],
+    ];
     expect(requests).toEqual([plain, keyed, keyed, keyed, plain]);
   });
 
@@ -97,12 +109,17 @@ describe('publish', () => {
     expect(batches()).toEqual(['abc', 'bd']);
   });
 
-  it.each(['DATABASE.UNAVAILABLE', 'INGEST.REPEAT_UNDECIDED'])('repeats an event after %s', async (code) => {
-    const events = [{ id: 'a', duplicate: true }, { error: { code } }];
-    const { publishAll, batches } = setUp([() => problem(503, 'INGEST.PARTLY_STORED', { events })]);
-    expect(await publishAll('ab')).toEqual(['a', 'b']);
-    expect(batches()).toEqual(['ab', 'b']);
-  });
+  it.each(['DATABASE.UNAVAILABLE', 'INGEST.REPEAT_UNDECIDED'])(
+    'repeats an event after %s',
+    async (code) => {
+      const events = [{ id: 'a', duplicate: true }, { error: { code } }];
+      const { publishAll, batches } = setUp([
+        () => problem(503, 'INGEST.PARTLY_STORED', { events }),
+      ]);
+      expect(await publishAll('ab')).toEqual(['a', 'b']);
+      expect(batches()).toEqual(['ab', 'b']);
+    },
+  );
 
   it('gathers callers into one request again after they have come apart', async () => {
     const { publish, batches } = setUp();
@@ -192,7 +209,10 @@ describe('schedule', () => {
   function setUpScheduler(isAway: (attempt: number) => boolean) {
     const requests: string[] = [];
     const fetch = async (url: string, { body }: RequestInit) => {
-      const events = (JSON.parse(body as string) as CloudEvent[]).map(({ id }) => ({ id, error: null }));
+      const events = (JSON.parse(body as string) as CloudEvent[]).map(({ id }) => ({
+        id,
+        error: null,
+      }));
       const route = decodeURIComponent(url.split('/').at(-1)!);
       const attempt = requests.push(`${events.map(({ id }) => id).join('')} ${route}`);
       return route !== 'events' && isAway(attempt) ? refuse() : Response.json({ events });
@@ -202,8 +222,17 @@ describe('schedule', () => {
 
   it('keeps the order of the calls through a retry, and shares a request only for one time', async () => {
     const { millrace, requests } = setUpScheduler((attempt) => attempt === 1);
-    const times = [{ delaySeconds: 0 }, { delaySeconds: 0 }, { delaySeconds: 9 }, { publishAt: new Date(0) }, { publishAt: new Date(0) }, { publishAt: '2030-01-01T00:00:00+01:00' }];
-    const results = await finish(times.map((time, n) => millrace.schedule('t', { id: `${n}` }, time)));
+    const times = [
+      { delaySeconds: 0 },
+      { delaySeconds: 0 },
+      { delaySeconds: 9 },
+      { publishAt: new Date(0) },
+      { publishAt: new Date(0) },
+      { publishAt: '2030-01-01T00:00:00+01:00' },
+    ];
+    const results = await finish(
+      times.map((time, n) => millrace.schedule('t', { id: `${n}` }, time)),
+    );
     expect(results.map(({ id }) => id).join('')).toBe('012345');
     expect(requests).toEqual([
       '01 scheduled-events?delaySeconds=0',
@@ -219,11 +248,22 @@ describe('schedule', () => {
     const stop = new AbortController();
     const later = millrace.schedule('t', {}, { delaySeconds: 1, signal: stop.signal });
     const now = millrace.publish('t', { id: 'now' }).finally(() => stop.abort());
-    expect(await finish<unknown>([now, later.catch(({ code }) => code)])).toMatchObject([{ id: 'now' }, 'CLIENT.ABORTED']);
+    expect(await finish<unknown>([now, later.catch(({ code }) => code)])).toMatchObject([
+      { id: 'now' },
+      'CLIENT.ABORTED',
+    ]);
   });
 
-  it.each<object>([{}, { publishAt: new Date(NaN) }, { publishAt: null }, { delaySeconds: '1' }, { publishAt: new Date(0), delaySeconds: 0 }])('rejects the time %j', async (time) => {
-    await expect(setUp().millrace.schedule('t', {}, time as never)).rejects.toMatchObject({ code: 'CLIENT.ARGUMENT_INVALID' });
+  it.each<object>([
+    {},
+    { publishAt: new Date(NaN) },
+    { publishAt: null },
+    { delaySeconds: '1' },
+    { publishAt: new Date(0), delaySeconds: 0 },
+  ])('rejects the time %j', async (time) => {
+    await expect(setUp().millrace.schedule('t', {}, time as never)).rejects.toMatchObject({
+      code: 'CLIENT.ARGUMENT_INVALID',
+    });
   });
 });
 

@@ -133,7 +133,10 @@ export class TopicSender {
       path: `/v1/topics/{topic}/${this.#route}`,
       params: { topic: this.#topic },
       query: timing,
-      headers: { 'content-type': 'application/cloudevents-batch+json', ...(idempotencyKey && { 'idempotency-key': idempotencyKey }) },
+      headers: {
+        'content-type': 'application/cloudevents-batch+json',
+        ...(idempotencyKey && { 'idempotency-key': idempotencyKey }),
+      },
       body: `[${batch.map(({ json }) => json).join(',')}]`,
       signal: this.#abandoned.signal,
     });

@@ -63,8 +63,14 @@ subscriptions:
       'm.yaml:2: subscriptions.s.start must be earliest,',
     ],
     [hook('\n      retry:\n        scheduleSeconds:\n          - 1\n          - 5m'), 'm.yaml:9: '],
-    ['sources:\n  s: { topic: t, provider: slack, secrets: [abc] }', 'm.yaml:2: sources.s.secrets.0 is a secret.'],
-    ['sources:\n  s: { topic: t, provider: strip }', 'm.yaml:2: sources.s.provider must be one of stripe,'],
+    [
+      'sources:\n  s: { topic: t, provider: slack, secrets: [abc] }',
+      'm.yaml:2: sources.s.secrets.0 is a secret.',
+    ],
+    [
+      'sources:\n  s: { topic: t, provider: strip }',
+      'm.yaml:2: sources.s.provider must be one of stripe,',
+    ],
     ['schedules:\n  s: { topic: t, event: {} }', 'm.yaml:2: schedules.s needs the field "cron".'],
     [hook('{ secret: whsec_abc }'), 'm.yaml:5: subscriptions.s.webhook.secret is a secret.'],
     [

@@ -24,6 +24,22 @@ export const fileSchema: object = {
             "pattern": "^[\\w.-]*\\*?$",
             "minLength": 1
           }
+        },
+        "schedules": {
+          "type": "array",
+          "items": {
+            "type": "string",
+            "pattern": "^[\\w.-]*\\*?$",
+            "minLength": 1
+          }
+        },
+        "sources": {
+          "type": "array",
+          "items": {
+            "type": "string",
+            "pattern": "^[\\w.-]*\\*?$",
+            "minLength": 1
+          }
         }
       }
     },
@@ -563,6 +579,189 @@ export const fileSchema: object = {
             "description": "earliest, latest, { time: RFC 3339 } or { offsets: { 0: 12 } }"
           }
         }
+      },
+      "propertyNames": {
+        "pattern": "^[a-z0-9][a-z0-9._-]{0,63}$",
+        "description": "1 to 64 of a-z, 0-9, \".\", \"_\" and \"-\", and begin with a letter or digit"
+      }
+    },
+    "schedules": {
+      "type": "object",
+      "additionalProperties": {
+        "type": "object",
+        "required": [
+          "cron",
+          "topic",
+          "event"
+        ],
+        "additionalProperties": false,
+        "properties": {
+          "cron": {
+            "type": "string"
+          },
+          "topic": {
+            "type": "string"
+          },
+          "event": {
+            "type": "object",
+            "additionalProperties": true
+          },
+          "timezone": {
+            "type": [
+              "string",
+              "null"
+            ],
+            "maxLength": 64
+          },
+          "missed": {
+            "type": [
+              "string",
+              "null"
+            ],
+            "enum": [
+              "skip",
+              "latest",
+              "all",
+              null
+            ]
+          }
+        }
+      },
+      "propertyNames": {
+        "pattern": "^[a-z0-9][a-z0-9._-]{0,63}$",
+        "description": "1 to 64 of a-z, 0-9, \".\", \"_\" and \"-\", and begin with a letter or digit"
+      }
+    },
+    "sources": {
+      "type": "object",
+      "additionalProperties": {
+        "type": "object",
+        "additionalProperties": false,
+        "properties": {
+          "name": {
+            "type": [
+              "string",
+              "null"
+            ]
+          },
+          "topic": {
+            "type": "string",
+            "maxLength": 256
+          },
+          "tenant": {
+            "type": [
+              "string",
+              "null"
+            ]
+          },
+          "provider": {
+            "type": "string",
+            "enum": [
+              "stripe",
+              "github",
+              "shopify",
+              "slack",
+              "twilio",
+              "paddle",
+              "standard",
+              "hmac",
+              "token"
+            ]
+          },
+          "publicUrl": {
+            "type": "string"
+          },
+          "toleranceSeconds": {
+            "type": "integer"
+          },
+          "keepHeaders": {
+            "type": "array",
+            "items": {
+              "type": "string"
+            }
+          },
+          "idFrom": {
+            "type": "string"
+          },
+          "typeFrom": {
+            "type": "string"
+          },
+          "keyFrom": {
+            "type": "string"
+          },
+          "tokenHeader": {
+            "type": "string"
+          },
+          "hmac": {
+            "type": "object",
+            "required": [
+              "header"
+            ],
+            "properties": {
+              "header": {
+                "type": "string"
+              },
+              "prefix": {
+                "type": "string"
+              },
+              "algorithm": {
+                "type": "string",
+                "enum": [
+                  "sha1",
+                  "sha256",
+                  "sha512"
+                ]
+              },
+              "encoding": {
+                "type": "string",
+                "enum": [
+                  "hex",
+                  "base64"
+                ]
+              },
+              "secretEncoding": {
+                "type": "string",
+                "enum": [
+                  "text",
+                  "hex",
+                  "base64"
+                ]
+              },
+              "signedText": {
+                "type": "string"
+              },
+              "timeFrom": {
+                "type": "string"
+              }
+            },
+            "additionalProperties": false
+          },
+          "maxBodyBytes": {
+            "type": "integer",
+            "minimum": 1024,
+            "maximum": 16777216
+          },
+          "timeoutSeconds": {
+            "type": "integer",
+            "minimum": 1,
+            "maximum": 25
+          },
+          "maxRequestsPerSecond": {
+            "type": "integer",
+            "minimum": 1,
+            "maximum": 1000000
+          },
+          "secrets": {
+            "type": "array",
+            "items": {
+              "type": "string"
+            }
+          }
+        },
+        "required": [
+          "topic",
+          "provider"
+        ]
       },
       "propertyNames": {
         "pattern": "^[a-z0-9][a-z0-9._-]{0,63}$",

@@ -46,14 +46,24 @@ async function readEach<Entity>(
 /** POST fails if somebody has created the entity meanwhile, where PUT would replace it. */
 function saveDependent(
   request: Session['request'],
-  { kind, name: id, body, etag }: { kind: DependentKind; name: string; body?: object; etag?: string },
+  {
+    kind,
+    name: id,
+    body,
+    etag,
+  }: { kind: DependentKind; name: string; body?: object; etag?: string },
   dryRun?: true,
 ): Promise<object> {
   const query = { dryRun };
   // Schedules have no POST.
   return etag === undefined && kind !== 'schedule'
     ? request('POST', `/v1/${kind}s`, { body: { id, ...body } as never, query, retry: true })
-    : request('PUT', `/v1/${kind}s/{id}`, { params: { id }, body: body as never, query, headers: ifMatch(etag) });
+    : request('PUT', `/v1/${kind}s/{id}`, {
+        params: { id },
+        body: body as never,
+        query,
+        headers: ifMatch(etag),
+      });
 }
 
 function rejectionOf(error: unknown): Rejection {
@@ -66,7 +76,7 @@ function rejectionOf(error: unknown): Rejection {
 
 async function readSchemas(session: Session, topic: string) {
   const types = await entriesOf((query) =>
-      session.request('GET', '/v1/topics/{topic}/schemas', { params: { topic }, query }),
+    session.request('GET', '/v1/topics/{topic}/schemas', { params: { topic }, query }),
   );
   const schemas = await readEach(
     types.map(({ type }) => type),
@@ -101,7 +111,11 @@ async function readDependents(
   );
   const rehearsals = new Map<string, Rehearsal>();
   for (const [name, body] of defined) {
-    const dryRun = saveDependent(session.request, { kind, name, body, etag: present.get(name)?.etag }, true);
+    const dryRun = saveDependent(
+      session.request,
+      { kind, name, body, etag: present.get(name)?.etag },
+      true,
+    );
     rehearsals.set(name, await dryRun.then((result) => ({ result }), rejectionOf));
   }
   const ofSurplusTopics = all.filter(({ topic }) => surplusTopics.includes(topic));

@@ -219,8 +219,12 @@ describe('the plan of schedules and sources', () => {
   const view = (id: string, more: object) => ({ id, etag: `"${id}"`, tenant: null, ...more });
 
   it('ignores runs, health and a pause, and sends secrets again', () => {
-    const file = { schedules: { daily }, sources: { kept: stripe, sent: { ...stripe, secrets: ['s'] } } };
-    const source = (id: string, lastAcceptedAt: string) => view(id, { ...stripe, secretCount: 1, lastAcceptedAt });
+    const file = {
+      schedules: { daily },
+      sources: { kept: stripe, sent: { ...stripe, secrets: ['s'] } },
+    };
+    const source = (id: string, lastAcceptedAt: string) =>
+      view(id, { ...stripe, secretCount: 1, lastAcceptedAt });
     const { steps } = planned(file, {
       schedules: [view('daily', { ...daily, status: 'paused', nextRuns: [], lastRun: null })],
       sources: [source('kept', 'then'), source('sent', 'then')],
@@ -273,12 +277,22 @@ describe('the plan of schedules and sources', () => {
     ['CATALOG.TOPIC_NOT_FOUND', { a: { schema: true } }, /^schedules.daily: No./],
   ])('judges a schedule that gets %s, with the new schemas %j', (code, schemas, refused) => {
     const file = { topics: { orders: { schemas } }, schedules: { daily } };
-    expect(planned(file, { rehearsals: { daily: { code, message: 'No.' } } }).refused).toMatch(refused);
+    expect(planned(file, { rehearsals: { daily: { code, message: 'No.' } } }).refused).toMatch(
+      refused,
+    );
   });
 
   it.each([
-    ['a source that the file does not own', { sources: [view('s', { topic: 'old' })] }, /the source s stays/],
-    ["a tenant's schedule of the same id", { schedules: [view('daily', { topic: 'old', tenant: 'a' })] }, /the schedule daily stays/],
+    [
+      'a source that the file does not own',
+      { sources: [view('s', { topic: 'old' })] },
+      /the source s stays/,
+    ],
+    [
+      "a tenant's schedule of the same id",
+      { schedules: [view('daily', { topic: 'old', tenant: 'a' })] },
+      /the schedule daily stays/,
+    ],
     ['a schedule that moves away', { schedules: [view('daily', { topic: 'old' })] }, /^$/],
   ])('judges the deletion of the topic of %s', (_, users, refused) => {
     const file = { owns: { topics: ['*'] }, topics: { orders: null }, schedules: { daily } };

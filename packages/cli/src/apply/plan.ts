@@ -125,8 +125,11 @@ export const isSurplusTopic = (file: Definitions, { name }: Pick<Topic, 'name'>)
   !OWN_TOPIC.test(name) && isUnlisted(file, 'topics', name);
 
 /** Whether a file owns an entity, and no longer defines it. It never owns a tenant's. */
-export const isSurplus = (file: Definitions, kind: DependentKind, { id, tenant }: Dependent): boolean =>
-  tenant === null && isUnlisted(file, `${kind}s`, id);
+export const isSurplus = (
+  file: Definitions,
+  kind: DependentKind,
+  { id, tenant }: Dependent,
+): boolean => tenant === null && isUnlisted(file, `${kind}s`, id);
 
 const refusal = (kind: DependentKind, name: string, reason: string): Part => ({
   refusals: [{ path: [`${kind}s`, name], message: `${kind}s.${name}: ${reason}` }],
@@ -241,7 +244,8 @@ function planSubscription(
 /** Whether a planned change of its topic may remove the reason why a schedule or source was rejected. */
 function mayBeCured(code: string, topic: string, earlier: readonly Change[]): boolean {
   const ofTopic = earlier.filter(({ name }) => name === topic);
-  if (code === 'CATALOG.TOPIC_NOT_FOUND') return ofTopic.some(({ kind, action }) => kind === 'topic' && action === 'create');
+  if (code === 'CATALOG.TOPIC_NOT_FOUND')
+    return ofTopic.some(({ kind, action }) => kind === 'topic' && action === 'create');
   // A dry run checks a schedule's event against the present schemas and size limit.
   return EVENT_REFUSED.includes(code) && ofTopic.length > 0;
 }
@@ -297,7 +301,11 @@ const dependentsStayingOn = (topic: string, file: Definitions, state: State): st
       .map(({ id }) => `${kind} ${id}`);
   });
 
-function obstacleToDeleting({ name, managed }: Topic, [staying]: readonly string[], may: Permissions) {
+function obstacleToDeleting(
+  { name, managed }: Topic,
+  [staying]: readonly string[],
+  may: Permissions,
+) {
   if (staying !== undefined)
     return `--prune cannot delete the topic ${name}, because the ${staying} stays.`;
   return managed && !may.withEvents
@@ -329,7 +337,9 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
     };
   const reasons = [
     doubtAbout(file),
-    ...topics.map((topic) => obstacleToDeleting(topic, dependentsStayingOn(topic.name, file, state), may)),
+    ...topics.map((topic) =>
+      obstacleToDeleting(topic, dependentsStayingOn(topic.name, file, state), may),
+    ),
   ];
   return {
     changes,

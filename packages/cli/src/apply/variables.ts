@@ -2,7 +2,8 @@ import { isMapping, type Fault, type Path } from './definitions.js';
 
 /** `$${` stands for `${`. Any other `${` must begin a variable. */
 const REFERENCE = /\$\$\{|\$\{(?:([A-Za-z_]\w*)\})?/g;
-const SECRET_FIELD = /^(webhook\.secret|batch\.files\.s3\.(secretAccessKey|sessionToken)|secrets\.\d+)$/;
+const SECRET_FIELD =
+  /^(webhook\.secret|batch\.files\.s3\.(secretAccessKey|sessionToken)|secrets\.\d+)$/;
 /** A topic's JSON Schemas stay as they are written. */
 const FILLED_SECTIONS = new Set(['subscriptions', 'schedules', 'sources']);
 /** A shorter value is no secret, and hiding it would garble every message. */
@@ -19,7 +20,10 @@ export class Variables {
   fillFile(file: unknown): unknown {
     if (!isMapping(file)) return file;
     return Object.fromEntries(
-      Object.entries(file).map(([name, section]) => [name, FILLED_SECTIONS.has(name) ? this.fill(section, [name]) : section]),
+      Object.entries(file).map(([name, section]) => [
+        name,
+        FILLED_SECTIONS.has(name) ? this.fill(section, [name]) : section,
+      ]),
     );
   }
 

@@ -124,7 +124,8 @@ async function saveAsTenant(session: Session, id: string, definition: Definition
 }
 
 async function save(session: Session, id: string, definition: Definition) {
-  const present = await unless(MISSING, 
+  const present = await unless(
+    MISSING,
     session.request('GET', '/v1/subscriptions/{id}', { params: { id } }),
   );
   const name = definition.name ?? present?.name;

@@ -56,8 +56,7 @@ interface Line {
   readonly text: string;
 }
 
-async function publish(
-session: Session, json: string | undefined, publication: Publication) {
+async function publish(session: Session, json: string | undefined, publication: Publication) {
   if (json !== undefined) {
     const lines = [{ number: 1, text: json }];
     requireJson(lines);
@@ -113,7 +112,9 @@ function describe(result: Published | Scheduled): string {
       ? `A duplicate: ${id} is already scheduled for ${result.publishAt} in ${topic}. Its status is ${result.status}.`
       : `Scheduled ${id} for ${result.publishAt} in ${topic}.`;
   const place = `in ${topic}, partition ${result.partition}, offset ${result.offset}.`;
-  return duplicate ? `A duplicate: ${messageId} is already ${place}` : `Stored ${messageId} ${place}`;
+  return duplicate
+    ? `A duplicate: ${messageId} is already ${place}`
+    : `Stored ${messageId} ${place}`;
 }
 
 function sendLine(
@@ -124,14 +125,19 @@ function sendLine(
   // As bytes, so that long numbers keep their digits.
   const data = Uint8Array.from(Buffer.from(text));
   const extensions = { ...event.extensions, datacontenttype: 'application/json' };
-  const [whole, options] = [{ ...event, extensions, data }, { signal, idempotencyKey }];
+  const [whole, options] = [
+    { ...event, extensions, data },
+    { signal, idempotencyKey },
+  ];
   return timing === undefined
     ? client.publish(topic, whole, options)
     : client.schedule(topic, whole, { ...options, ...timing });
 }
 
 async function send(session: Session, lines: readonly Line[], publication: Publication) {
-  const results = await Promise.allSettled(lines.map((line) => sendLine(session, line, publication)));
+  const results = await Promise.allSettled(
+    lines.map((line) => sendLine(session, line, publication)),
+  );
   let firstError: PublishError | undefined;
   for (const [index, result] of results.entries()) {
     if (result.status === 'fulfilled') {

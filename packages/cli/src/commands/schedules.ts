@@ -7,7 +7,10 @@ import { jsonValue } from '../values.js';
 
 const PATH = '/v1/schedules/{id}';
 const MISSED = ['skip', 'latest', 'all'] as const;
-const TENANT = ['--tenant <tenant>', 'the customer that it belongs to; each has its own ids'] as const;
+const TENANT = [
+  '--tenant <tenant>',
+  'the customer that it belongs to; each has its own ids',
+] as const;
 
 /** The names of one schedule, as a request has them. */
 interface Target {
@@ -57,7 +60,10 @@ export function addSchedules(program: Command, session: () => Session): void {
     .requiredOption('--cron <expression>', 'minute, hour, day, month and weekday, in quotes')
     .option('--timezone <name>', 'such as Europe/Berlin (default: UTC)')
     .addOption(
-      new Option('--missed <runs>', 'which runs to publish after a downtime (default: latest)').choices(MISSED),
+      new Option(
+        '--missed <runs>',
+        'which runs to publish after a downtime (default: latest)',
+      ).choices(MISSED),
     )
     .option('--type <type>', "the events' type (default: the topic's name)")
     .option('--key <key>', 'events with the same key stay in order')
@@ -76,7 +82,11 @@ export function addSchedules(program: Command, session: () => Session): void {
       .action((id, query) => act(session(), { params: { id }, query }));
   add('show', 'show its definition, its last run and the next five', show);
   add('pause', 'publish nothing until it is resumed', changeStatus('pause'));
-  add('resume', 'continue with the next run; those of the pause are left out', changeStatus('resume'));
+  add(
+    'resume',
+    'continue with the next run; those of the pause are left out',
+    changeStatus('resume'),
+  );
   add('delete', 'delete it', remove);
 }
 
@@ -98,7 +108,10 @@ const list = (session: Session, only: { topic?: string; tenant?: string }) =>
 async function create(session: Session, target: Target, data: unknown, options: CreateOptions) {
   const { topic, cron, timezone, missed, type, key, source, subject, dryRun } = options;
   const event = { type, source, subject, partitionkey: key, data };
-  const present = await unless('SCHEDULER.SCHEDULE_NOT_FOUND', session.request('GET', PATH, target));
+  const present = await unless(
+    'SCHEDULER.SCHEDULE_NOT_FOUND',
+    session.request('GET', PATH, target),
+  );
   const saved = await session.request('PUT', PATH, {
     ...target,
     query: { ...target.query, dryRun },
@@ -114,7 +127,13 @@ async function create(session: Session, target: Target, data: unknown, options: 
 async function show(session: Session, target: Target) {
   const found = await session.request('GET', PATH, target);
   const { nextRuns, ...fields } = found;
-  await session.show(found, facts(fields, nextRuns.map((nextRun) => ({ nextRun }))));
+  await session.show(
+    found,
+    facts(
+      fields,
+      nextRuns.map((nextRun) => ({ nextRun })),
+    ),
+  );
 }
 
 const changeStatus = (verb: 'pause' | 'resume') => async (session: Session, target: Target) => {

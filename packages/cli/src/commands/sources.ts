@@ -12,14 +12,18 @@ type Definition = components['schemas']['SourceBody'];
 
 const PATH = '/v1/sources/{id}';
 
-interface CreateOptions extends SecretOptions, Pick<Definition, 'topic' | 'provider' | 'name' | 'tenant' | 'publicUrl'> {
+interface CreateOptions
+  extends SecretOptions, Pick<Definition, 'topic' | 'provider' | 'name' | 'tenant' | 'publicUrl'> {
   readonly settings?: object;
 }
 
 const withSecretOptions = (command: Command): Command =>
   command
     .addOption(
-      new Option('--secret-env <name>', 'the environment variable with the secret; repeat it for several')
+      new Option(
+        '--secret-env <name>',
+        'the environment variable with the secret; repeat it for several',
+      )
         .argParser((name, earlier: string[] = []) => [...earlier, name])
         .conflicts('secretFile'),
     )
@@ -50,9 +54,15 @@ export function addSources(program: Command, session: () => Session): void {
   withSecretOptions(sources.command('create <id>'))
     .description('create a source, or replace its settings; it keeps its secrets if you give none')
     .requiredOption('--topic <topic>', 'the topic that gets the events')
-    .requiredOption('--provider <provider>', 'stripe, github, shopify, slack, twilio, paddle, standard, hmac or token')
+    .requiredOption(
+      '--provider <provider>',
+      'stripe, github, shopify, slack, twilio, paddle, standard, hmac or token',
+    )
     .option('--public-url <url>', 'the URL that the provider calls; twilio needs it', httpUrl)
-    .option('--name <name>', "for people; with a tenant's key the default is <id>, and Millrace generates the id")
+    .option(
+      '--name <name>',
+      "for people; with a tenant's key the default is <id>, and Millrace generates the id",
+    )
     .option('--tenant <tenant>', 'the customer that its events belong to')
     .option('--settings <json>', 'other fields of the source, such as hmac', jsonObject)
     .action((id, options) => create(session(), id, options));
@@ -100,7 +110,10 @@ async function saveAsTenant(session: Session, id: string, definition: Definition
 }
 
 async function save(session: Session, id: string, definition: Definition) {
-  const present = await unless('SOURCES.NOT_FOUND', session.request('GET', PATH, { params: { id } }));
+  const present = await unless(
+    'SOURCES.NOT_FOUND',
+    session.request('GET', PATH, { params: { id } }),
+  );
   if (present) {
     const name = definition.name ?? present.name;
     return { saved: await put(session, id, { ...definition, name }), existed: true };
@@ -118,7 +131,9 @@ async function create(session: Session, id: string, options: CreateOptions) {
   if (existed)
     session.note('It existed already. Settings that you left out have their defaults now.');
   if (saved.secretCount === 0)
-    session.note(`It refuses all requests until you run \`millrace sources set-secrets ${saved.id}\`.`);
+    session.note(
+      `It refuses all requests until you run \`millrace sources set-secrets ${saved.id}\`.`,
+    );
 }
 
 async function setSecrets(session: Session, id: string, options: SecretOptions) {

@@ -34,7 +34,11 @@ export function addTopics(program: Command, session: () => Session): void {
     .description('create a topic, or change its settings')
     .option('--partitions <number>', 'how many readers can share a stream (default: 4)', atLeast(1))
     .option('--retention <duration>', 'how long events stay: 12h, 30d, forever', retentionOf)
-    .option('--deduplication <duration>', 'how long a repeated id is dropped: 1h, 7d, off', windowOf)
+    .option(
+      '--deduplication <duration>',
+      'how long a repeated id is dropped: 1h, 7d, off',
+      windowOf,
+    )
     .option('--settings <json>', 'other fields of the topic', jsonObject)
     .action((topic, options) => create(session(), topic, options));
   topics
