@@ -1,4 +1,4 @@
-import { Millrace, type Method, type PathOf, type RequestOptions } from '@millrace/client';
+import { Millrace } from '@millrace/client';
 import type { Readable, Writable } from 'node:stream';
 
 import { Failure } from './failure.js';
@@ -151,9 +151,8 @@ export class Session {
   }
 
   private requestOf(client: Millrace): Millrace['request'] {
-    // To infer the type arguments, TypeScript would combine all routes, which are too many for it.
-    return <M extends Method, P extends PathOf<M>>(method: M, path: P, options?: RequestOptions<M, P>) =>
-      client.request<M, P>(method, path, { ...options, signal: this.signal });
+    return (method, path, options) =>
+      client.request(method, path, { ...options, signal: this.signal });
   }
 
   private clientOn(fetch: Host['fetch']): Millrace {

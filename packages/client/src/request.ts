@@ -9,7 +9,8 @@ export type PathOf<M extends Method> = {
   [P in keyof paths]: paths[P] extends Record<Lowercase<M>, object> ? P : never;
 }[keyof paths];
 
-type At<T, Key> = NonNullable<T>[Key & keyof NonNullable<T>];
+/** With `Key & keyof T`, TypeScript would pair every path with every path, and give up. */
+type At<T, Key> = Key extends keyof NonNullable<T> ? NonNullable<T>[Key] : never;
 type Operation<M extends Method, P> = At<At<paths, P>, Lowercase<M>>;
 type Body<T> = T extends { content: infer Content }
   ? 'application/json' extends keyof Content
