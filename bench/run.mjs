@@ -16,6 +16,7 @@ const benchmarks = {
   cost: './cost/run.mjs',
   subscriptions: './subscriptions/run.mjs',
   fate: './fate/run.mjs',
+  scheduler: './scheduler/run.mjs',
   metrics: './metrics/run.mjs',
   broker: './broker/run.mjs',
   'log-clients': './log-clients/run.mjs',

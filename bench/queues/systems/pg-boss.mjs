@@ -3,7 +3,7 @@ import { loadPackage, pull } from '../clients.mjs';
 
 /** Later major versions need a newer Node.js than Millrace does. */
 const VERSION = '10.4.2';
-const CLIENT = `pg-boss@${VERSION}`;
+export const CLIENT = `pg-boss@${VERSION}`;
 const IDLE_MS = 10;
 
 /** pg-boss on the same Postgres program that Millrace embeds, with synced commits. */

@@ -10,10 +10,10 @@ import {
   type LaneCounts,
   type Outcomes,
 } from '../domain/batch.js';
-import { lockLanes, updateLanes } from './lanes.js';
+import { lockLanes, preferIndexes, updateLanes } from './lanes.js';
 
 /** The limits of a batch. Its first event may be larger. */
-const BATCH = { lanes: 200, events: 2_000, bytes: 2 * 1024 * 1024 } as const;
+const BATCH = { lanes: 200, events: 4_000, bytes: 3 * 1024 * 1024 } as const;
 
 /** Other processes leave a lane alone for this long. Afterwards they repeat its batch, which is safe. */
 const LEASE_SECONDS = 5;
@@ -32,7 +32,7 @@ const LOCK_DUE = `
 /** Takes the first event of each lane, then the second, and so on. */
 const MARK = `
   WITH heads AS (
-    SELECT head.*, l.due_at, head.seq = ANY(l.sending) AS marked FROM lanes l, LATERAL (
+    SELECT head.*, l.due_at, l.sending @> head.seq AS marked FROM lanes l, LATERAL (
       SELECT *, row_number() OVER (ORDER BY publish_at, seq) AS turn FROM (
         SELECT * FROM unpublished_events e
         WHERE e.lane = l.lane AND waiting AND publish_at <= now()
@@ -45,8 +45,8 @@ const MARK = `
     WHERE before < ${BATCH.bytes}
   ), marked AS (
     UPDATE lanes l SET held_until = now() + interval '${LEASE_SECONDS} s',
-      sending = ARRAY(SELECT unnest(l.sending) UNION SELECT unnest(b.seqs))
-    FROM (SELECT lane, array_agg(seq) AS seqs FROM batch GROUP BY lane) AS b
+      sending = l.sending + b.seqs
+    FROM (SELECT lane, range_agg(int8range(seq, seq + 1)) AS seqs FROM batch GROUP BY lane) AS b
     WHERE l.lane = b.lane AND l.lane = ANY($1::uuid[])
   )
   SELECT seq::float8, uid, lane, topic_uid AS "topicUid", schedule_uid AS "scheduleUid",
@@ -66,7 +66,7 @@ const FAIL = `
   WITH failed AS (
     UPDATE unpublished_events e SET error = f.error
     FROM json_to_recordset($1) AS f(seq bigint, error jsonb), lanes l
-    WHERE e.seq = f.seq AND l.lane = e.lane AND e.seq = ANY(l.sending) RETURNING e.seq)
+    WHERE e.seq = f.seq AND l.lane = e.lane AND l.sending @> e.seq RETURNING e.seq)
   SELECT seq::float8 FROM failed`;
 
 /** What the scheduler holds, over all topics. */
@@ -94,6 +94,7 @@ export class DueEventStore {
   /** Marks due events of a topic as being published. From then on, nobody can change them. */
   take(topic: string): Promise<Batch> {
     return this.dataSource.transaction(async (manager) => {
+      await preferIndexes(manager);
       const lanes = await manager.query<Batch['lanes']>(LOCK_DUE, [topic]);
       if (lanes.length === 0) return { topic, lanes, events: [] };
       const events = await manager.query<DueEvent[]>(MARK, [

@@ -13,16 +13,28 @@ const UPDATE = `
   UPDATE lanes l SET waiting = l.waiting + c.waiting, failed = l.failed + c.failed,
     bytes = l.bytes + c.bytes, failures = coalesce(c.failures, l.failures),
     held_until = coalesce(now() + c."pauseMs" * interval '1 ms', l.held_until),
-    sending = ARRAY(SELECT seq FROM unnest(l.sending) AS marked(seq)
-      WHERE (SELECT e.waiting FROM unpublished_events e WHERE e.seq = marked.seq)),
+    sending = (SELECT coalesce(range_agg(int8range(e.seq, e.seq + 1)) FILTER (WHERE e.waiting), '{}')
+      FROM unnest(l.sending) AS marked
+      JOIN unpublished_events e ON e.seq >= lower(marked) AND e.seq < upper(marked)),
     first_at = (SELECT publish_at FROM unpublished_events e WHERE e.lane = l.lane AND e.waiting
       ORDER BY publish_at LIMIT 1)
   FROM json_to_recordset($1) AS c(lane uuid, waiting bigint, failed bigint, bytes bigint,
     failures integer, "pauseMs" integer)
   WHERE l.lane = c.lane AND l.lane = ANY($2::uuid[])`;
 
+/**
+ * Makes the transaction read by index, in the index's order. A burst arrives before Postgres has
+ * statistics about it, and it would then read and sort all waiting events for each batch.
+ */
+export async function preferIndexes(manager: EntityManager): Promise<void> {
+  await manager.query(
+    `SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off; SET LOCAL jit = off`,
+  );
+}
+
 /** Locks lanes. Only the statements after this one see what the lock's last holder has done. */
 export async function lockLanes(manager: EntityManager, lanes: readonly string[]): Promise<void> {
+  await preferIndexes(manager);
   await manager.query(prepared('lock-lanes', LOCK), [lanes]);
 }
 

@@ -16,7 +16,7 @@ import {
   type ScheduledEventName,
 } from '../domain/scheduled-event.js';
 import type { Timing } from '../domain/timing.js';
-import { lockLanes, updateLanes } from './lanes.js';
+import { lockLanes, preferIndexes, updateLanes } from './lanes.js';
 
 /** An event to publish later. */
 export interface NewScheduledEvent {
@@ -70,7 +70,7 @@ const timeOf = (publishAt: string, delaySeconds: string): string =>
 const FIELDS = `s.id, s.source, s.type, s.key, nullif(s.tenant, '') AS tenant, s.topic,
   s.message_id AS "messageId", s.uid, s.version, s.seq::float8, e.error,
   CASE WHEN e.seq IS NULL THEN 'published' WHEN NOT e.waiting THEN 'failed'
-    WHEN e.seq = ANY(l.sending) THEN 'publishing' ELSE 'waiting' END AS status,
+    WHEN l.sending @> e.seq THEN 'publishing' ELSE 'waiting' END AS status,
   s.publish_at AS "publishAt", s.created_at AS "createdAt", s.key_id AS "keyId"`;
 const EVENTS = `scheduled_events s LEFT JOIN unpublished_events e ON e.seq = s.seq
   LEFT JOIN lanes l ON l.lane = e.lane`;
@@ -182,6 +182,7 @@ export class ScheduledEventStore {
    */
   async add(manager: EntityManager, events: readonly NewScheduledEvent[]): Promise<Addition[]> {
     const { rows, data } = rowsOf(events);
+    await preferIndexes(manager);
     await manager.query(ADD, [JSON.stringify(rows), data]);
     const found = await manager.query<(ScheduledEvent & { fingerprint: string })[]>(
       `SELECT ${FIELDS}, s.fingerprint FROM ${EVENTS} WHERE s.message_id = ANY($1)`,

@@ -52,7 +52,7 @@ const TABLES = `
     waiting bigint NOT NULL,
     failed bigint NOT NULL DEFAULT 0,
     bytes bigint NOT NULL,
-    sending bigint[] NOT NULL DEFAULT '{}',
+    sending int8multirange NOT NULL DEFAULT '{}',
     failures integer NOT NULL DEFAULT 0,
     first_at timestamptz,
     held_until timestamptz,
