@@ -6,6 +6,8 @@ const HANDLER = /^ {2}@(Get|Post|Put|Patch|Delete)\((?:'([^']*)')?\)/;
 const ON_FASTIFY = /\.(get|post|put|patch|delete)<?\w*>?\(\s*'(\/[^']*)'/g;
 /** Routes of `EventRoutes` have the last part of their path. */
 const WITH_EVENTS = /routes\.add\('([a-z-]+)'/g;
+/** A route that serves several methods or spellings names each in the OpenAPI document. */
+const DOCUMENTED = /openApi\.add\('\/([^']*)', '(\w+)'/g;
 
 /** `GET /topics/{topic}`: without a global prefix, parameters as OpenAPI writes them. */
 const routeOf = (method: string, ...parts: readonly (string | undefined)[]): string => {
@@ -31,10 +33,14 @@ const onFastify = ({ text }: Source): readonly string[] =>
 const withEvents = ({ text }: Source): readonly string[] =>
   [...text.matchAll(WITH_EVENTS)].map(([, name]) => routeOf('post', 'topics/:topic', name));
 
+const documented = ({ text }: Source): readonly string[] =>
+  [...text.matchAll(DOCUMENTED)].map(([, path, method]) => routeOf(method!, path));
+
 /** The REST routes that sources declare. */
 export const declaredRoutes = (sources: readonly Source[]): readonly string[] =>
   sources.flatMap((source) => [
     ...ofControllers(source),
     ...onFastify(source),
     ...withEvents(source),
+    ...documented(source),
   ]);
