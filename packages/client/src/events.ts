@@ -103,7 +103,9 @@ export function encodeEvent(topic: string, event: NewEvent, id: string): string 
   const unknown = Object.keys(event).find((name) => !FIELDS.has(name));
   if (unknown)
     throw eventInvalid(
-      `"${unknown}" is unknown. Put it into "data", or into "extensions" as "${unknown.toLowerCase()}"`,
+      /^(publishAt|delaySeconds|idempotencyKey)$/.test(unknown)
+        ? `"${unknown}" is an option of ${unknown === 'idempotencyKey' ? 'publish' : 'schedule'}(topic, event, options)`
+        : `"${unknown}" is unknown. Put it into "data", or into "extensions" as "${unknown.toLowerCase()}"`,
     );
   if (typeof (key ?? '') !== 'string') throw eventInvalid('"key" must be a string');
   try {

@@ -15,6 +15,7 @@ describe('a mistake in a call', () => {
     ['as an object', () => millrace.tail('t', (() => {}) as never)],
     ['"until" is unknown', () => millrace.tail('t', { until: 'latest' } as never)],
     ['"key" is unknown', () => millrace.publish('t', {}, { key: 'k' } as never)],
+    ['an option of schedule', () => millrace.publish('t', { delaySeconds: 5 } as never)],
     ['Pass a topic and an event', () => millrace.publish({} as never, undefined as never)],
     ['"key" must be a string', () => millrace.publish('t', { key: 42 as never })],
     ['MILLRACE_API_KEY', () => millrace.publish('t', {})],

@@ -193,8 +193,8 @@ describe('publish', () => {
   });
 
   it('spells an unknown field as an extension', async () => {
-    const event: object = { delaySeconds: 60 };
-    await expect(setUp().millrace.publish('t', event)).rejects.toThrow('as "delayseconds"');
+    const event: object = { orderId: 60 };
+    await expect(setUp().millrace.publish('t', event)).rejects.toThrow('as "orderid"');
   });
 
   it('warns about retries by default, but not about each', async () => {

@@ -71,10 +71,17 @@ export const isAttributeName = (name: string): boolean => {
   return true;
 };
 
+/** For a name that asks for a later time. As an extension, it would publish the event at once. */
+export const laterAdvice = (name: string): string | undefined =>
+  /^(publish_?at|delay_?seconds)$/i.test(name)
+    ? 'To publish later, send the event to /v1/topics/{topic}/scheduled-events, with publishAt or delaySeconds in the query. The extension delayseconds delays only queues.'
+    : undefined;
+
 const nameAdvice = (lower: string): string =>
-  isAttributeName(lower)
+  laterAdvice(lower) ??
+  (isAttributeName(lower)
     ? `Write it in lower case: "${lower}".`
-    : 'Use only a-z and 0-9; "data" is reserved.';
+    : 'Use only a-z and 0-9; "data" is reserved.');
 
 /**
  * Checks an attribute against CloudEvents 1.0. Returns the error, or undefined if it is valid.

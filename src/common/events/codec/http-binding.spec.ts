@@ -23,6 +23,11 @@ const binary = {
 const structured = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
 
 describe('HTTP binding', () => {
+  it.each([{}, binary])('points to scheduling for a time in the query', (headers) => {
+    const later = request({ headers, query: { delaySeconds: '60' } });
+    expect(() => parseHttpEvents(later)).toThrow('/scheduled-events');
+  });
+
   it('reads every event back from binary mode', () => {
     fc.assert(
       fc.property(anyEvent, (event) => {

@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 
+import { laterAdvice } from '../attribute-rules.js';
 import { isUriReference } from '../attribute-values.js';
 import {
   contentTypeOf,
@@ -40,10 +41,12 @@ const attributeOf = (parameter: string): string => {
   if (attribute !== undefined) return attribute;
   const name = parameter.slice(EXTENSION.length);
   if (parameter.startsWith(EXTENSION) && !isKnownAttribute(name)) return name;
-  throw new ParameterUnknown(
-    `Unknown query parameter "${parameter}". Plain JSON supports ${[...attributeOfParameter.keys()].join(', ')}, and ${EXTENSION}<name> for an extension of your own.`,
-    { fields: [parameter] },
-  );
+  const advice =
+    laterAdvice(parameter) ??
+    `Plain JSON supports ${[...attributeOfParameter.keys()].join(', ')}, and ${EXTENSION}<name> for an extension of your own.`;
+  throw new ParameterUnknown(`Unknown query parameter "${parameter}". ${advice}`, {
+    fields: [parameter],
+  });
 };
 
 /** Where and when a document was received; provides the defaults of attributes. */
@@ -156,7 +159,8 @@ const batchPrefix = 'application/cloudevents-batch';
 const rejectQuery = (query: Query): void => {
   for (const parameter of Object.keys(query))
     throw new ParameterUnknown(
-      `The query parameter "${parameter}" is only for plain JSON. Set the attributes in the CloudEvent.`,
+      laterAdvice(parameter) ??
+        `The query parameter "${parameter}" is only for plain JSON. Set the attributes in the CloudEvent.`,
       { fields: [parameter] },
     );
 };

@@ -19,7 +19,11 @@ const codeOf = (act: () => unknown): string => {
 
 describe('JSON format', () => {
   it('names the lower-case spelling of an attribute with capitals', () => {
-    expect(() => parseJsonEvent({ ...base, delaySeconds: 60 })).toThrow('"delayseconds"');
+    expect(() => parseJsonEvent({ ...base, orderId: 60 })).toThrow('"orderid"');
+  });
+
+  it.each(['publishAt', 'delaySeconds'])('points to scheduling for %s', (name) => {
+    expect(() => parseJsonEvent({ ...base, [name]: 60 })).toThrow('/scheduled-events');
   });
 
   it('reads back every event, its payload byte by byte', () => {

@@ -7,10 +7,11 @@ import type { Schedule } from './schedule.js';
 /** Every run stores a copy, and a page of the list shows up to 500 events. */
 const MAX_EVENT_BYTES = 16 * 1024;
 
-const SET_BY_MILLRACE = new Map([
+const NOT_ALLOWED = new Map([
   ['id', 'Each run has an id of its own.'],
   ['time', 'Each run has the time at which it is due.'],
   ['tenant', "Each run has the schedule's tenant, which the query parameter tenant names."],
+  ['key', 'A CloudEvent has its key in "partitionkey".'],
 ]);
 
 /**
@@ -22,7 +23,7 @@ export function requireTemplate(event: Buffer): void {
   if (event.length > MAX_EVENT_BYTES)
     throw new ScheduleInvalid('event', `The event may take at most ${MAX_EVENT_BYTES} bytes.`);
   for (const { name } of membersOf(event) ?? []) {
-    const reason = SET_BY_MILLRACE.get(name);
+    const reason = NOT_ALLOWED.get(name);
     if (reason) throw new ScheduleInvalid(`event.${name}`, `Omit "${name}". ${reason}`);
   }
 }

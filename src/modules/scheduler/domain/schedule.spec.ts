@@ -132,7 +132,7 @@ describe('the event of a run', () => {
     expect(data?.bytes.toString()).toBe('{ "n": 12345678901234567890 }');
   });
 
-  it.each(['id', 'time', 'tenant', 'ten\\u0061nt'])('cannot have a fixed %s', (name) => {
+  it.each(['id', 'time', 'tenant', 'ten\\u0061nt', 'key'])('cannot have a fixed %s', (name) => {
     expect(() => requireTemplate(Buffer.from(`{"${name}":"x"}`))).toThrow(/^Omit/);
   });
 });
