@@ -64,6 +64,7 @@ describe('A process per module', () => {
           !route(method, url).some(({ module }) => module === moduleInConfig(`${method} ${url}`)),
       );
     expect(misrouted).toEqual([]);
+    expect(route('POST', '/in/stripe/')).toMatchObject([{ module: 'sources' }]);
   });
 
   describe.each(kinds)('behind $name', ({ name }) => {

@@ -16,7 +16,7 @@ const sum = (sizes: readonly number[]) => sizes.reduce((one, other) => one + oth
 
 describe('the pools of the modules', () => {
   it.each([
-    ["Postgres's defaults", {}, 5 * modulesWithSchema.length],
+    ["Postgres's defaults", {}, 46],
     ['a user who may have 20', { allowedToUser: 20 }, 18],
     ['a user who may serve other processes', { allowedToUser: 20, modules: ['queues'] }, 18],
     ["one module's own user", { allowedToUser: 3, modules: ['queues'] }, 1],

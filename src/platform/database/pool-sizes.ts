@@ -24,7 +24,8 @@ export const modulesWithSchema: readonly ModuleName[] = [
 /** For the checks of a process that starts, and for an operator. */
 const SPARE_CONNECTIONS = 2;
 const LEAST_FOR_ALL = modulesWithSchema.length + SPARE_CONNECTIONS;
-const DEFAULT_CONNECTIONS = modulesWithSchema.length * 5 + SPARE_CONNECTIONS;
+/** Two instances fit into the 97 that Postgres allows by default, as during a rolling update. */
+const DEFAULT_CONNECTIONS = 48;
 /** PgBouncer's `default_pool_size`. Further clients would wait, and no query reveals the size. */
 const DEFAULT_BEHIND_POOLER = 20;
 

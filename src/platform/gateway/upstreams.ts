@@ -37,7 +37,8 @@ export async function routerFor(upstreams: readonly Upstream[]): Promise<Router>
     lists[index]!.map(({ method, path }) => ({ upstream, method, pattern: patternOf(path) })),
   );
   return (method, url) => {
-    const [path = ''] = url.split('?', 1);
+    // The owner of a path decides about a final slash. A source accepts it.
+    const path = url.split('?', 1)[0]!.replace(/(?<=.)\/$/, '');
     const ofPath = routes.filter(({ pattern }) => pattern.test(path));
     // Any process can return the 404, and any process with the path can return the 405.
     if (ofPath.length === 0) return upstreams;
