@@ -8,6 +8,7 @@ import type { PlatformLog } from '../supervised-process.js';
 import { checkEncryptionKey, storeEncryptionKey } from './encryption-key.js';
 import { modulesWithSchema, poolSizesOf, type ConnectionLimits } from './pool-sizes.js';
 import { requireSessionMode } from './pooling-mode.js';
+import { requireServerVersion } from './server-version.js';
 
 type DatabaseUse = Pick<Settings, 'modules' | 'database' | 'keys'>;
 
@@ -28,6 +29,10 @@ export function whenAvailable<T>(
 export function checkDatabase(databaseUrl: string, log: PlatformLog): Promise<void> {
   return whenAvailable(databaseUrl, log, async (session) => {
     await requireSessionMode(databaseUrl, session);
+    const [{ version }] = await session.query<[{ version: string }]>(
+      `SELECT current_setting('server_version') AS version`,
+    );
+    requireServerVersion(version);
     await requireDatabaseFormat(databaseUrl, session);
   });
 }
