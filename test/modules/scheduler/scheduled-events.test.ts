@@ -1,15 +1,19 @@
 import { jest } from '@jest/globals';
 
 import { newUid } from '#common/entities/ids.js';
+import { parseJsonEvent } from '#common/events/codec/json-format.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import { OutgoingMessages } from '#kafka/transport/outbox/outgoing-messages.js';
 import { MAX_DAILY_BYTES, tenantLimits } from '#modules/scheduler/domain/scheduled-event.js';
 import { DueEventStore } from '#modules/scheduler/persistence/due-event.store.js';
+import { ScheduledEventStore } from '#modules/scheduler/persistence/scheduled-event.store.js';
 import { DispatchEvents } from '#modules/scheduler/use-cases/dispatch-events.js';
 import { ForgetOldEvents } from '#modules/scheduler/use-cases/forget-old-events.js';
 import { PublishDueEvents } from '#modules/scheduler/use-cases/publish-due-events.js';
+import { ScheduleEvents } from '#modules/scheduler/use-cases/schedule-events.js';
+import { ADMIN } from '#shared/auth/principal.js';
 import { eventually } from '../../support/eventually.js';
 import { eventOf, FAR, NOW, SchedulerApp } from './scheduler-app.js';
 
@@ -125,6 +129,37 @@ describe('scheduling', () => {
       'INGEST.SCHEMA_MISMATCH',
     ]);
     expect(await app.list(topic)).toEqual([]);
+  });
+
+  it('lets concurrent requests share transactions, each with its own time and answer', async () => {
+    const { name: topic } = await app.createTopic({ maxEventBytes: 2_000 });
+    const ids = idsUpTo(20);
+    const send = (id: string, days: number, data = '') =>
+      get(ScheduleEvents).execute({
+        topic,
+        events: [parseJsonEvent(eventOf(id, { data }))],
+        batch: false,
+        principal: ADMIN,
+        time: { delaySeconds: days * 86_400 },
+        idempotency: undefined,
+      });
+    const add = jest.spyOn(get(ScheduledEventStore), 'add');
+    const answers = (await Promise.all(ids.map((id, at) => send(id, at + 1)))).flat();
+    expect(add).toHaveBeenCalledTimes(1);
+    expect(
+      answers.map(({ id, publishAt, createdAt }) => [id, (+publishAt - +createdAt) / 86_400_000]),
+    ).toEqual(ids.map((id, at) => [id, at + 1]));
+
+    const taken = await Promise.allSettled([send('e0', 9), send('e1', 2), send('new', 1)]);
+    const large = await Promise.allSettled([send('fits', 1), send('big', 1, 'x'.repeat(2_000))]);
+    expect([...taken, ...large]).toMatchObject([
+      { reason: { code: 'SCHEDULER.ID_TAKEN' } },
+      { value: [{ id: 'e1', duplicate: true }] },
+      { value: [expect.not.objectContaining({ duplicate: true })] },
+      { value: [{ id: 'fits' }] },
+      { reason: { code: 'INGEST.EVENT_TOO_LARGE' } },
+    ]);
+    expect(await app.list(topic)).toHaveLength(22);
   });
 
   it('keeps one event for repeats, also after it is published, and refuses another with its id', async () => {

@@ -2,6 +2,7 @@ import { Inject, Injectable, Logger, type BeforeApplicationShutdown } from '@nes
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
+import { GroupCommit } from '#common/async/group-commit.js';
 import { PeriodicTask } from '#common/async/periodic-task.js';
 import { waitAtMost } from '#common/async/wait.js';
 import { prepared } from '#common/database/session.js';
@@ -16,7 +17,6 @@ import type {
   HeldClaim,
   Receipt,
 } from '../publishing/deduplication/ports.js';
-import { SharedStatement } from './shared-statement.js';
 
 const RECEIPTS_PER_STATEMENT = 1_000;
 const SAVE_AFTER_MS = 20;
@@ -134,7 +134,7 @@ const heldClaimOf = (row: ClaimRow): HeldClaim => ({
 @Injectable()
 export class PostgresClaimStore implements ClaimStore, BeforeApplicationShutdown {
   private readonly logger = new Logger('Deduplication');
-  private readonly claiming = new SharedStatement(async (requests: readonly ClaimRequest[]) => {
+  private readonly claiming = new GroupCommit(async (requests: readonly ClaimRequest[]) => {
     const sentAt = this.clock.monotonicMs();
     const rows: { attempt: string; won: number }[] = await this.dataSource.query(
       CLAIM,
@@ -142,11 +142,11 @@ export class PostgresClaimStore implements ClaimStore, BeforeApplicationShutdown
     );
     return { sentAt, wonBy: new Map(rows.map(({ attempt, won }) => [attempt, won])) };
   });
-  private readonly finding = new SharedStatement(async (keys: readonly (readonly string[])[]) => {
+  private readonly finding = new GroupCommit(async (keys: readonly (readonly string[])[]) => {
     const rows: ClaimRow[] = await this.dataSource.query(FIND, [arrayOf(keys.flat())]);
     return new Map(rows.map((row) => [row.key, heldClaimOf(row)]));
   });
-  private readonly releasing = new SharedStatement((calls: readonly (readonly ClaimId[])[]) => {
+  private readonly releasing = new GroupCommit((calls: readonly (readonly ClaimId[])[]) => {
     const claims = calls.flat();
     const columns = [claims.map(({ key }) => key), claims.map(({ attempt }) => attempt)];
     return this.dataSource.query<unknown>(RELEASE, columns.map(arrayOf));

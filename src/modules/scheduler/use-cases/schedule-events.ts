@@ -1,5 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { GroupCommit } from '#common/async/group-commit.js';
+import { translateDatabaseError } from '#common/database/database.errors.js';
+import { MillraceError } from '#common/errors/millrace-error.js';
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { mapBatch } from '#common/events/event.errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -17,7 +20,7 @@ import {
   type ScheduledEvent,
 } from '../domain/scheduled-event.js';
 import { IdTaken, TenantFull } from '../domain/scheduler.errors.js';
-import { timingOf, type RequestedTime } from '../domain/timing.js';
+import { timingOf, type RequestedTime, type Timing } from '../domain/timing.js';
 import {
   ScheduledEventStore,
   type Addition,
@@ -39,6 +42,21 @@ export interface Scheduling {
 /** An event that Postgres has. */
 export type Accepted = ScheduledEvent & { readonly duplicate?: true };
 
+/** Events for one transaction, each with its time. */
+interface Work extends Omit<Scheduling, 'time'> {
+  readonly timings: readonly Timing[];
+}
+
+/** The events of each request; undefined: one of the requests was refused, so none was kept. */
+type GroupAnswer = ReadonlyMap<Work, readonly Accepted[]> | undefined;
+
+/** A larger request gains nothing from a group. */
+const MAX_GROUPED_EVENTS = 100;
+
+/** Limits a group to about 500 events or 256 KiB of data, which one check takes. */
+const weightOf = ({ events }: Work): number =>
+  events.reduce((sum, { data }) => sum + 2 + (data?.bytes.length ?? 0) / 256, 0);
+
 const each = <Item, Result>(items: readonly Item[], batch: boolean, map: (item: Item) => Result) =>
   batch ? mapBatch(items, map) : items.map(map);
 
@@ -58,6 +76,9 @@ function accepted({ outcome, scheduled }: Addition): Accepted {
 /** Checks events as publishing would, and keeps all of them for later, or none. */
 @Injectable()
 export class ScheduleEvents {
+  /** By topic and key, while they are busy. */
+  private readonly groups = new Map<string, GroupCommit<Work, GroupAnswer>>();
+
   constructor(
     private readonly store: ScheduledEventStore,
     private readonly ingest: IngestClient,
@@ -71,21 +92,54 @@ export class ScheduleEvents {
    * @throws TimeInvalid, IdTaken, TenantFull, IdempotencyKeyReused, DatabaseUnavailable
    * @throws the errors of `IngestClient.check`
    */
-  async execute(scheduling: Scheduling): Promise<readonly Accepted[]> {
-    const { topic, events, batch, principal } = scheduling;
-    const timing = timingOf(scheduling.time, this.clock.now());
+  async execute({ time, ...request }: Scheduling): Promise<readonly Accepted[]> {
+    const { events, batch, idempotency } = request;
+    const timing = timingOf(time, this.clock.now());
     each(events, batch, requireUsableNames);
+    const work = { ...request, timings: events.map(() => timing) };
+    const canJoin = idempotency === undefined && events.length <= MAX_GROUPED_EVENTS;
+    return (canJoin ? await this.join(work) : undefined) ?? this.keep(work);
+  }
+
+  /** Transactions of one lane run one after the other, so concurrent requests share one. */
+  private async join(work: Work): Promise<readonly Accepted[] | undefined> {
+    const name = `${work.topic} ${work.principal.keyUid}`;
+    const group = this.groups.get(name) ?? new GroupCommit(this.keepTogether.bind(this));
+    this.groups.set(name, group);
+    try {
+      return (await group.run(work, weightOf(work)))?.get(work);
+    } finally {
+      if (group.isIdle) this.groups.delete(name);
+    }
+  }
+
+  private async keepTogether(group: readonly Work[]): Promise<GroupAnswer> {
+    const events = group.flatMap((work) => work.events);
+    const timings = group.flatMap((work) => work.timings);
+    try {
+      const answer = await this.keep({ ...group[0]!, events, timings });
+      return new Map(group.map((work) => [work, answer.splice(0, work.events.length)]));
+    } catch (cause) {
+      const error = translateDatabaseError(cause);
+      if (error instanceof MillraceError && error.kind === 'unavailable') throw error;
+      // Each request now runs alone, and the one at fault gets this error.
+      return undefined;
+    }
+  }
+
+  private async keep(work: Work): Promise<Accepted[]> {
+    const { topic, events, batch, principal, timings } = work;
     const { topicUid } = await this.ingest.check({ topic, principal, events, batch });
-    const rows = events.map((event) => ({
+    const rows = events.map((event, index) => ({
       topic,
       topicUid,
       event: { ...plainEvent(event), tenant: principal.tenant ?? event.tenant },
-      timing,
+      timing: timings[index]!,
       keyId: principal.keyId,
     }));
     const startedAt = this.clock.monotonicMs();
     const answer = await this.unitOfWork.runWithoutWaiting((transaction) =>
-      this.addOnce(transaction, scheduling, rows),
+      this.addOnce(transaction, work, rows),
     );
     const soonMs = LOOK_EVERY_MS + this.clock.monotonicMs() - startedAt;
     const isSoon = ({ duplicate, publishAt, createdAt }: Accepted) =>
@@ -96,25 +150,25 @@ export class ScheduleEvents {
 
   private async addOnce(
     transaction: UnitOfWorkTransaction,
-    scheduling: Scheduling,
+    work: Work,
     rows: readonly NewScheduledEvent[],
   ): Promise<Accepted[]> {
-    const { idempotency } = scheduling;
-    if (idempotency === undefined) return this.add(transaction, scheduling, rows);
+    const { idempotency } = work;
+    if (idempotency === undefined) return this.add(transaction, work, rows);
     const { manager } = transaction;
     const { topicUid, event } = rows[0]!;
     const key = `${laneOf(topicUid!, event.tenant ?? null)} ${idempotency.key}`;
     const first = await this.store.takeKey(manager, key, idempotency.fingerprint);
     if (first.fingerprint !== idempotency.fingerprint) throw new IdempotencyKeyReused();
     if (first.answer !== null) return first.answer.map(asDuplicate);
-    const added = await this.add(transaction, scheduling, rows);
+    const added = await this.add(transaction, work, rows);
     await this.store.keepAnswer(manager, key, added);
     return added;
   }
 
   private async add(
     { manager }: UnitOfWorkTransaction,
-    { batch, idempotency, principal: { tenant } }: Scheduling,
+    { batch, idempotency, principal: { tenant } }: Work,
     rows: readonly NewScheduledEvent[],
   ): Promise<Accepted[]> {
     const events = each(await this.store.add(manager, rows), batch, accepted);

@@ -1,8 +1,8 @@
 /**
- * A statement takes no further caller beyond this number of rows. With more, all callers wait for
- * the same statement, and this process has nothing to do meanwhile.
+ * A run takes no further caller beyond this number of rows. With more, all callers wait for the
+ * same run, and this process has nothing to do meanwhile.
  */
-const ROWS_PER_STATEMENT = 1_000;
+const ROWS_PER_RUN = 1_000;
 
 interface Waiting<Call, Result> {
   readonly call: Call;
@@ -12,14 +12,18 @@ interface Waiting<Call, Result> {
 }
 
 /**
- * A statement that concurrent callers share (group commit). Those that arrive while it runs share
- * its next run. So it takes one connection, however many call it.
+ * Work in Postgres that concurrent callers share. Those that arrive while it runs share its next
+ * run. So it takes one connection, however many call it.
  */
-export class SharedStatement<Call, Result> {
+export class GroupCommit<Call, Result> {
   private readonly waiting: Waiting<Call, Result>[] = [];
   private isRunning = false;
 
   constructor(private readonly execute: (calls: readonly Call[]) => Promise<Result>) {}
+
+  get isIdle(): boolean {
+    return !this.isRunning;
+  }
 
   /** @returns the result of a run that began after this call, which is the same for all its callers */
   run(call: Call, rows: number): Promise<Result> {
@@ -47,7 +51,7 @@ export class SharedStatement<Call, Result> {
 
   private takeWaiting(): readonly Waiting<Call, Result>[] {
     let count = 0;
-    for (let rows = 0; rows < ROWS_PER_STATEMENT && count < this.waiting.length; count += 1) {
+    for (let rows = 0; rows < ROWS_PER_RUN && count < this.waiting.length; count += 1) {
       rows += this.waiting[count]!.rows;
     }
     return this.waiting.splice(0, count);
