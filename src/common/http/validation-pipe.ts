@@ -9,8 +9,6 @@ const UNKNOWN = 'whitelistValidation';
 function faultsOf(errors: readonly ValidationError[], parent = ''): FieldFault[] {
   return errors.flatMap((error) => {
     const path = parent ? `${parent}.${error.property}` : error.property;
-    // A missing field breaks all its rules, and the first of them would mislead.
-    if (error.value === undefined) return [{ path, message: `${path} is required` }];
     const own = Object.entries(error.constraints ?? {})
       .filter(([rule]) => rule !== UNKNOWN)
       .map(([, message]) => ({ path, message }));
