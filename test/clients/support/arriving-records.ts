@@ -111,8 +111,9 @@ export function recordsArrive(produce: Produce, codecs: readonly Codec[] = CODEC
 
   const newStream = async (topic: string, start: string): Promise<string> => {
     const id = `${start}-${topic.slice(-12)}`;
-    await call(millrace, 'POST', '/v1/subscriptions', { id, topic, kind: 'stream', start });
     // A Kafka that is busy with the topics of other tests can take longer than a write waits.
+    const definition = { topic, kind: 'stream', start };
+    await untilPasses(() => call(millrace, 'PUT', `/v1/subscriptions/${id}`, definition));
     await untilPasses(() => call(millrace, 'GET', `/v1/subscriptions/${id}/stats`));
     return id;
   };
