@@ -2,16 +2,12 @@
  * `npm run bench -- deduplication [--rounds 3] [--seconds 3] [--ids 10000000]`: publishing to a
  * topic that deduplicates, against a plain topic of the same Millrace. Every event has a new id.
  */
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
-import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
+import { measureLoad } from '../publish/measure-load.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { formatTable, showSpread } from '../webhooks/table.mjs';
 
-const WARM_UP_MS = 700;
 /** As many as in a full group commit. */
 const FLOOR_KEYS = 1_000;
 
@@ -26,19 +22,13 @@ const { connect } = await import('../support/embedded-database.mjs');
 const platform = await Platform.create({ without: ['KAFKA_BROKERS', 'DATABASE_URL'] });
 const database = await connect(platform, 'ingest');
 
-async function publish(topic, size) {
-  const child = fork(join(import.meta.dirname, '../publish/load.mjs'));
-  const { hostname, port, host } = new URL(platform.origin);
-  const path = `/v1/topics/${topic}/events`;
-  const target = { hostname, port, host, path, authorization: platform.authorization };
-  child.send({ ...target, size, warmUpMs: WARM_UP_MS, measureMs, hasNewIds: true });
-  const before = await cpuSecondsOf(platform.pid);
-  const [{ result, error }] = await once(child, 'message');
-  child.kill();
-  if (error) throw new Error(error);
-  const cpu = (((await cpuSecondsOf(platform.pid)) - before) * 1e6) / result.sent;
-  return { ...result, cpu };
-}
+const publish = (topic, size) =>
+  measureLoad(platform, {
+    path: `/v1/topics/${topic}/events`,
+    authorization: platform.authorization,
+    size,
+    measureMs,
+  });
 
 /** The least that a claim costs: Postgres alone inserts bare keys. @returns keys a second */
 async function floor() {

@@ -2,16 +2,12 @@
  * `npm run bench -- sources [--rounds 3] [--seconds 3]`: GitHub's requests to a source, against
  * publishing to a topic that deduplicates, on the same Millrace. Every event has a new id.
  */
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { getReadyToRun } from '../../scripts/ready-to-run.mjs';
-import { cpuSecondsOf } from '../support/cpu-seconds.mjs';
+import { measureLoad } from '../publish/measure-load.mjs';
 import { Platform } from '../webhooks/platform.mjs';
 import { formatTable, showSpread } from '../webhooks/table.mjs';
 
-const WARM_UP_MS = 700;
 const FIRST_WARM_UP_SECONDS = 10;
 const SECRET = 'the-secret-of-the-benchmark';
 
@@ -25,18 +21,8 @@ const targets = {
   source: { path: '/in/github', secret: SECRET },
 };
 
-async function measure(name, seconds = Number(values.seconds)) {
-  const child = fork(join(import.meta.dirname, '../publish/load.mjs'));
-  const { hostname, port, host } = new URL(platform.origin);
-  const times = { warmUpMs: WARM_UP_MS, measureMs: seconds * 1000 };
-  child.send({ hostname, port, host, ...targets[name], ...times, size: 1, hasNewIds: true });
-  const before = await cpuSecondsOf(platform.pid);
-  const [{ result, error }] = await once(child, 'message');
-  child.kill();
-  if (error) throw new Error(error);
-  const cpu = (((await cpuSecondsOf(platform.pid)) - before) * 1e6) / result.sent;
-  return { ...result, cpu };
-}
+const measure = (name, seconds = Number(values.seconds)) =>
+  measureLoad(platform, { ...targets[name], size: 1, measureMs: seconds * 1000 });
 
 try {
   await platform.call('PUT', '/v1/topics/once', { partitions: 4, deduplicationSeconds: 86_400 });
