@@ -1,7 +1,7 @@
 import * as s from '#common/json/schema.js';
 import { defineState } from './contract.js';
 
-/** What a process needs to receive the requests of a source. */
+/** The settings with which a process receives the requests of a source. */
 const sourceStateSchema = s.object({
   uid: s.string(),
   id: s.string(),

@@ -33,7 +33,7 @@ export interface Original extends Place {
   readonly eventId?: string | undefined;
 }
 
-/** What stands for an event in the log: an earlier event, or that with this index in the request. */
+/** The stored event for an event of a request: an earlier one, or the one at this index. */
 export type Representative = Original | number;
 
 /** Which events of a request to store, and which identities to claim for that. */

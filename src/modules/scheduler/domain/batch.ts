@@ -25,7 +25,7 @@ export interface Batch {
   readonly events: readonly DueEvent[];
 }
 
-/** What has become of the events of a batch. */
+/** The events of a batch, by their outcome. */
 export interface Outcomes {
   readonly published: readonly DueEvent[];
   /** They would be refused again. */

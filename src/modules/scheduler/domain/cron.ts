@@ -22,7 +22,7 @@ const LAST_HOUR = 23;
 /** By default, croner would run "30 2,14 * * *" twice in the repeated hour. */
 const RULE = { fixedTimeRule: 'no-wildcard' } as const;
 
-/** What the clocks of a zone show at a time, as if that were UTC. */
+/** The local time in a zone, as if it were UTC. */
 function wallClock(time: number, timezone: string): number {
   const { year, month, day, hour, minute, second } = new CronDate(new Date(time), timezone);
   return Date.UTC(year, month, day, hour, minute, second);

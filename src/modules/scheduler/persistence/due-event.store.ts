@@ -69,7 +69,7 @@ const FAIL = `
     WHERE e.seq = f.seq AND l.lane = e.lane AND l.sending @> e.seq RETURNING e.seq)
   SELECT seq::float8 FROM failed`;
 
-/** What the scheduler holds, over all topics. */
+/** The scheduler's counts over all topics. */
 export interface Totals {
   readonly waiting: number;
   readonly failed: number;

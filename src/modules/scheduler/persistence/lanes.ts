@@ -1,5 +1,5 @@
 /**
- * The rows of lanes. Whoever changes a lane's events holds its lock until the commit. Locks are
+ * The rows of lanes. A change of a lane's events holds its lock until the commit. Locks are
  * taken in this order: idempotency key, scheduled events, lanes by their id, daily bytes.
  */
 import type { EntityManager } from 'typeorm';

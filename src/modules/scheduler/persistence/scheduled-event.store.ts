@@ -76,7 +76,7 @@ const EVENTS = `scheduled_events s LEFT JOIN unpublished_events e ON e.seq = s.s
   LEFT JOIN lanes l ON l.lane = e.lane`;
 const NAMED = `s.topic = $1 AND s.id = $2 AND s.tenant = $3 AND ($4::text IS NULL OR s.source = $4)`;
 
-/** What a deleted topic has published does not keep its ids from a new topic with that name. */
+/** A new topic may reuse the ids that a deleted topic with its name has published. */
 const ADD = `
   WITH given AS MATERIALIZED (
     SELECT *, nextval('event_order') AS seq, ${timeOf('"publishAt"', '"delaySeconds"')} AS at

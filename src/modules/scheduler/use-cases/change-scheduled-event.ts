@@ -24,7 +24,7 @@ import { ScheduledEventStore } from '../persistence/scheduled-event.store.js';
 import { DispatchEvents } from './dispatch-events.js';
 import { permitted } from './find-scheduled-events.js';
 
-/** Who wants to change which event. */
+/** A request to change an event. */
 export interface Change {
   readonly principal: Principal;
   readonly name: ScheduledEventName;

@@ -1,4 +1,4 @@
-/** What the holder of a claim and its repeats agree on. */
+/** The times and the header that the holder of a claim and its repeats share. */
 import { defaultPublishLimits } from '#kafka/client/publish/batcher.js';
 
 /** The holder of a claim hands its event to the Kafka client within this time, or not at all. */

@@ -24,7 +24,7 @@ export interface OnceRequest {
   readonly identities: readonly (readonly Identity[])[];
 }
 
-/** What a deduplicator needs, and to whom it reports. */
+/** The dependencies and listeners of a deduplicator. */
 export interface DeduplicatorParts {
   readonly store: ClaimStore;
   readonly clock: Clock;

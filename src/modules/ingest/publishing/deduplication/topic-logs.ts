@@ -34,7 +34,7 @@ interface Ends {
   readonly askedAt: number;
 }
 
-/** What deduplication needs to know from Kafka. */
+/** Reads end offsets, leader epochs and claimed records from Kafka. */
 @Injectable()
 export class TopicLogs {
   /** An entry goes with the topic's state, when the topic changes or is deleted. */
