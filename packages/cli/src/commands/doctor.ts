@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
 import { MillraceError } from '@millrace/client';
 import type { Command } from 'commander';
 
@@ -7,6 +9,9 @@ import { examples } from '../text.js';
 
 /** The header `Date` has whole seconds, so a small difference means nothing. */
 const TOLERANCE_MS = 5_000;
+
+/** 30 s, which is longer than a consumer group keeps the place of a killed process. */
+const JOINING = { tries: 60, pauseMs: 500 };
 
 interface Check {
   readonly name: string;
@@ -30,7 +35,7 @@ export function addDoctor(program: Command, session: () => Session): void {
 }
 
 async function doctor(session: Session) {
-  const parts = await readiness(session);
+  const parts = await readinessAfterJoining(session);
   const address = { name: 'address', ok: true, detail: `Millrace answers at ${session.url}.` };
   const clock = await checkClock(session);
   const refusal = await refusalOfKey(session);
@@ -43,6 +48,18 @@ async function doctor(session: Session) {
   const failed = checks.filter(({ ok }) => !ok).map(({ name }) => name);
   if (failed.length > 0)
     throw new Failure(refusal?.kind ?? 'failed', `Failed checks: ${failed.join(', ')}.`);
+}
+
+/** Millrace answers before its modules have joined their consumer groups. That is no fault yet. */
+async function readinessAfterJoining(session: Session): Promise<readonly Check[]> {
+  for (let tried = 1; ; tried++) {
+    const checks = await readiness(session);
+    const failing = checks.filter(({ ok }) => !ok);
+    const isJoining = failing.every(({ name }) => name.startsWith('transport.'));
+    if (failing.length === 0 || !isJoining || tried === JOINING.tries) return checks;
+    if (tried === 1) session.note('Waiting for the modules to join their consumer groups.');
+    await sleep(JOINING.pauseMs, undefined, { signal: session.signal });
+  }
 }
 
 async function readiness(session: Session): Promise<readonly Check[]> {
