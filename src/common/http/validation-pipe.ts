@@ -12,6 +12,9 @@ function faultsOf(errors: readonly ValidationError[], parent = ''): FieldFault[]
     const own = Object.entries(error.constraints ?? {})
       .filter(([rule]) => rule !== UNKNOWN)
       .map(([, message]) => ({ path, message }));
+    // A missing field breaks all its rules, and the first one may say that it is too long.
+    if (error.value === undefined && own.length > 1)
+      return [{ path, message: `${error.property} is required.` }];
     return [...own, ...faultsOf(error.children ?? [], path)];
   });
 }
@@ -53,7 +56,7 @@ export function validationPipe(): ValidationPipe {
     whitelist: true,
     forbidNonWhitelisted: true,
     forbidUnknownValues: true,
-    validationError: { target: false, value: false },
+    validationError: { target: false },
     exceptionFactory: validationFailure,
   });
 }

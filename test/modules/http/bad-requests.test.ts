@@ -142,7 +142,7 @@ describe('the HTTP edge', () => {
   it('returns each invalid field', async () => {
     const answer = await send(json('{"inner":{}}'));
     expect(await answer.json()).toMatchObject({
-      errors: [{ path: 'name' }, { path: 'name' }, { path: 'inner.colour' }],
+      errors: [{ path: 'name', message: 'name is required.' }, { path: 'inner.colour' }],
     });
   });
 
