@@ -127,7 +127,6 @@ async function runJest(args) {
   }
 }
 
-const checking = isWholeSuite && !isAll ? runChecks() : [];
 count({ name: 'build', ...(await run(build)) });
 // Specs start no program that needs more than dist/.
 if (isWholeSuite || !given.every((path) => path.endsWith('.spec.ts'))) {
@@ -135,6 +134,8 @@ if (isWholeSuite || !given.every((path) => path.endsWith('.spec.ts'))) {
   count({ name: 'packages', ...(await run(packages)) });
   count({ name: 'console', ...(await run(webConsole)) });
 }
+// The linter follows imports into what the build writes.
+const checking = isWholeSuite && !isAll ? runChecks() : [];
 const tests = { passed: 0, failed: 0 };
 for (const args of jestRuns()) {
   const counts = await runJest(args);

@@ -213,7 +213,9 @@ describe('millrace', () => {
 
   it('waits for a Millrace that has just started', async () => {
     const checks = [{ name: 'transport.ingest', ok: false }];
-    const first = [Response.json({ code: 'HEALTH.NOT_READY', detail: '', checks }, { status: 503 })];
+    const first = [
+      Response.json({ code: 'HEALTH.NOT_READY', detail: '', checks }, { status: 503 }),
+    ];
     const fetch = async () => first.pop() ?? Response.json({ checks: [] });
     expect(await millrace('doctor', { fetch })).toMatchObject({
       code: 0,
