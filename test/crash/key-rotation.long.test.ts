@@ -23,6 +23,7 @@ import { MillraceClient } from '../support/client.js';
 import { startCommand } from '../support/command-line.js';
 import { eventually } from '../support/eventually.js';
 import { freshDatabase, newDatabaseName, type TestDatabase } from '../support/fresh-database.js';
+import { untilJoined } from '../support/joined.js';
 import { notificationsTopicOf } from '../support/notifications.js';
 import { Receiver } from '../support/receiver.js';
 import { S3StandIn } from '../support/s3-stand-in.js';
@@ -169,6 +170,7 @@ async function lastKeyRecords() {
 describe('the encryption key', () => {
   it('is rotated by rolling restarts of two processes, while events flow', async () => {
     await Promise.all([a.restart(OLD), b.restart(OLD)]);
+    for (const { url } of [a, b]) await untilJoined(url);
     const topic = await a.client.createTopic({ partitions: 2 }, 'orders');
     const webhook = { url: receiver.url, secret: SECRET, headers: { 'x-token': 'hush' } };
     const hook = `/v1/subscriptions/${await a.client.createWebhook(topic, webhook)}`;
@@ -219,6 +221,7 @@ describe('the encryption key', () => {
     });
 
     // A change comes between the command's reading of a row and its lock. Then both processes die.
+    for (const { url } of [a, b]) await untilJoined(url);
     const watcher = await connect();
     const hookLock = await connect(
       `BEGIN; SELECT FROM subscriptions.subscriptions WHERE kind = 'webhook' FOR UPDATE`,

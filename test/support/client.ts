@@ -7,7 +7,7 @@ import {
 } from '@millrace/client';
 import { randomBytes } from 'node:crypto';
 
-import { despiteLoad } from './busy.js';
+import { awaitsLookup, despiteLoad } from './busy.js';
 import type { Installation } from './installation.js';
 
 /** An answer with its body already read. */
@@ -54,7 +54,19 @@ export class MillraceClient {
     return new MillraceClient(this.installation, key);
   }
 
+  /** Sends a request. It repeats it only if Millrace could not look up a name in time. */
   async call<Body = Record<string, unknown>>(
+    method: string,
+    path: string,
+    options?: CallOptions,
+  ): Promise<Answer<Body>> {
+    for (let tries = 1; ; tries += 1) {
+      const answer = await this.send<Body>(method, path, options);
+      if (answer.status !== 503 || !awaitsLookup(JSON.stringify(answer.body), tries)) return answer;
+    }
+  }
+
+  private async send<Body>(
     method: string,
     path: string,
     { key = this.key, json, body, headers = {} }: CallOptions = {},
@@ -85,7 +97,7 @@ export class MillraceClient {
     path: string,
     options?: CallOptions,
   ): Promise<Body> {
-    const send = () => this.call<Body>(method, path, options);
+    const send = () => this.send<Body>(method, path, options);
     const answer = await despiteLoad(method, send, ({ body }) => JSON.stringify(body));
     if (answer.status >= 300)
       throw new Error(`${method} ${path}: ${answer.status} ${JSON.stringify(answer.body)}`);
@@ -134,10 +146,10 @@ export class MillraceClient {
     return key;
   }
 
-  /** Publishes through `@millrace/client`. It does not retry, so that no failure stays hidden. */
+  /** Publishes through `@millrace/client`. It retries like `call`, so that no failure stays hidden. */
   publish(topic: string, data: unknown, attributes: NewEvent = {}): Promise<Published> {
-    const onRetry = ({ error }: Retry) => {
-      throw error;
+    const onRetry = ({ error, attempt }: Retry) => {
+      if (!awaitsLookup(error.message, attempt)) throw error;
     };
     return this.library({ onRetry }).publish(topic, { ...attributes, data });
   }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 
 import type { AppSettings } from '#common/config/settings.js';
 import { newUid } from '#common/entities/ids.js';
+import { HealthRegistry } from '#common/health/health-registry.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
@@ -15,6 +16,7 @@ import { startApp, stopApp, urlOf } from '#platform/application.js';
 import { hashOf } from '#shared/auth/api-key.js';
 import { MillraceClient, uniqueName } from './client.js';
 import { freshDatabase, type TestDatabase } from './fresh-database.js';
+import { untilJoined } from './joined.js';
 
 /** The encryption key of all test processes, unless their settings have another one. */
 export const ENCRYPTION_KEY = Buffer.alloc(32, 7);
@@ -150,9 +152,13 @@ export class ModuleApp {
   }
 }
 
-/** Starts a process with these modules. */
-export const startModules = (
+/** Starts a process with these modules, and waits until they take messages. */
+export async function startModules(
   bed: TestBed,
   modules: readonly ModuleName[],
   more?: Partial<AppSettings>,
-): Promise<NestFastifyApplication> => startApp(settingsOf(bed, modules, more));
+): Promise<NestFastifyApplication> {
+  const app = await startApp(settingsOf(bed, modules, more));
+  await untilJoined(() => app.get(HealthRegistry, { strict: false }).readiness());
+  return app;
+}

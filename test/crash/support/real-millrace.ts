@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { isRunning } from '#platform/running-processes.js';
 import { copyEmptyInstallation } from '../../support/empty-installation.js';
 import { eventually } from '../../support/eventually.js';
+import { untilJoined } from '../../support/joined.js';
 import { call } from './rest.js';
 
 const start = join(import.meta.dirname, '../../support/run-millrace.mjs');
@@ -46,7 +47,7 @@ export class RealMillrace {
   ) {}
 
   /**
-   * Starts a new installation.
+   * Starts a new installation, and waits until its modules take messages.
    * @param program the program to run; default: the bundle that `npm start` runs
    * @param settings environment variables in addition to those of all tests
    */
@@ -59,6 +60,7 @@ export class RealMillrace {
       await copyEmptyInstallation(dataDir);
     const millrace = new RealMillrace(dataDir, program, settings);
     await millrace.start();
+    await untilJoined(millrace.url!);
     return millrace;
   }
 

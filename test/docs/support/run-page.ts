@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { eventually } from '../../support/eventually.js';
+import { untilJoined } from '../../support/joined.js';
 import { isCommand, type Block } from './blocks.js';
 import { fits, hasLines } from './expected-output.js';
 import { Ports } from './ports.js';
@@ -22,6 +23,9 @@ async function runCommand(session: Session, { code, notes }: Block, next?: Block
   if (background !== undefined) {
     await succeed(session, `background ${background} source ${session.save(code)}`);
     await eventually(() => isExpected(session.logOf(background)), Boolean, OUTPUT_SECONDS);
+    // A reader needs some seconds to type the next command.
+    const url = /Millrace listens on (\S+)\s/.exec(session.logOf(background))?.[1];
+    if (url !== undefined) await untilJoined(url);
     return;
   }
   const passes = async (): Promise<boolean> => {

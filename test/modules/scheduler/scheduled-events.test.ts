@@ -391,8 +391,11 @@ describe('the dispatcher', () => {
       (calls) => calls >= 3,
     );
     jest.restoreAllMocks();
-    await app.sql(`UPDATE lanes SET held_until = now() WHERE topic = $1`, topic);
-    await get(PublishDueEvents).execute(topic);
+    const takeOver = async () => {
+      await app.sql(`UPDATE lanes SET held_until = now() WHERE topic = $1`, topic);
+      return get(PublishDueEvents).execute(topic);
+    };
+    await eventually(takeOver, (undecided) => undecided === undefined);
     expect(await app.stored(topic)).toHaveLength(3);
     release();
     await app.schedule(topic, `${NOW}&id=next`);
