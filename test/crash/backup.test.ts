@@ -11,6 +11,7 @@ import { Copier } from '#platform/backup/copier.js';
 import { PostgresBackup } from '#platform/backup/postgres-backup.js';
 import { startCommand } from '../support/command-line.js';
 import { eventually } from '../support/eventually.js';
+import { untilJoined } from '../support/joined.js';
 import { checkDelivery, lostEvents } from './checker/check-delivery.js';
 import { Audience, characters, targets } from './support/audience.js';
 import { Load } from './support/load.js';
@@ -42,6 +43,7 @@ async function startOn(file: string): Promise<void> {
   await rm(millrace.dataDir, { recursive: true });
   expect(await command('restore', file)).toMatchObject({ code: 0 });
   await millrace.start();
+  await untilJoined(millrace.url!);
 }
 
 async function askPostgres(sql: string): Promise<unknown[]> {

@@ -267,7 +267,10 @@ describe('the overview of a tenant', () => {
       (
         await client.must<{ data: { health: Health }[] }>('GET', '/v1/subscriptions?health=paused')
       ).data.map(({ health }) => health);
-    const warned = await eventually(listed, (all) => all.filter(({ losesAt }) => losesAt !== null).length >= paused.length);
+    const warned = await eventually(
+      listed,
+      (all) => all.filter(({ losesAt }) => losesAt !== null).length >= paused.length,
+    );
     expect(
       warned.map(({ losesAt }) => Math.round((Date.parse(losesAt!) - Date.now()) / 3_600_000)),
     ).toEqual([24, 24, 24, 24]);

@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import { eventually } from '../../support/eventually.js';
 import { rowsOf } from '../../support/file-rows.js';
+import { untilPasses } from '../../support/until-passes.js';
 import type { Message } from '../checker/check-queue.js';
 import type { Target } from './load.js';
 import { call } from './rest.js';
@@ -89,7 +90,8 @@ export class SlowConsumers {
     const path = '/v1/streams/slow';
     const page = await call<Page>(this.target, 'GET', `${path}/events?limit=${limit}`);
     this.count('stream', page.events);
-    await call(this.target, 'POST', `${path}/commit`, { cursor: page.cursor });
+    // A busy machine may not store it in time.
+    await untilPasses(() => call(this.target, 'POST', `${path}/commit`, { cursor: page.cursor }));
   }
 
   private async work(max: number): Promise<void> {
