@@ -239,6 +239,22 @@ describe('schedules, in two processes', () => {
     ]);
   });
 
+  it('shows the data of a schedule, and of a scheduled event, as it was sent', async () => {
+    const [topic, id] = [(await main.createTopic()).name, uniqueName('schedule')];
+    const data = '{"n": 12345678901234567890}';
+    const body = `{"cron":"${cron}","topic":"${topic}","event":{"data":${data}}}`;
+    const { key } = main.createKey({ scopes: ['publish', 'consume', 'manage'] });
+    const headers = { 'content-type': 'application/json', authorization: `Bearer ${key}` };
+    await main.client.must('PUT', `/v1/schedules/${id}`, { body, headers });
+    const later = `/v1/topics/${topic}/scheduled-events`;
+    await main.client.must('POST', `${later}?id=a&delaySeconds=86400`, { body: data, headers });
+    for (const path of [`/v1/schedules/${id}`, `/v1/schedules?topic=${topic}`, `${later}/a`]) {
+      const answer = await fetch(main.client.installation.url('GET', path), { headers });
+      expect(answer.headers.get('content-type')).toContain('application/json');
+      expect(await answer.text()).toContain(`"data":${data}`);
+    }
+  });
+
   it("limits a tenant's schedules, also for requests at the same moment", async () => {
     const { id, json } = await create();
     await main.sql(

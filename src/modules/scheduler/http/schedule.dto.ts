@@ -4,6 +4,7 @@ import * as s from '#common/json/schema.js';
 import { runId } from '../domain/run-event.js';
 import { missedPolicies, SCHEDULE_DEFAULTS } from '../domain/schedule.js';
 import type { ShownSchedule } from '../use-cases/inspect-schedules.js';
+import { viewText } from './view-text.js';
 
 const MAX_NAME = 255;
 
@@ -82,16 +83,17 @@ export const scheduleSchema = s.named('ScheduleView', {
 });
 export type ScheduleView = s.Infer<typeof scheduleSchema>;
 
-/** Shows a schedule. */
-export function scheduleView(schedule: ShownSchedule): ScheduleView {
+/** A `ScheduleView` as JSON. */
+export function scheduleText(schedule: ShownSchedule): string {
   const { id, lastRunAt: at, runStatus: status, runError: error } = schedule;
-  return s.pick(scheduleSchema, {
+  const view = s.pick(scheduleSchema, {
     ...schedule,
-    event: JSON.parse(schedule.event.toString()) as ScheduleView['event'],
+    event: {},
     status: schedule.nextRunAt === null ? 'paused' : 'active',
     nextRuns: schedule.nextRuns.map((run) => run.toISOString()),
     lastRun: at && { id: runId(id, at), at: at.toISOString(), status, error },
     createdAt: schedule.createdAt.toISOString(),
     updatedAt: schedule.updatedAt.toISOString(),
   });
+  return viewText({ ...view, event: undefined }, schedule.event);
 }

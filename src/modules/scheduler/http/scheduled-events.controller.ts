@@ -15,7 +15,8 @@ import type { FastifyReply } from 'fastify';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
-import { toJsonEvent } from '#common/events/codec/json-event.js';
+import { writeEvent } from '#common/events/codec/write-event.js';
+import { JsonWriter } from '#common/json/json-writer.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
@@ -34,6 +35,7 @@ import {
   scheduledEventView,
   type ScheduledEventView,
 } from './scheduled-event.dto.js';
+import { JSON_BODY, viewText } from './view-text.js';
 
 const nameOf = (
   topic: string,
@@ -84,10 +86,15 @@ export class ScheduledEventsController {
     @Param('id') id: string,
     @Query() query: ScheduledEventQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<ScheduledEventView> {
+  ): Promise<ScheduledEventView | string> {
     const { scheduled, content } = await this.find.get(principal, nameOf(topic, id, query));
     reply.header('etag', etagOf(scheduled));
-    return { ...scheduledEventView(scheduled), event: content && toJsonEvent(content) };
+    const view = scheduledEventView(scheduled);
+    if (content === undefined) return view;
+    const out = new JsonWriter();
+    writeEvent(out, content);
+    reply.type(JSON_BODY);
+    return viewText(view, out.take());
   }
 
   @Patch(':id')

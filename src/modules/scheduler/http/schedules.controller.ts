@@ -15,7 +15,6 @@ import {
 import { ApiNoContentResponse, ApiOkResponse, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
-import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
 import { KeepRawBody } from '#common/http/body-parsers.js';
 import { EntityIdPipe } from '#common/http/entity-id.js';
@@ -36,9 +35,9 @@ import {
   ScheduleListQuery,
   ScheduleQuery,
   scheduleSchema,
-  scheduleView,
-  type ScheduleView,
+  scheduleText,
 } from './schedule.dto.js';
+import { JSON_BODY } from './view-text.js';
 
 const definition = {
   cron: '0 9 * * MON-FRI',
@@ -60,9 +59,9 @@ const example = {
   updatedAt: sample.at,
 };
 
-const show = (reply: FastifyReply, schedule: ShownSchedule): ScheduleView => {
-  reply.header('etag', etagOf(schedule));
-  return scheduleView(schedule);
+const show = (reply: FastifyReply, schedule: ShownSchedule): string => {
+  reply.type(JSON_BODY).header('etag', etagOf(schedule));
+  return scheduleText(schedule);
 };
 
 /** The text of a valid body's `event`. Its parsed form has lost the digits of long numbers. */
@@ -91,8 +90,11 @@ export class SchedulesController {
   async list(
     @CurrentPrincipal() principal: Principal,
     @Query() query: ScheduleListQuery,
-  ): Promise<Page<ScheduleView>> {
-    return mapPage(await this.inspect.list(principal, query), scheduleView);
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<string> {
+    const { data, nextCursor } = await this.inspect.list(principal, query);
+    reply.type(JSON_BODY);
+    return `{"data":[${data.map(scheduleText).join(',')}],"nextCursor":${JSON.stringify(nextCursor)}}`;
   }
 
   @Get(':id')
@@ -108,7 +110,7 @@ export class SchedulesController {
     @Param('id', EntityIdPipe) id: string,
     @Query() { tenant }: ScheduleQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<ScheduleView> {
+  ): Promise<string> {
     return show(reply, await this.inspect.get(principal, { id, tenant }));
   }
 
@@ -132,7 +134,7 @@ export class SchedulesController {
     @Query() { tenant, dryRun }: PutScheduleQuery,
     @Headers('if-match') ifMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<ScheduleView> {
+  ): Promise<string> {
     const input = {
       cron,
       timezone: timezone ?? SCHEDULE_DEFAULTS.timezone,
@@ -144,8 +146,9 @@ export class SchedulesController {
       ifMatch,
       dryRun,
     });
-    if (dryRun) return scheduleView(schedule);
-    return show(reply.code(created ? 201 : 200), schedule);
+    if (!dryRun) return show(reply.code(created ? 201 : 200), schedule);
+    reply.type(JSON_BODY);
+    return scheduleText(schedule);
   }
 
   @Post(':id/pause')
@@ -162,7 +165,7 @@ export class SchedulesController {
     @Param('id', EntityIdPipe) id: string,
     @Query() { tenant }: ScheduleQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<ScheduleView> {
+  ): Promise<string> {
     return show(reply, await this.control.setPaused(principal, { id, tenant }, true));
   }
 
@@ -180,7 +183,7 @@ export class SchedulesController {
     @Param('id', EntityIdPipe) id: string,
     @Query() { tenant }: ScheduleQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<ScheduleView> {
+  ): Promise<string> {
     return show(reply, await this.control.setPaused(principal, { id, tenant }, false));
   }
 

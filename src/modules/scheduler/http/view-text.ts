@@ -1,0 +1,9 @@
+/** The content type of a view that is already text. */
+export const JSON_BODY = 'application/json; charset=utf-8';
+
+/**
+ * A view as JSON, with `event` as it was sent. Parsing would round numbers beyond 2^53.
+ * @param event the text of a JSON object
+ */
+export const viewText = (view: object, event: Buffer): string =>
+  `${JSON.stringify(view).slice(0, -1)},"event":${event.toString()}}`;
