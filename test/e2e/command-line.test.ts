@@ -180,6 +180,10 @@ sources:
     expect(await must(`scheduled-events list ${topic}`)).toMatch(
       /\ndropped .*waiting.*\na\/b .*blue/,
     );
+    expect(await start(`topics delete ${topic} --with-events`).ended).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('--abandon-scheduled'),
+    });
     await must(`scheduled-events cancel ${topic} dropped`);
     await must(`scheduled-events move ${topic} a/b --tenant blue --at 2020-01-01`);
     await eventually(

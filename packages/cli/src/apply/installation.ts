@@ -2,6 +2,7 @@
 import { MillraceError } from '@millrace/client';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { hasWaitingEvents } from '../commands/scheduled-events.js';
 import { codeOf, unless } from '../failure.js';
 import { entriesOf, type Session } from '../session.js';
 import type { Definitions } from './definitions.js';
@@ -141,10 +142,14 @@ export async function readState(session: Session, file: Definitions): Promise<St
   const schemas: State['schemas'][number][] = [];
   for (const topic of names.filter((name) => topics.has(name)))
     schemas.push(...(await readSchemas(session, topic)));
+  const awaitedTopics: string[] = [];
+  for (const topic of surplus)
+    if (await hasWaitingEvents(session, topic)) awaitedTopics.push(topic);
   const read = (kind: DependentKind) => readDependents(session, file, kind, surplus);
   return {
     topics,
     schemas,
+    awaitedTopics,
     subscriptions: (await read('subscription')) as State['subscriptions'],
     schedules: await read('schedule'),
     sources: await read('source'),

@@ -28,6 +28,7 @@ interface Present {
   readonly schedules?: { id: string }[];
   readonly sources?: { id: string }[];
   readonly schemas?: object[];
+  readonly awaitedTopics?: string[];
   readonly rehearsals?: Record<string, object>;
   /** By the kind of the rejected changes. */
   readonly rejections?: Record<string, Partial<Rejection>>;
@@ -46,6 +47,7 @@ function planned(file: Definitions, present: Present, may: Permissions = {}) {
     schedules: dependents(present.schedules),
     sources: dependents(present.sources),
     schemas,
+    awaitedTopics: present.awaitedTopics ?? [],
   } as unknown as State;
   const untried = plan(file, state, may);
   const rejections = untried.changes.flatMap((change) => {
@@ -349,5 +351,14 @@ describe('the plan of --prune', () => {
   it('needs a confirmation to delete events', () => {
     const topics = [topic('orders'), topic('old')];
     expect(planned(file, { topics }, { prune: true }).refused).toContain('--with-events');
+  });
+
+  it.each([true, false])('needs another one for scheduled events; managed: %s', (managed) => {
+    const awaited = {
+      topics: [topic('orders'), topic('old', { managed })],
+      awaitedTopics: ['old'],
+    };
+    expect(planned(file, awaited, prune).refused).toMatch(/topic old.*--abandon-scheduled/);
+    expect(planned(file, awaited, { ...prune, abandonScheduled: true }).refused).toBe('');
   });
 });

@@ -60,6 +60,8 @@ export interface State {
   readonly topics: ReadonlyMap<string, Tagged<Topic>>;
   /** Those of the file's topics. */
   readonly schemas: readonly Tagged<Views['SchemaView']>[];
+  /** The owned topics which the file lacks, and for which scheduled events wait. */
+  readonly awaitedTopics: readonly string[];
   readonly subscriptions: Dependents<Subscription>;
   readonly schedules: Dependents;
   readonly sources: Dependents;
@@ -69,6 +71,7 @@ export interface State {
 export interface Permissions {
   readonly prune?: boolean;
   readonly withEvents?: boolean;
+  readonly abandonScheduled?: boolean;
   readonly allowReorder?: boolean;
 }
 
@@ -339,6 +342,10 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
     doubtAbout(file),
     ...topics.map((topic) =>
       obstacleToDeleting(topic, dependentsStayingOn(topic.name, file, state), may),
+    ),
+    ...(may.abandonScheduled ? [] : state.awaitedTopics).map(
+      (name) =>
+        `--prune would delete the topic ${name}, so its scheduled events would fail. Cancel them, or confirm with --abandon-scheduled.`,
     ),
   ];
   return {

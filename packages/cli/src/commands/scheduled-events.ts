@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 
-import { Failure } from '../failure.js';
+import { codeOf, Failure } from '../failure.js';
 import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
 import { atOption, inOption, timingOf, type TimeOptions } from '../values.js';
@@ -8,12 +8,23 @@ import { atOption, inOption, timingOf, type TimeOptions } from '../values.js';
 const LIST = '/v1/topics/{topic}/scheduled-events';
 const PATH = `${LIST}/{id}` as const;
 const STATUSES = ['waiting', 'failed'] as const;
+const NONE_WAIT = ['REQUEST.ROUTE_NOT_FOUND', 'CATALOG.TOPIC_NOT_FOUND'];
 
 /** The names of one scheduled event, as a request has them. */
 interface Target {
   readonly params: { readonly topic: string; readonly id: string };
   readonly query: { readonly tenant?: string; readonly source?: string };
 }
+
+/** Whether scheduled events wait for a topic. An installation without the scheduler has none. */
+export const hasWaitingEvents = (session: Session, topic: string): Promise<boolean> =>
+  session.request('GET', LIST, { params: { topic }, query: { status: 'waiting', limit: 1 } }).then(
+    ({ data }) => data.length > 0,
+    (error: unknown) => {
+      if (NONE_WAIT.includes(codeOf(error) ?? '')) return false;
+      throw error;
+    },
+  );
 
 /** Adds `millrace scheduled-events`. */
 export function addScheduledEvents(program: Command, session: () => Session): void {

@@ -6,6 +6,7 @@ import { Reading } from '../reading.js';
 import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
 import { atLeast, duration, jsonObject } from '../values.js';
+import { hasWaitingEvents } from './scheduled-events.js';
 
 const PATH = '/v1/topics/{topic}';
 
@@ -49,7 +50,8 @@ export function addTopics(program: Command, session: () => Session): void {
     .command('delete <topic>')
     .description('delete a topic that has no subscriptions')
     .option('--with-events', 'confirm that its events are deleted too')
-    .action((topic, { withEvents }) => remove(session(), topic, withEvents));
+    .option('--abandon-scheduled', 'confirm that its scheduled events will fail')
+    .action((topic, confirmed) => remove(session(), topic, confirmed));
 }
 
 const list = (session: Session) =>
@@ -98,10 +100,19 @@ async function rangeOf(session: Session, topic: string): Promise<readonly Partit
   return reading.range;
 }
 
-async function remove(session: Session, topic: string, withEvents = false) {
+async function remove(
+  session: Session,
+  topic: string,
+  { withEvents, abandonScheduled }: { withEvents?: boolean; abandonScheduled?: boolean },
+) {
   const params = { topic };
   if (!withEvents && (await session.request('GET', PATH, { params })).managed)
     throw new Failure('usage', `This deletes all events of ${topic}. Confirm with --with-events.`);
+  if (!abandonScheduled && (await hasWaitingEvents(session, topic)))
+    throw new Failure(
+      'usage',
+      `Scheduled events wait for ${topic}, and would fail. Cancel them, or confirm with --abandon-scheduled.`,
+    );
   await session.request('DELETE', PATH, { params, query: withEvents ? { data: 'delete' } : {} });
   await session.show({ deleted: topic }, `The topic ${topic} is deleted.`);
 }
