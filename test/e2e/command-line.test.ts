@@ -185,7 +185,7 @@ sources:
       stderr: expect.stringContaining('--abandon-scheduled'),
     });
     await must(`scheduled-events cancel ${topic} dropped`);
-    await must(`scheduled-events move ${topic} a/b --tenant blue --at 2020-01-01`);
+    await must(`scheduled-events move ${topic} a/b --tenant blue --in 0s`);
     await eventually(
       () => must(`scheduled-events show ${topic} a/b --tenant blue`),
       (text) => /status +published/.test(text),

@@ -1,5 +1,5 @@
 import { TimeInvalid } from './scheduler.errors.js';
-import { MAX_DELAY_SECONDS, timingOf } from './timing.js';
+import { MAX_DELAY_SECONDS, newTimingOf, timingOf } from './timing.js';
 
 const now = new Date('2026-03-02T09:30:00Z');
 
@@ -34,5 +34,14 @@ describe('timingOf', () => {
     })),
   ])('refuses %j', (time) => {
     expect(() => timingOf(time, now)).toThrow(TimeInvalid);
+  });
+});
+
+describe('newTimingOf', () => {
+  it('takes a time that has just passed, but no older one', () => {
+    const publishAt = '2026-03-02T09:25:00Z';
+    expect(newTimingOf({ publishAt }, now)).toEqual({ publishAt: new Date(publishAt) });
+    expect(newTimingOf({ delaySeconds: 0 }, now)).toEqual({ delaySeconds: 0 });
+    expect(() => newTimingOf({ publishAt: '2026-03-02T09:24:59Z' }, now)).toThrow(/in the past/);
   });
 });

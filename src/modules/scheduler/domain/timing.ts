@@ -4,6 +4,9 @@ import { TimeInvalid } from './scheduler.errors.js';
 /** Ten years, with their leap days. */
 export const MAX_DELAY_SECONDS = 3_653 * 86_400;
 
+/** How far a new time may lie in the past. It covers retries, and clocks that differ. */
+const MAX_PAST_MINUTES = 5;
+
 /** When to publish. A delay counts from the moment at which Postgres stores the event. */
 export type Timing = { readonly publishAt: Date } | { readonly delaySeconds: number };
 
@@ -50,4 +53,18 @@ export function timingOf({ publishAt, delaySeconds }: RequestedTime, now: Date):
   return publishAt === undefined
     ? { delaySeconds: delayOf(delaySeconds) }
     : { publishAt: timeOf(publishAt, now) };
+}
+
+/**
+ * Reads the new time of an event. One that is long past is probably a typing error, and nobody
+ * could take the publication back.
+ * @throws TimeInvalid
+ */
+export function newTimingOf(time: RequestedTime, now: Date): Timing {
+  const timing = timingOf(time, now);
+  if ('publishAt' in timing && +now - +timing.publishAt > MAX_PAST_MINUTES * 60_000)
+    throw new TimeInvalid(
+      `\`publishAt\` is more than ${MAX_PAST_MINUTES} minutes in the past. To publish now, use a delay of 0 seconds.`,
+    );
+  return timing;
 }

@@ -19,7 +19,7 @@ import {
   type ScheduledEvent,
   type ScheduledEventName,
 } from '../domain/scheduled-event.js';
-import { timingOf, type RequestedTime } from '../domain/timing.js';
+import { newTimingOf, type RequestedTime } from '../domain/timing.js';
 import { ScheduledEventStore } from '../persistence/scheduled-event.store.js';
 import { DispatchEvents } from './dispatch-events.js';
 import { permitted } from './find-scheduled-events.js';
@@ -52,7 +52,7 @@ export class ChangeScheduledEvent {
    */
   async move(change: Change, time: RequestedTime): Promise<ScheduledEvent> {
     const name = permitted(change.principal, change.name);
-    const timing = timingOf(time, this.clock.now());
+    const timing = newTimingOf(time, this.clock.now());
     const topic = await this.topics.lookup(name.topic);
     if (topic === undefined) throw new TopicNotFound(name.topic);
     const moved = await this.unitOfWork.runWithoutWaiting(async (transaction) => {

@@ -32,7 +32,10 @@ const addressOf = ({ topic, id, source, tenant }: Scheduled) => ({
 });
 
 function TimeDialog({ event, onClose }: Closable & { event: Scheduled }) {
-  const [time, setTime] = useState(toLocalInput(event.publishAt));
+  // The time of a failed event has passed, and Millrace would refuse it.
+  const [time, setTime] = useState(() =>
+    toLocalInput(new Date(Math.max(Date.parse(event.publishAt), Date.now())).toISOString()),
+  );
   return (
     <ConfirmRequest
       title={`Another time for ${event.id}`}
@@ -48,7 +51,7 @@ function TimeDialog({ event, onClose }: Closable & { event: Scheduled }) {
         type="datetime-local"
         step={1}
         required
-        hint="In your time zone. A time in the past means now."
+        hint="In your time zone. A time in the last 5 minutes means now."
         value={time}
         onChange={setTime}
       />
