@@ -94,6 +94,12 @@ describe('a cron expression', () => {
     expect(() => requireRecurrence({ cron: '@daily', timezone }, now)).toThrow(/IANA/);
   });
 
+  it('is refused in a zone that is an abbreviation, except UTC and GMT', () => {
+    const check = (timezone: string) => () => requireRecurrence({ cron: '@daily', timezone }, now);
+    for (const zone of ['EST', 'bst', 'CET']) expect(check(zone)).toThrow(/America\/New_York/);
+    for (const zone of ['utc', 'GMT', 'Etc/UTC', 'Iran']) expect(check(zone)).not.toThrow();
+  });
+
   it('repeats within a minute only with several seconds', () => {
     const often = ['* * * * * *', ' 0,30 * * * * *', '*/20 0 0 * * *', '? * * * * *'];
     const seldom = ['* * * * *', '30 * * * * *', '@hourly'];

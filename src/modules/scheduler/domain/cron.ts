@@ -12,6 +12,8 @@ export interface Recurrence {
 
 /** Five or six fields, or a name such as `@daily`. croner would also take a date, a year or `+`. */
 const EXPRESSION = /^\s*(?:@[a-z]+|(?:[\w*?,/#-]+[ \t]+){4,5}[\w*?,/#-]+)\s*$/i;
+/** Node takes these too, but EST has no daylight saving, and BST is in Bangladesh. */
+const ZONE_ABBREVIATION = /^(?!UTC|GMT)[a-z]{3}$/i;
 const MAX_LENGTH = 200;
 const FIELDS_WITH_SECONDS = 6;
 
@@ -89,6 +91,11 @@ export function isTimezoneName(timeZone: string): boolean {
  * @throws ScheduleInvalid
  */
 export function requireRecurrence(recurrence: Recurrence, now: Date): void {
+  if (ZONE_ABBREVIATION.test(recurrence.timezone))
+    throw new ScheduleInvalid(
+      'timezone',
+      `${recurrence.timezone} may mean another place than you expect, or lack daylight saving. Use UTC, or an IANA name with a city, such as America/New_York.`,
+    );
   if (!isTimezoneName(recurrence.timezone)) {
     const message = 'The timezone must be an IANA name, such as Europe/Berlin.';
     throw new ScheduleInvalid('timezone', message);
