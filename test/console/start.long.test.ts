@@ -147,6 +147,30 @@ describe('the start page', () => {
     );
   });
 
+  it('lists the sources and schedules that fail', async () => {
+    await harness.millrace.createTopic();
+    const lists = {
+      sources: [
+        { uid: '1', id: 'shop', health: { state: 'failing', message: 'No secret matches.' } },
+        { uid: '2', id: 'fine', health: { state: 'healthy' } },
+      ],
+      schedules: [
+        { uid: '3', id: 'daily', topic: 'orders', lastRun: { error: { message: 'Too large.' } } },
+        { uid: '4', id: 'fine', topic: 'orders', lastRun: null },
+      ],
+    };
+    const page = await harness.open('/', {
+      prepare: async (opened) => {
+        for (const [kind, data] of Object.entries(lists))
+          await opened.route(`**/v1/${kind}?*`, (route) => route.fulfill({ json: { data } }));
+      },
+    });
+    const failing = page.getByRole('table', { name: 'Failing sources and schedules' });
+    await expectText(failing.getByRole('row', { name: 'Source shop' }), 'No secret matches.');
+    await expectText(failing.getByRole('row', { name: 'Schedule daily' }), 'Too large.');
+    expect(await failing.getByRole('link').count()).toBe(2);
+  });
+
   it('explains itself to a key without the scope manage', async () => {
     const key = await harness.millrace.createKey({ scopes: ['consume'] });
     await expectText(await harness.open('/', { key }), 'This key may not see the overview.');

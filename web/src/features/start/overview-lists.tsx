@@ -3,6 +3,7 @@ import { Time, type Column } from '../../components';
 import { formatCount, plural } from '../../lib/format';
 import { useSession } from '../session/session';
 import { HealthSummary, lossText } from '../subscriptions/health';
+import { FailingPublishers } from './failing-publishers';
 import type { Concern, Overview } from './queries';
 import { TopList } from './top-list';
 
@@ -134,6 +135,7 @@ export function OverviewLists({ overview }: { overview: Overview }) {
         rowKey={idOf}
         empty={none('All subscriptions are healthy.')}
       />
+      <FailingPublishers />
       <div className="columns">
         <TopList
           id="gaps"
