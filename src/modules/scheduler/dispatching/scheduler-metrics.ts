@@ -14,14 +14,17 @@ const overdue = defineGauge(
   'millrace_scheduled_events_overdue_seconds',
   'For how long the first waiting event has been due.',
 );
+const schedules = defineGauge('millrace_schedules', 'Schedules of the installation.');
 
-const samplesOf = ({ waiting, failed, overdueSeconds }: Totals): Sample[] => [
+const samplesOf = ({ waiting, failed, overdueSeconds, active, paused }: Totals): Sample[] => [
   { metric: held, labels: { status: 'waiting' }, value: waiting },
   { metric: held, labels: { status: 'failed' }, value: failed },
   { metric: overdue, labels: {}, value: overdueSeconds },
+  { metric: schedules, labels: { status: 'active' }, value: active },
+  { metric: schedules, labels: { status: 'paused' }, value: paused },
 ];
 
-/** The metrics of scheduled events. The gauges are the same in every process. */
+/** The metrics of scheduled events and schedules. The gauges are the same in every process. */
 @Injectable()
 export class SchedulerMetrics {
   private readonly published: Counter;

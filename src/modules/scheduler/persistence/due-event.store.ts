@@ -75,6 +75,9 @@ export interface Totals {
   readonly failed: number;
   /** For how long the first waiting event has been due; 0: none is due. */
   readonly overdueSeconds: number;
+  /** Schedules. */
+  readonly active: number;
+  readonly paused: number;
 }
 
 /** The dispatcher's side of the tables. */
@@ -126,11 +129,13 @@ export class DueEventStore {
     return stored;
   }
 
-  /** Adds up the lanes. It reads no event. */
+  /** Adds up the lanes, and counts the schedules. It reads no event. */
   async totals(): Promise<Totals> {
     const [totals] = await this.dataSource.query<[Totals]>(
       `SELECT coalesce(sum(waiting), 0)::float8 AS waiting, coalesce(sum(failed), 0)::float8 AS failed,
-         greatest(date_part('epoch', now() - min(first_at)), 0) AS "overdueSeconds" FROM lanes`,
+         greatest(date_part('epoch', now() - min(first_at)), 0) AS "overdueSeconds",
+         (SELECT count(next_run_at)::int FROM schedules) AS active,
+         (SELECT count(*)::int FROM schedules WHERE next_run_at IS NULL) AS paused FROM lanes`,
     );
     return totals;
   }

@@ -163,15 +163,6 @@ export class ScheduleStore {
     return count;
   }
 
-  /** How many schedules the installation has. */
-  async counts(): Promise<{ active: number; paused: number }> {
-    const [counts] = await this.dataSource.query<[{ active: number; paused: number }]>(
-      `SELECT count(next_run_at)::int AS active, (count(*) - count(next_run_at))::int AS paused
-       FROM schedules`,
-    );
-    return counts;
-  }
-
   /** Adds or changes a schedule, without the facts about its past runs. */
   async save(manager: EntityManager, schedule: Schedule): Promise<void> {
     const { uid, id, tenant, version, keyId, topic, cron, timezone, missed, event } = schedule;

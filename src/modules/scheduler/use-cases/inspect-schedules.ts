@@ -1,10 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
-import { Injectable, Logger } from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 
 import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
-import { messageOf } from '#common/errors/message-of.js';
-import { LatestReading } from '#common/metrics/latest-reading.js';
-import { defineGauge, MetricsRegistry, type Sample } from '#common/metrics/metrics-registry.js';
 import { seesTenant, tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { ScheduleNotFound } from '../domain/scheduler.errors.js';
@@ -12,8 +9,6 @@ import { upcomingRuns, type Schedule, type ScheduleName } from '../domain/schedu
 import { ScheduleStore, type InspectedSchedule } from '../persistence/schedule.store.js';
 
 const SHOWN_RUNS = 5;
-
-const schedules = defineGauge('millrace_schedules', 'Schedules of the installation.');
 
 /** A schedule with its next runs. */
 export interface ShownSchedule extends InspectedSchedule {
@@ -57,18 +52,10 @@ export const shown = (schedule: InspectedSchedule): ShownSchedule => ({
   nextRuns: upcomingRuns(schedule, SHOWN_RUNS),
 });
 
-/** Shows schedules to keys, and their number to Prometheus. */
+/** Shows schedules to keys. */
 @Injectable()
 export class InspectSchedules {
-  private readonly logger = new Logger('Schedules');
-
-  constructor(
-    private readonly store: ScheduleStore,
-    registry: MetricsRegistry,
-  ) {
-    const samples = new LatestReading(() => this.samples());
-    registry.addCollector(async () => (await samples.get()) ?? []);
-  }
+  constructor(private readonly store: ScheduleStore) {}
 
   /** @throws TenantForbidden, ScheduleNotFound */
   async get(principal: Principal, requested: RequestedSchedule): Promise<ShownSchedule> {
@@ -93,15 +80,5 @@ export class InspectSchedules {
       data.push(shown(row));
     }
     return { ...page, data };
-  }
-
-  private async samples(): Promise<readonly Sample[]> {
-    try {
-      const counts = Object.entries(await this.store.counts());
-      return counts.map(([status, value]) => ({ metric: schedules, labels: { status }, value }));
-    } catch (error) {
-      this.logger.debug(`The schedules cannot be counted: ${messageOf(error)}`);
-      return [];
-    }
   }
 }
