@@ -1,9 +1,11 @@
 /** Jest projects, one per kind of test, and the commands that run them. See CONTRIBUTING.md. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { setCertificatesAside } from './test/support/certificates.mjs';
 import { aliases, swcOptions } from './test/support/jest/sources.mjs';
 
 // Every Millrace that a test starts inherits this, and so ignores a developer's `.env`.
 process.env.MILLRACE_IGNORE_ENV_FILE = 'true';
+setCertificatesAside();
 
 const shared = {
   testEnvironment: '<rootDir>/test/support/jest/environment.mjs',

@@ -1,5 +1,4 @@
 import { startGateway, type Gateway } from '#platform/gateway/gateway.js';
-import { MillraceClient } from '../support/client.js';
 import { startInstallation, type StartedInstallation } from '../support/installation.js';
 import {
   expectGoodLooks,
@@ -9,23 +8,20 @@ import {
   useConsole,
 } from './support/index.js';
 
-const harness = useConsole();
+const harness = useConsole(() => startInstallation('split', { onlyApart: 'catalog' }));
 
-describe('The console with a process per module', () => {
+describe('The console with a module in another process', () => {
   let installation: StartedInstallation;
   let gateway: Gateway;
 
   beforeAll(async () => {
-    installation = await startInstallation('split');
+    installation = harness.installation!;
     gateway = await startGateway(installation.upstreams);
   });
-  afterAll(async () => {
-    await gateway.stop();
-    await installation.stop();
-  });
+  afterAll(() => gateway.stop());
 
   it('reports a stopped module only in its part of a page', async () => {
-    const millrace = new MillraceClient(installation);
+    const { millrace } = harness;
     const topic = await millrace.createTopic({ partitions: 1 });
     const allowErrors = new RegExp(`status of 503.*/v1/topics/${topic}$`);
     const page = await harness.open(`/topics/${topic}`, { origin: gateway.url, allowErrors });

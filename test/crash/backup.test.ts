@@ -22,6 +22,9 @@ import { SlowConsumers } from './support/slow-consumers.js';
 import { WatchedQueue } from './support/watched-queue.js';
 
 const TIME_LIMIT_MS = 600_000;
+/** The load lasts as long as the backup. A quicker one would only leave more to deliver afterwards. */
+const EVENTS_PER_SECOND = 10;
+const HEAD_START = 200;
 
 let millrace: RealMillrace;
 let folder: string;
@@ -62,7 +65,10 @@ describe('a backup under load', () => {
       const invited = [characters.ordered, targets.stuck];
       const audience = await Audience.invite(millrace, 'orders', invited);
       const consumers = await SlowConsumers.start(millrace, 'orders', join(folder, 'files'));
-      const load = new Load(millrace, { topic: 'orders', keys: 4, pauseMs: 40 });
+      const began = performance.now();
+      const isAhead = (count: number) =>
+        count > HEAD_START + (EVENTS_PER_SECOND * (performance.now() - began)) / 1000;
+      const load = new Load(millrace, { topic: 'orders', keys: 4, pauseMs: 40, isAhead });
       try {
         await consumers.begin();
         const flushed = load.count;

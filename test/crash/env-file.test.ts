@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { eventually } from '../support/eventually.js';
-import { MillraceProcess, withDataDir } from './millrace-process.js';
+import { MillraceProcess, withDataDir, withInstallation } from './millrace-process.js';
 import { RealMillrace } from './support/real-millrace.js';
 
 const run = promisify(execFile);
@@ -26,7 +26,7 @@ afterEach(async () => {
 
 describe('.env in the working directory', () => {
   it('configures npm start below the real environment, and the output says so', () =>
-    withDataDir(async (dataDir) => {
+    withInstallation(async (dataDir) => {
       await writeFile(
         '.env',
         `export MILLRACE_ADMIN_KEY="${KEY}" # not mr_another\nMILLRACE_HTTP_PORT=eighty\nMILLRACE_DISK_RESERVE_BYTES=1234\nMILLRACE_LOG_LEVL=warn\nPGSSLMODE=require\n`,
@@ -48,7 +48,7 @@ describe('.env in the working directory', () => {
     }));
 
   it('configures start:split, whose children do not read it again', () =>
-    withDataDir(async (dataDir) => {
+    withInstallation(async (dataDir) => {
       await writeFile(
         '.env',
         `MILLRACE_MODULES=access\nMILLRACE_ADMIN_KEY=${KEY}\nMILLRACE_DISK_RESERVE_BYTES=1234\nPGSSLMODE=require\n`,

@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isRunning } from '#platform/running-processes.js';
+import { copyEmptyInstallation } from '../support/empty-installation.js';
 import { eventually } from '../support/eventually.js';
 
 const SCRIPTS = join(import.meta.dirname, '../../scripts');
@@ -152,3 +153,10 @@ export async function withDataDir(use: (dataDir: string) => Promise<void>): Prom
     await rm(dataDir, { recursive: true, force: true });
   }
 }
+
+/** Like `withDataDir`, for a test that is not about the first start: the directory has had one. */
+export const withInstallation = (use: (dataDir: string) => Promise<void>): Promise<void> =>
+  withDataDir(async (dataDir) => {
+    await copyEmptyInstallation(dataDir);
+    await use(dataDir);
+  });

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { isRunning } from '#platform/running-processes.js';
 import { eventually } from '../support/eventually.js';
 import { withTakenPort } from '../support/taken-port.js';
-import { MillraceProcess, withDataDir } from './millrace-process.js';
+import { MillraceProcess, withDataDir, withInstallation } from './millrace-process.js';
 
 const run = promisify(execFile);
 
@@ -49,7 +49,7 @@ describe('a start', () => {
     }));
 
   it('locks its data directory, and ends all processes after a SIGTERM to npm', () =>
-    withDataDir(async (dataDir) => {
+    withInstallation(async (dataDir) => {
       const first = await MillraceProcess.startByNpm(dataDir);
       const second = MillraceProcess.spawn(dataDir);
       expect(await second.exitCode()).toBe(1);
@@ -66,7 +66,7 @@ describe('a start', () => {
     }));
 
   it('recovers by itself after kill -9', () =>
-    withDataDir(async (dataDir) => {
+    withInstallation(async (dataDir) => {
       const killed = await MillraceProcess.start(dataDir);
       await killed.call('PUT', '/v1/topics/kept', {});
       await killed.call('POST', '/v1/topics/kept/events', { n: 1 });
@@ -115,7 +115,7 @@ describe('a start', () => {
   );
 
   it('on a port in use names the setting to change, and leaves no process', () =>
-    withDataDir((dataDir) =>
+    withInstallation((dataDir) =>
       withTakenPort(async (port) => {
         const millrace = MillraceProcess.spawn(dataDir, { MILLRACE_HTTP_PORT: String(port) });
         expect(await millrace.exitCode()).toBe(1);
@@ -128,7 +128,7 @@ describe('a start', () => {
 
 describe('a Millrace that runs', () => {
   it('restarts Postgres and the broker when they are killed', () =>
-    withDataDir(async (dataDir) => {
+    withInstallation(async (dataDir) => {
       const millrace = await MillraceProcess.start(dataDir);
       await millrace.call('PUT', '/v1/topics/orders', {});
       const postgres = await millrace.postgresPid();

@@ -7,6 +7,8 @@ import { KAFKA_PAGE, readPages, ROOT, START_SCRIPT, type Block } from './support
 import { runPage } from './support/run-page.js';
 
 const PAGE_MS = 1_500_000;
+/** These pages show a first start, so their `npm start` and their first `npx` go through npm. */
+const FIRST_STARTS = ['README.md', 'docs/guide.md', 'docs/embedded.md', 'docs/own-servers.md'];
 const isPythonHere = await hasPython();
 const isMicromambaHere = await hasMicromamba();
 
@@ -16,13 +18,17 @@ function canRun({ notes: { needs } }: Block): boolean {
   return needs === undefined || spawnSync('sh', ['-c', `command -v ${needs}`]).status === 0;
 }
 
-async function variablesFor(blocks: readonly Block[]): Promise<Record<string, string>> {
+async function variablesFor(
+  path: string,
+  blocks: readonly Block[],
+): Promise<Record<string, string>> {
   const uses = (program: string) => blocks.some(({ notes }) => notes['needs'] === program);
   const python = uses('python') ? [join(await fileReaders(), 'bin')] : [];
   const postgres = uses('postgres-18') ? [await postgres18()] : [];
   return {
     PATH: [...python, ...postgres, process.env['PATH']].join(delimiter),
     EMPTY_INSTALLATION: await emptyInstallation(),
+    SPARE_NPM: FIRST_STARTS.includes(path) ? '' : 'true',
   };
 }
 
@@ -31,18 +37,23 @@ beforeAll(() => {
   execSync(START_SCRIPT.replace('start.mjs', 'bundle.mjs'), { cwd: ROOT });
 }, PAGE_MS);
 
-describe.each(readPages().filter(({ path }) => path !== KAFKA_PAGE))('$path', ({ blocks }) => {
-  const runnable = blocks.filter(canRun);
+describe.each(readPages().filter(({ path }) => path !== KAFKA_PAGE))(
+  '$path',
+  ({ path, blocks }) => {
+    const runnable = blocks.filter(canRun);
 
-  it(
-    'works as written',
-    async () => {
-      await expect(runPage(runnable, await variablesFor(runnable))).resolves.toBeUndefined();
-    },
-    PAGE_MS,
-  );
+    it(
+      'works as written',
+      async () => {
+        await expect(
+          runPage(runnable, await variablesFor(path, runnable)),
+        ).resolves.toBeUndefined();
+      },
+      PAGE_MS,
+    );
 
-  for (const { location, notes } of blocks.filter((block) => !runnable.includes(block)))
-    // oxlint-disable-next-line jest/no-disabled-tests, jest/expect-expect -- it reports a missing program
-    it.skip(`${location} needs ${notes['needs']}`, () => undefined);
-});
+    for (const { location, notes } of blocks.filter((block) => !runnable.includes(block)))
+      // oxlint-disable-next-line jest/no-disabled-tests, jest/expect-expect -- it reports a missing program
+      it.skip(`${location} needs ${notes['needs']}`, () => undefined);
+  },
+);

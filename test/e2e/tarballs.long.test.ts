@@ -8,6 +8,7 @@ import { Millrace } from '@millrace/client';
 import { commandLineOf, isRunning } from '#platform/running-processes.js';
 import { START_SCRIPT } from '../docs/support/blocks.js';
 import { nodeProgram, pnpmProgram } from '../kafka/cached-tools.mjs';
+import { downloadEnvironment } from '../support/certificates.mjs';
 import { MillraceClient } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { startInstallation, type Installation } from '../support/installation.js';
@@ -99,7 +100,7 @@ describe('the tarballs of the libraries, installed in an empty folder', () => {
   const run = (command: string) =>
     new Promise<string>((done, fail) => {
       const env = {
-        ...process.env,
+        ...downloadEnvironment(),
         MILLRACE_URL: installation.url('GET', '/'),
         MILLRACE_API_KEY: installation.adminKey,
       };

@@ -7,6 +7,7 @@ import { access, mkdir, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { downloadEnvironment } from '../support/certificates.mjs';
 
 const run = promisify(execFile);
 const TYPESCRIPT = ['openapi-typescript@7.13.0', 'typescript@5.9.3'];
@@ -61,7 +62,8 @@ export const environmentWith = (...requirements) =>
 export const npmPackages = (...packages) =>
   once(packages[0], async (folder) => {
     await writeFile(join(folder, 'package.json'), '{"private":true}\n');
-    await run('npm', ['install', '--no-audit', '--no-fund', ...packages], { cwd: folder });
+    const options = { cwd: folder, env: downloadEnvironment() };
+    await run('npm', ['install', '--no-audit', '--no-fund', ...packages], options);
   });
 
 function mavenDependency(artifact) {

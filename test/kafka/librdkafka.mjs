@@ -8,6 +8,7 @@ import { access, mkdir, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { downloadEnvironment } from '../support/certificates.mjs';
 
 const run = promisify(execFile);
 const BINDING = 'node-rdkafka';
@@ -46,7 +47,7 @@ async function build(cache) {
   await writeFile(join(cache, 'package.json'), `${JSON.stringify(project)}\n`);
   const args = ['install', '--no-audit', '--no-fund', '--ignore-scripts=false'];
   // The rules of librdkafka's configuration do not bear a parallel make.
-  const env = { ...process.env, ...(await headers()), JOBS: '1' };
+  const env = { ...downloadEnvironment(), ...(await headers()), JOBS: '1' };
   const options = { cwd: cache, env, maxBuffer: 2 ** 28 };
   await run('npm', [...args, `${BINDING}@${version}`], options);
 }

@@ -29,6 +29,8 @@ const SPLIT_PROCESSES = [
 export interface InstallationOptions {
   /** In the layout `split`, no two modules share a process. */
   readonly eachAlone?: boolean;
+  /** In the layout `split`, this module has a process, and all others share a second one. */
+  readonly onlyApart?: ModuleName;
   /** MILLRACE_WEBHOOK_ALLOW_CIDRS; receivers of tests listen on 127.0.0.1, so that is allowed. */
   readonly webhookAllowCidrs?: string;
   /** MILLRACE_HTTP_ALLOW_ORIGINS. */
@@ -67,6 +69,12 @@ interface Process {
   readonly url: string;
   readonly routes: readonly Route[];
   readonly contract: OpenApiContract;
+}
+
+/** The value of MILLRACE_MODULES for each process of the layout `split`. */
+function splitSets({ eachAlone, onlyApart }: InstallationOptions): readonly string[] {
+  if (onlyApart === undefined) return eachAlone === true ? moduleNames : SPLIT_PROCESSES;
+  return [moduleNames.filter((module) => module !== onlyApart).join(), onlyApart];
 }
 
 /** Starts one process and waits until it says where it listens. */
@@ -115,15 +123,14 @@ export async function startInstallation(
     allowOrigins = '',
     kafka,
     env,
-    eachAlone,
+    ...sharing
   }: InstallationOptions = {},
 ): Promise<StartedInstallation> {
   const name = newDatabaseName();
   const dataDir = await mkdtemp(join(tmpdir(), 'millrace-test-'));
   const prefix = `millrace.${name}.`;
   const broker = kafka ?? process.env['MILLRACE_TEST_KAFKA']!;
-  const split = eachAlone === true ? moduleNames : SPLIT_PROCESSES;
-  const sets: readonly string[] = layout === 'together' ? ['all'] : split;
+  const sets: readonly string[] = layout === 'together' ? ['all'] : splitSets(sharing);
   const indexOf = (module: ModuleName): number =>
     sets.findIndex((set) => set === 'all' || set.split(',').includes(module));
   const databases = await Promise.all(

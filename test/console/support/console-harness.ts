@@ -1,7 +1,7 @@
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 
 import { MillraceClient } from '../../support/client.js';
-import { startInstallation, type Installation } from '../../support/installation.js';
+import { startInstallation, type StartedInstallation } from '../../support/installation.js';
 import { launchChromium } from './chromium.mjs';
 import { DESKTOP, saveScreenshot } from './looks.js';
 
@@ -25,7 +25,7 @@ export interface OpenOptions {
 export class ConsoleHarness {
   /** REST with the admin key. */
   millrace!: MillraceClient;
-  private installation?: Installation;
+  installation?: StartedInstallation;
   private browser?: Browser;
   private readonly contexts: BrowserContext[] = [];
   private readonly faults: string[] = [];
@@ -74,9 +74,9 @@ export class ConsoleHarness {
   }
 
   /** Starts the browser and Millrace. */
-  async start(): Promise<void> {
+  async start(install = () => startInstallation('together')): Promise<void> {
     this.browser = await launchChromium();
-    this.installation = await startInstallation('together');
+    this.installation = await install();
     this.millrace = new MillraceClient(this.installation);
   }
 
@@ -101,9 +101,9 @@ export class ConsoleHarness {
 }
 
 /** Gives a test file its own installation and browser. A fault of a page fails its test. */
-export function useConsole(): ConsoleHarness {
+export function useConsole(install?: () => Promise<StartedInstallation>): ConsoleHarness {
   const harness = new ConsoleHarness();
-  beforeAll(() => harness.start());
+  beforeAll(() => harness.start(install));
   afterEach(() => harness.expectNoFaults());
   afterAll(() => harness.stop());
   return harness;

@@ -10,10 +10,27 @@ curl() {
   return "$status"
 }
 
-# `npm ci` ran before the tests. Another run would remove their packages.
-npm() { [ "$1" = ci ] || command npm "$@"; }
+# npm's own start costs more than most commands. With $SPARE_NPM, Millrace's commands run without it.
+npm() {
+  case $1 in
+    # It ran before the tests. Another run would remove their packages.
+    ci) ;;
+    start)
+      if [ -n "$SPARE_NPM" ] && [ "$PWD" -ef "$CHECKOUT" ]; then
+        copy_empty_installation
+        run_bundle
+      else
+        command npm "$@"
+      fi
+      ;;
+    # See test/support/certificates.mjs.
+    install) NODE_EXTRA_CA_CERTS=$TEST_EXTRA_CA_CERTS command npm "$@" ;;
+    *) command npm "$@" ;;
+  esac
+}
 
-# npm's own start costs more than the command. So only a page's first `npx millrace` goes through it.
+# On any page, at most the first `npx millrace` goes through npm.
+[ -z "$SPARE_NPM" ] || : > "$SESSION/used-npx"
 npx() {
   if [ "$1" = millrace ] && [ -e "$SESSION/used-npx" ] && [ -x node_modules/.bin/millrace ]; then
     node_modules/.bin/millrace "${@:2}"
@@ -90,13 +107,17 @@ pick() {
     typeof part === 'string' ? part : JSON.stringify(part)"
 }
 
-# It needs less processor time than `npm start`, which the pages that show that command run.
+# It needs less processor time than `npm start`.
 run_bundle() { cd "$CHECKOUT" && exec node "$DOCS/../support/run-millrace.mjs"; }
+
+copy_empty_installation() {
+  [ -z "$EMPTY_INSTALLATION" ] || [ -e "$CHECKOUT/.millrace" ] ||
+    cp -a "$EMPTY_INSTALLATION" "$CHECKOUT/.millrace"
+}
 
 # start_millrace [TOPIC…]: runs the bundle as `millrace`, and creates the topics.
 start_millrace() {
-  [ -z "$EMPTY_INSTALLATION" ] || [ -e "$CHECKOUT/.millrace" ] ||
-    cp -a "$EMPTY_INSTALLATION" "$CHECKOUT/.millrace"
+  copy_empty_installation
   background millrace run_bundle
   until grep -q 'listens on' "$SESSION/millrace.log"; do
     is_running millrace

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { downloadEnvironment } from '../../support/certificates.mjs';
 import { eventually } from '../../support/eventually.js';
 
 const run = promisify(execFile);
@@ -35,7 +36,7 @@ export class InstalledServer {
     // A copy, because another user may not reach the original.
     await fs.copyFile(node, join(server.folder, 'node'));
     await fs.writeFile(join(server.project, 'package.json'), '{}');
-    await run(install[0]!, install.slice(1), { cwd: server.project });
+    await run(install[0]!, install.slice(1), { cwd: server.project, env: downloadEnvironment() });
     return server;
   }
 
