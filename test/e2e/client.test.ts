@@ -76,7 +76,7 @@ describe('the client', () => {
         { idempotencyKey: 'pay-7' },
       );
     };
-    const repeat = { id: 'pay-7', offset: 0, duplicate: true };
+    const repeat = { offset: 0, duplicate: true };
     expect(await Promise.all([click(1, 1), click(1, 2)])).toMatchObject([repeat, repeat]);
     await expect(click(2, 3)).rejects.toMatchObject({
       code: 'INGEST.IDEMPOTENCY_KEY_REUSED',

@@ -98,7 +98,7 @@ const FIELDS: ReadonlySet<string> = new Set<keyof NewEvent>([
  * Writes an event in the JSON format of CloudEvents.
  * @throws MillraceError CLIENT.EVENT_INVALID
  */
-export function encodeEvent(topic: string, event: NewEvent, id: string): string {
+export function encodeEvent(topic: string, event: NewEvent, id: string | undefined): string {
   const { type, source, data, key, subject, time, tenant, extensions } = event;
   const unknown = Object.keys(event).find((name) => !FIELDS.has(name));
   if (unknown)

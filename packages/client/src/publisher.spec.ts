@@ -53,7 +53,7 @@ describe('publish', () => {
     expect(retries.map(({ attempt }) => attempt)).toEqual([1, 2, 3]);
   });
 
-  it('gives an event with an idempotency key its own request, the same for each attempt and call', async () => {
+  it('gives an event with an idempotency key its own request without an id, the same for each attempt and call', async () => {
     const requests: unknown[] = [];
     const noting =
       (answer: Answer): Answer =>
@@ -72,7 +72,7 @@ describe('publish', () => {
       publish('c'),
       publish('d'),
     ]);
-    expect(batches()).toEqual(['ab', 'K', 'K', 'K', 'cd']);
+    expect(batches()).toEqual(['ab', '', '', '', 'cd']);
     const [plain, keyed] = [
       [null, expect.any(String)],
       ['K', (requests[1] as string[])[1]],

@@ -10,8 +10,11 @@ import { withCallersTrace } from './trace.js';
 export class PublishError extends MillraceError {
   constructor(
     reason: unknown,
-    /** Publish the event again with this `id`, so that it keeps its message id. */
-    readonly eventId: string,
+    /**
+     * Publish the event again with this `id`, so that it keeps its message id. Undefined if the call
+     * had an `idempotencyKey` and no `id`: repeat the call as it was.
+     */
+    readonly eventId: string | undefined,
     mayBeStored: boolean,
   ) {
     const outcome = mayBeStored ? 'may be stored' : 'is not stored';
@@ -32,8 +35,8 @@ export interface PublishOptions {
   /** Stops the retries. */
   readonly signal?: AbortSignal;
   /**
-   * Millrace stores one event for this key, its topic and its tenant within 24 hours. It is also
-   * the default of the event's `id`. Such an event gets a request of its own.
+   * Millrace stores one event for this key, its topic and its tenant within 24 hours. Such an event
+   * gets a request of its own, and its default `id` from Millrace.
    */
   readonly idempotencyKey?: string;
 }
@@ -106,8 +109,9 @@ export class Publisher {
         (typeof idempotencyKey === 'string' && IDEMPOTENCY_KEY.test(idempotencyKey)),
       '"idempotencyKey" must be a text of visible ASCII characters, without spaces.',
     );
-    // With a random id, a repeat would have another body, which Millrace refuses.
-    const id = event.id ?? idempotencyKey ?? crypto.randomUUID();
+    // With a key, Millrace makes the id. A random one would give a repeated call another body, which
+    // Millrace refuses. The key itself would give a later event the old message id.
+    const id = event.id ?? (idempotencyKey === undefined ? crypto.randomUUID() : undefined);
     let pending: Pending | undefined;
     let cancel: (() => void) | undefined;
     try {

@@ -18,6 +18,7 @@ import { KeyVerifier } from '../auth/key-verifier.js';
 import { requirePublishing, requireScope } from '../auth/permissions.js';
 import type { Principal } from '../auth/principal.js';
 import { RequestVerifier } from '../auth/request-verifier.js';
+import { idempotencyOf, type Idempotency } from './idempotency-key.js';
 
 /** Maximum size of a body with events. */
 export const MAX_BODY_BYTES = 16 * 1024 * 1024;
@@ -42,12 +43,18 @@ export type EventsHandler = (
   principal: Principal,
 ) => Promise<FastifyReply>;
 
+/** The events of a request, and its `Idempotency-Key` if it has one. */
+export interface RequestedEvents extends ReceivedEvents {
+  readonly idempotency?: Idempotency;
+}
+
 /**
- * Reads the events of a request, in any format that publishing takes.
+ * Reads the events of a request, in any format that publishing takes. With an `Idempotency-Key`,
+ * they need no ids: a caller that remembers only its key could not send the same ones again.
  * @param query without the route's own parameters
- * @throws BodyEmpty, EventError
+ * @throws BodyEmpty, EventError, IdempotencyKeyInvalid
  */
-export function eventsOf(request: EventsRequest, query: Query = request.query): ReceivedEvents {
+export function eventsOf(request: EventsRequest, query: Query = request.query): RequestedEvents {
   const {
     headers,
     params: { topic },
@@ -57,7 +64,16 @@ export function eventsOf(request: EventsRequest, query: Query = request.query): 
     throw new BodyEmpty('The request has no body. Send an event or a batch.');
   }
   const contentType = headers['content-type'];
-  return parseHttpEvents({ contentType, headers, query, body, topic, newId: newUid });
+  const input = { contentType, headers, query, body, topic, newId: newUid };
+  if (headers['idempotency-key'] === undefined) return parseHttpEvents(input);
+  const generatedIds = new Set<string>();
+  const defaultId = (): string => {
+    const id = newUid();
+    generatedIds.add(id);
+    return id;
+  };
+  const received = parseHttpEvents({ ...input, defaultId });
+  return { ...received, idempotency: idempotencyOf(request, received.events, generatedIds) };
 }
 
 /**

@@ -50,7 +50,11 @@ const withoutTrace = (fields: Fields): readonly unknown[] =>
     .sort()
     .map((name) => [name, fields[name]]);
 
-function fingerprintOf({ headers, query }: Request, events: readonly CloudEvent[]): string {
+function fingerprintOf(
+  { headers, query }: Request,
+  events: readonly CloudEvent[],
+  generatedIds: ReadonlySet<string>,
+): string {
   // For plain JSON, the id and the time are either in the query or generated.
   const isPlain =
     headers['ce-specversion'] === undefined && !isEventFormat(String(headers['content-type']));
@@ -59,7 +63,7 @@ function fingerprintOf({ headers, query }: Request, events: readonly CloudEvent[
     const { source, type, subject, dataschema, partitionkey, tenant } = event;
     const data = event.data?.bytes ?? '';
     const attributes = [
-      isPlain ? [] : [event.id, event.time],
+      isPlain ? [] : [generatedIds.has(event.id) ? null : event.id, event.time],
       [source, type, subject, dataschema, partitionkey, tenant, contentTypeOf(event)],
       withoutTrace(event.extensions),
     ];
@@ -70,15 +74,15 @@ function fingerprintOf({ headers, query }: Request, events: readonly CloudEvent[
 
 /**
  * @param events as the request has them
- * @returns undefined if the request lacks the header
+ * @param generatedIds those of the events that came without one; a repeat gets others
  * @throws IdempotencyKeyInvalid
  */
 export function idempotencyOf(
   request: Request,
   events: readonly CloudEvent[],
-): Idempotency | undefined {
+  generatedIds: ReadonlySet<string>,
+): Idempotency {
   const key = request.headers['idempotency-key'];
-  if (key === undefined) return undefined;
   if (typeof key !== 'string' || !VALID_KEY.test(key)) throw new IdempotencyKeyInvalid();
-  return { key, fingerprint: fingerprintOf(request, events) };
+  return { key, fingerprint: fingerprintOf(request, events, generatedIds) };
 }

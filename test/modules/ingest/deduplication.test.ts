@@ -207,6 +207,20 @@ describe('Idempotency-Key', () => {
     expect(await idsIn(name)).toEqual([first.body['id']]);
   });
 
+  it('makes the id of a CloudEvent without one: the same for a repeat, another after 24 hours', async () => {
+    const { name } = await createTopic(0);
+    const body = JSON.stringify([{ ...eventOf(''), id: undefined }]);
+    const send = async () =>
+      (await publish(app, name, body, keyed('k', { type: BATCH }))).body['events'] as [PublishedEvent];
+    const [first] = await send();
+    expect(await send()).toEqual([{ ...first, duplicate: true }]);
+    await age(25 * 3_600);
+    const [later] = await send();
+    expect(later.messageId).not.toBe(first.messageId);
+    expect(await idsIn(name)).toEqual([first.id, later.id]);
+    expect((await publish(app, name, body, { type: BATCH })).status).toBe(400);
+  });
+
   it('refuses other data, other attributes and a longer batch, and stores nothing of them', async () => {
     const { name } = await createTopic(0);
     await publish(app, name, '{"n":1}', keyed('k', { query: '?id=a' }));

@@ -145,9 +145,8 @@ async function send(session: Session, lines: readonly Line[], publication: Publi
       continue;
     }
     const error = result.reason as PublishError;
-    const outcome = error.mayBeStored
-      ? `may be stored. Repeat it with --id ${error.eventId}`
-      : 'is not stored';
+    const name = error.eventId === undefined ? 'the same key' : `--id ${error.eventId}`;
+    const outcome = error.mayBeStored ? `may be stored. Repeat it with ${name}` : 'is not stored';
     session.note(`The event of line ${lines[index]!.number} ${outcome}.`);
     firstError ??= error;
   }

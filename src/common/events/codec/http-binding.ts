@@ -143,6 +143,8 @@ export interface HttpEventRequest {
   readonly receivedAt?: Date;
   /** Generates the id of an event without one; default: a random UUID. */
   readonly newId?: () => string;
+  /** If set, an event in JSON format may lack its id, and gets this one. */
+  readonly defaultId?: () => string;
 }
 
 /** The events of a request. The response to a batch is a list, even for one event. */
@@ -204,13 +206,14 @@ const readBinary = (request: HttpEventRequest): CloudEvent => {
  * binary if `ce-specversion` is present. Otherwise the body is plain JSON.
  */
 const readEvents = (request: HttpEventRequest): ReceivedEvents => {
-  const { contentType = '', headers, query, body } = request;
+  const { contentType = '', headers, query, body, defaultId } = request;
   if (isEventFormat(contentType)) {
     rejectQuery(query);
     requireUtf8(contentType);
     const batch = mediaTypeOf(contentType).startsWith(batchPrefix);
     requireFormat(contentType, batch ? batchPrefix : structuredPrefix);
-    return { events: batch ? parseJsonBatchBytes(body) : [parseJsonEventBytes(body)], batch };
+    if (batch) return { events: parseJsonBatchBytes(body, defaultId), batch };
+    return { events: [parseJsonEventBytes(body, defaultId)], batch };
   }
   if (headers['ce-specversion'] !== undefined) {
     rejectQuery(query);

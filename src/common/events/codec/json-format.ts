@@ -71,7 +71,7 @@ const addAttribute = (event: EventBuilder, member: JsonMember): void => {
   member.isChecked = true;
 };
 
-const eventOf = (members: readonly JsonMember[]): CloudEvent => {
+const eventOf = (members: readonly JsonMember[], defaultId?: () => string): CloudEvent => {
   const event = new EventBuilder();
   let data: Buffer | undefined;
   let base64: unknown;
@@ -80,6 +80,7 @@ const eventOf = (members: readonly JsonMember[]): CloudEvent => {
     else if (member.name === 'data_base64') base64 = member.value;
     else addAttribute(event, member);
   }
+  if (defaultId !== undefined && event.get('id') === undefined) event.fallback('id', defaultId());
   return event.build(readData(data, base64, event));
 };
 
@@ -89,12 +90,13 @@ const notAnObject = (): EventError =>
 /**
  * Reads a structured-mode body. The payload keeps its bytes, including numbers beyond 2^53, key
  * order and spaces.
+ * @param defaultId if set, the event may lack its id
  * @throws EventError
  */
-export const parseJsonEventBytes = (body: Buffer): CloudEvent => {
+export const parseJsonEventBytes = (body: Buffer, defaultId?: () => string): CloudEvent => {
   requireUtf8(body, 'The body');
   const members = membersOf(body, usualNames);
-  if (members !== undefined) return eventOf(members);
+  if (members !== undefined) return eventOf(members, defaultId);
   requireJson(body, 'The body');
   throw notAnObject();
 };
@@ -107,7 +109,7 @@ export const parseJsonEvent = (value: unknown): CloudEvent =>
   parseJsonEventBytes(Buffer.from(JSON.stringify(value ?? null)));
 
 /** @throws EventError at the first fault. If that is one of syntax, the error is a wrong one. */
-const readBatch = (body: Buffer): CloudEvent[] => {
+const readBatch = (body: Buffer, defaultId?: () => string): CloudEvent[] => {
   const tokenFrom = (from: number): number => spaceEnd(body, from, body.length);
   const notAnArray = () => new NotAnEvent('A batch must be a JSON array of events.');
   let at = tokenFrom(0);
@@ -120,7 +122,7 @@ const readBatch = (body: Buffer): CloudEvent[] => {
     do {
       const end = members.read(tokenFrom(at + 1));
       if (end < 0) throw notAnObject();
-      events.push(eventOf(members.list));
+      events.push(eventOf(members.list, defaultId));
       at = tokenFrom(end);
     } while (body[at] === COMMA);
   } catch (error) {
@@ -132,12 +134,13 @@ const readBatch = (body: Buffer): CloudEvent[] => {
 
 /**
  * Reads a batch (`application/cloudevents-batch+json`) in one pass. It parses no payload.
+ * @param defaultId if set, the events may lack their ids
  * @throws EventError with the `index` of the invalid event in its details
  */
-export const parseJsonBatchBytes = (body: Buffer): CloudEvent[] => {
+export const parseJsonBatchBytes = (body: Buffer, defaultId?: () => string): CloudEvent[] => {
   requireUtf8(body, 'The body');
   try {
-    return readBatch(body);
+    return readBatch(body, defaultId);
   } catch (error) {
     // A fault of syntax comes first, wherever it stands.
     requireJson(body, 'The body');

@@ -3,11 +3,7 @@ import type { FastifyReply } from 'fastify';
 
 import type { Principal } from '#shared/auth/principal.js';
 import { EventRoutes, eventsOf, type EventsRequest } from '#shared/ingest/event-routes.js';
-import {
-  IDEMPOTENCY_SECONDS,
-  idempotencyOf,
-  type Idempotency,
-} from '#shared/ingest/idempotency-key.js';
+import { IDEMPOTENCY_SECONDS, type Idempotency } from '#shared/ingest/idempotency-key.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import { writeResponse } from '../domain/write-response.js';
 import { PublishEvents } from '../use-cases/publish-events.js';
@@ -38,8 +34,7 @@ export class PublishHttpRoute implements OnModuleInit {
     principal: Principal,
   ): Promise<FastifyReply> {
     const { topic } = request.params;
-    const { events, batch } = eventsOf(request);
-    const idempotency = idempotencyOf(request, events);
+    const { events, batch, idempotency } = eventsOf(request);
     const deduplication = idempotency && events.map((_, index) => keyOf(idempotency, index));
     const stored = await this.publishEvents.execute({
       topic,

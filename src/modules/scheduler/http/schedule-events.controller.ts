@@ -8,7 +8,6 @@ import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { eventsExamples, eventsInput, problem } from '#shared/ingest/event-routes.dto.js';
 import { EventRoutes, eventsOf, type EventsRequest } from '#shared/ingest/event-routes.js';
-import { idempotencyOf } from '#shared/ingest/idempotency-key.js';
 import { ScheduleEvents } from '../use-cases/schedule-events.js';
 import {
   scheduledEventExample,
@@ -81,7 +80,7 @@ export class ScheduleEventsRoute implements OnModuleInit {
     principal: Principal,
   ): Promise<FastifyReply> {
     const { publishAt, delaySeconds, ...query } = request.query;
-    const { events, batch, isPlain } = eventsOf(request, query);
+    const { events, batch, isPlain, idempotency } = eventsOf(request, query);
     // Without a time, an event gets that of its publication, not that of this request.
     const lacksTime = isPlain && query['time'] === undefined;
     const accepted = await this.scheduleEvents.execute({
@@ -92,7 +91,7 @@ export class ScheduleEventsRoute implements OnModuleInit {
       batch,
       principal,
       time: { publishAt, delaySeconds },
-      idempotency: idempotencyOf(request, events),
+      idempotency,
     });
     const views = accepted.map(scheduledEventView);
     return reply.code(202).send(batch ? { events: views } : views[0]);
