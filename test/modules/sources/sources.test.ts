@@ -367,6 +367,17 @@ describe('the budget of a source', () => {
     );
   });
 
+  it("fits a topic's by default, and a body that only the topic refuses gets 413", async () => {
+    const usual = await createSource({ timeoutSeconds: 25 }, { maxEventBytes: 1_000_000 });
+    const { maxBodyBytes } = await app.client.must<SourceView>('GET', usual.path);
+    expect((await deliver(usual.id, 'x'.repeat(maxBodyBytes))).status).toBe(200);
+    const { id, path } = await createSource({}, { maxEventBytes: 1_024 });
+    expect((await deliver(id, 'x'.repeat(1_024))).status).toBe(413);
+    await viewWhen(path, ({ refused }) => refused['rejected'] !== undefined);
+    const rejected = (await refusalsOf(path)).find(({ reason }) => reason === 'rejected');
+    expect(rejected!.detail).toContain('INGEST.EVENT_TOO_LARGE');
+  });
+
   it('ends a slow upload', async () => {
     const { id } = await createSource({ timeoutSeconds: 1 });
     const slow = begin(id, { ...signed(''), 'content-length': 10 }, '{');
@@ -415,7 +426,7 @@ describe('the budget of a source', () => {
         () => memory().used,
         (used) => used === bytes,
       );
-    const slow = await begin(id, { ...signed(''), 'content-length': 1_000_000 }, LARGE);
+    const slow = await begin(id, { ...signed(''), 'content-length': 900_000 }, LARGE);
     await holds(LARGE.length);
     slow.abort();
     expect(await holds(0)).toBe(0);

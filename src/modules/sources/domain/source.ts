@@ -8,7 +8,8 @@ import type { ProviderName, ProviderOptions } from './source-settings.js';
 export type Budget = SourceState['budget'];
 
 export const DEFAULT_BUDGET: Budget = {
-  maxBodyBytes: 1_048_576,
+  // A topic takes 1,000,000 bytes by default, and the attributes count too.
+  maxBodyBytes: 960_000,
   // GitHub waits this long, and most providers less.
   timeoutSeconds: 10,
   maxRequestsPerSecond: 1_000,

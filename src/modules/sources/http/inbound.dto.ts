@@ -23,7 +23,7 @@ const common = {
     404: problem('No source has this id.'),
     405: problem('The provider does not use this method.'),
     408: problem("The body did not arrive within the source's `timeoutSeconds`."),
-    413: problem("The body exceeds the source's `maxBodyBytes`."),
+    413: problem("The body exceeds the source's `maxBodyBytes`, or the topic's limit."),
     415: problem('The body is compressed.'),
     429: problem("The source's budget is used up. See Retry-After."),
     503: problem('The event may not be stored. Send it again.'),

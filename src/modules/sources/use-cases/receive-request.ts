@@ -102,7 +102,7 @@ export class ReceiveRequest {
 
   /**
    * Resolves only when the event is in the topic, or if there is none to store.
-   * @throws one of `ANSWERS`; after NotStored, the event may still be stored
+   * @throws one of `ANSWERS`, or RequestTooLarge; after NotStored, the event may still be stored
    */
   async execute(source: OpenSource, request: UnreadRequest): Promise<ProviderResponse> {
     this.admit(source, request);
@@ -185,7 +185,8 @@ export class ReceiveRequest {
       const { status, code, detail } = problemOf(error).body;
       if (status === 500) this.logger.error(`The source ${source.id} failed: ${messageOf(error)}`);
       const reason = isFinal(error) ? 'rejected' : 'unavailable';
-      throw this.refuse(source, reason, `${code}: ${detail}`, event);
+      const refusal = this.refuse(source, reason, `${code}: ${detail}`, event);
+      throw status === 413 ? new RequestTooLarge("The event exceeds its topic's limit.") : refusal;
     } finally {
       release();
     }
