@@ -13,11 +13,12 @@ function tallyOf(requests: readonly Request[], atMs: number): Tally {
   return tally;
 }
 
-/** The state, reason and news after each save. */
+/** The state, reason and news after each save. At minute 5,000, the owner changes the source. */
 function history(...saves: (readonly [minute: number, ...Request[]])[]): readonly string[] {
   let activity = noActivity(new Date(0));
   return saves.map(([minute, ...requests]) => {
-    const judged = judge(activity, tallyOf(requests, minute * MINUTE), minute * MINUTE);
+    const version = minute < 5_000 ? 1 : 2;
+    const judged = judge(activity, tallyOf(requests, minute * MINUTE), version, minute * MINUTE);
     activity = judged.activity;
     return [activity.state, activity.reason, judged.news].filter(Boolean).join(' ');
   });
@@ -47,21 +48,38 @@ describe('the health of a source', () => {
     expect(
       history(
         [0, 'accepted'],
-        [4, ...thrice(wrong)],
-        [6, ...thrice(wrong), 'accepted'],
-        [12, wrong],
+        [59, ...thrice(wrong), ...thrice('too-large'), ...thrice('flooded')],
+        [61, ...thrice(wrong), 'accepted', 'too-large'],
+        [122, wrong],
       ),
     ).toEqual(['healthy', 'healthy', 'healthy', 'healthy']);
   });
 
   it('fails if a secret that worked no longer does, and names that before noise', () => {
-    expect(history([0, 'accepted'], [1, ...thrice(wrong)], [6, wrong])[2]).toBe(
+    expect(history([0, 'accepted'], [1, ...thrice(wrong)], [60, wrong])[2]).toBe(
       `failing ${wrong} source.refusing`,
     );
     expect(history([0, wrong, wrong, 'signature-missing'])[0]).toContain(wrong);
   });
 
-  it.each(['too-large', 'flooded', 'rate-limited', 'rejected', 'unavailable'] as const)(
+  it('lets a stranger raise one false alarm, until the source changes or is quiet for a week', () => {
+    const pause = (from: number, minutes: number) =>
+      [
+        [from, 'accepted'],
+        [from + minutes, ...thrice(wrong)],
+      ] as const;
+    const saves = [
+      ...pause(0, 100),
+      ...pause(200, 4_000),
+      ...pause(5_000, 100),
+      ...pause(6_000, 7 * 24 * 60),
+    ];
+    const alarm = `failing ${wrong} source.refusing`;
+    const afterPauses = history(...saves).filter((_, index) => index % 2 === 1);
+    expect(afterPauses).toEqual([alarm, 'healthy', alarm, alarm]);
+  });
+
+  it.each(['rate-limited', 'rejected', 'unavailable'] as const)(
     'fails at one loss by %s, also among accepted requests',
     (loss) => {
       expect(history([0, 'accepted', loss, 'accepted'])).toEqual([
@@ -87,7 +105,7 @@ describe('a tally', () => {
   it('counts a flood, and keeps only the last refusals of each reason', () => {
     const tally = tallyOf(['rejected', ...Array<Reason>(1_000).fill(wrong)], 0);
     expect(tally.refusals).toHaveLength(1 + KEPT_PER_REASON);
-    const { refused } = judge(noActivity(new Date(0)), tally, 0).activity;
+    const { refused } = judge(noActivity(new Date(0)), tally, 1, 0).activity;
     expect(refused).toEqual({ rejected: 1, [wrong]: 1_000 });
   });
 });

@@ -4,7 +4,7 @@
  * What a refusal says about a source.
  * - `noise`: any scanner causes it. It counts only until the source has accepted a request.
  * - `suspect`: the sender knows how the provider signs, so it may be the provider.
- * - `loss`: an event of the provider was not stored.
+ * - `loss`: a verified event was not stored. No stranger can cause it.
  */
 type Weight = 'noise' | 'suspect' | 'loss';
 
@@ -17,9 +17,8 @@ const REASONS = {
   'time-out-of-range': ['suspect', 'Its requests were signed too long ago, or a clock is wrong.'],
   'secret-missing': ['suspect', 'It has no secret to verify its requests with.'],
   incomplete: ['suspect', 'The bodies of its requests do not arrive in time.'],
-  // These two are not verified. But they have the provider's header, and GitHub would not try again.
-  flooded: ['loss', 'Forged requests have used up its budget for large bodies.'],
-  'too-large': ['loss', 'A request was larger than maxBodyBytes, and could not be verified.'],
+  flooded: ['suspect', 'Forged requests have used up its budget for large bodies.'],
+  'too-large': ['suspect', 'Its requests are larger than maxBodyBytes, and cannot be verified.'],
   'rate-limited': ['loss', 'The provider has sent more than maxRequestsPerSecond.'],
   rejected: ['loss', 'Its topic is gone, or has rejected an event.'],
   unavailable: ['loss', 'An event could not be stored in time.'],
@@ -37,8 +36,10 @@ export const KEPT_PER_REASON = 10;
 /** Fewer may be somebody's test with curl. */
 const FAILING_AT_REFUSALS = 3;
 /** A source that has accepted a request this recently does not only refuse. */
-const QUIET_MS = 5 * 60_000;
-/** Strangers can make a source fail again and again, but not notify more often than this. */
+const QUIET_MS = 60 * 60_000;
+/** The same after a false alarm. Otherwise a stranger could raise one in each pause of the provider. */
+const QUIET_AGAIN_MS = 7 * 24 * 60 * 60_000;
+/** A source that loses events now and then does not notify more often than this. */
 const ANNOUNCE_EVERY_MS = 15 * 60_000;
 
 /** A refused request. It has no text of a request that was not verified. */
@@ -65,6 +66,8 @@ export interface Activity {
   readonly refused: Readonly<Partial<Record<Reason, number>>>;
   /** The refusals that count, since the last accepted request. */
   readonly refusedInARow: number;
+  /** The version of the source that had worked, and then failed by unverified requests alone. */
+  readonly suspectedVersion: number | null;
   /** When its last failure was announced, and whether its recovery is yet to be. */
   readonly announced: { readonly at: number; readonly isOpen: boolean } | null;
 }
@@ -78,6 +81,7 @@ export const noActivity = (now: Date): Activity => ({
   lastRefusedAt: null,
   refused: {},
   refusedInARow: 0,
+  suspectedVersion: null,
   announced: null,
 });
 
@@ -141,11 +145,12 @@ function withCounts(before: Activity, tally: Tally): Activity {
 }
 
 /** The reason why a tally makes its source fail, if it does. */
-function failureIn(tally: Tally, activity: Activity, nowMs: number): Reason | undefined {
+function failureIn(tally: Tally, activity: Activity, version: number, nowMs: number): Reason | undefined {
   const loss = [...tally.byReason.keys()].findLast((reason) => weightOf(reason) === 'loss');
   if (loss !== undefined) return loss;
-  const { refusedInARow, lastAcceptedAt } = activity;
-  const isQuiet = lastAcceptedAt === null || nowMs - lastAcceptedAt >= QUIET_MS;
+  const { refusedInARow, lastAcceptedAt, suspectedVersion } = activity;
+  const quietMs = suspectedVersion === version ? QUIET_AGAIN_MS : QUIET_MS;
+  const isQuiet = lastAcceptedAt === null || nowMs - lastAcceptedAt >= quietMs;
   if (!isQuiet || refusedInARow < FAILING_AT_REFUSALS) return undefined;
   const found = counted(tally, lastAcceptedAt !== null).map(([reason]) => reason);
   return found.findLast((reason) => weightOf(reason) === 'suspect') ?? found.at(-1);
@@ -157,14 +162,19 @@ export interface Judged {
   readonly news?: 'source.refusing' | 'source.recovered';
 }
 
-/** Adds a tally to a source's activity. A source fails until it accepts a request again. */
-export function judge(before: Activity, tally: Tally, nowMs: number): Judged {
+/**
+ * Adds a tally to a source's activity. A source fails until it accepts a request again.
+ * @param version of the source's definition
+ */
+export function judge(before: Activity, tally: Tally, version: number, nowMs: number): Judged {
   const counts = withCounts(before, tally);
-  const reason = failureIn(tally, counts, nowMs) ?? null;
+  const reason = failureIn(tally, counts, version, nowMs) ?? null;
   if (reason === null && tally.acceptedAt === null) return { activity: counts };
   const state = reason === null ? 'healthy' : 'failing';
   const since = state === before.state ? before.since : nowMs;
-  const activity: Activity = { ...counts, state, reason, since };
+  const isSuspected = before.state === 'healthy' && reason !== null && weightOf(reason) !== 'loss';
+  const suspectedVersion = isSuspected ? version : before.suspectedVersion;
+  const activity: Activity = { ...counts, state, reason, since, suspectedVersion };
   const { at = -Infinity, isOpen = false } = before.announced ?? {};
   if (state === 'healthy' && isOpen)
     return {

@@ -73,7 +73,7 @@ export class RecordActivity implements BeforeApplicationShutdown {
       const now = this.clock.now();
       const changes = sources.map((source) => {
         const tally = saving.get(source.uid)!;
-        const judged = judge(source.activity, tally, now.getTime());
+        const judged = judge(source.activity, tally, source.version, now.getTime());
         this.announce(tx, source, judged, now);
         return { uid: source.uid, activity: judged.activity, refusals: tally.refusals };
       });
