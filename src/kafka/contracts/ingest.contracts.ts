@@ -56,6 +56,7 @@ export const publishEvents = defineCommand({
     'INGEST.SCHEMA_MISMATCH',
     'INGEST.SCHEMA_MISSING',
     'INGEST.SCHEMA_UNUSABLE',
+    'INGEST.TOO_MANY_CLAIMS',
     'LOG.DISK_FULL',
     'LOG.OVERLOADED',
     'LOG.RECORD_TOO_LARGE',

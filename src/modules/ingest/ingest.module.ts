@@ -20,6 +20,7 @@ import { CheckEvents } from './use-cases/check-events.js';
 import { CountSchemaFaults } from './use-cases/count-schema-faults.js';
 import { CountTenantEvents } from './use-cases/count-tenant-events.js';
 import { ExpireClaims } from './use-cases/expire-claims.js';
+import { LimitClaims } from './use-cases/limit-claims.js';
 import { ListSchemaFaults } from './use-cases/list-schema-faults.js';
 import { PublishEvents } from './use-cases/publish-events.js';
 import { StoreEntries } from './use-cases/store-entries.js';
@@ -47,6 +48,7 @@ import { StoreOnce } from './use-cases/store-once.js';
     TopicLogs,
     PostgresClaimStore,
     ExpireClaims,
+    LimitClaims,
     EventRoutes,
     PublishHttpRoute,
     CountSchemaFaults,

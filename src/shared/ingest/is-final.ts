@@ -7,6 +7,9 @@ const FINAL_KINDS: ReadonlySet<ErrorKind> = new Set([
   'too-large',
 ]);
 
+/** Too many claims last for hours, and the events of other tenants must not wait behind them. */
+const FINAL_CODES: ReadonlySet<string> = new Set(['INGEST.SCHEMA_UNUSABLE', 'INGEST.TOO_MANY_CLAIMS']);
+
 /**
  * Whether an error of `IngestClient` comes again until somebody changes the event or its topic.
  * After any other error the event may be stored: send it again with the same key.
@@ -14,5 +17,5 @@ const FINAL_KINDS: ReadonlySet<ErrorKind> = new Set([
 export function isFinal(error: unknown): boolean {
   // The transport's errors say nothing about the event.
   if (!(error instanceof MillraceError) || error.code.startsWith('TRANSPORT.')) return false;
-  return FINAL_KINDS.has(error.kind) || error.code === 'INGEST.SCHEMA_UNUSABLE';
+  return FINAL_KINDS.has(error.kind) || FINAL_CODES.has(error.code);
 }

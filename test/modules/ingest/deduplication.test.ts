@@ -9,6 +9,7 @@ import type { PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
 import { stopApp } from '#platform/application.js';
 import { PostgresClaimStore } from '../../../src/modules/ingest/persistence/claim.store.js';
 import { ExpireClaims } from '../../../src/modules/ingest/use-cases/expire-claims.js';
+import { LimitClaims, MAX_TENANT_CLAIMS } from '../../../src/modules/ingest/use-cases/limit-claims.js';
 import { TcpProxy } from '../../crash/support/tcp-proxy.js';
 import { eventually } from '../../support/eventually.js';
 import { startModules } from '../../support/module-app.js';
@@ -171,6 +172,33 @@ describe('a topic with deduplicationSeconds', () => {
       (rows: unknown[]) => rows.length === 1,
     );
     expect(await app.metrics()).toMatch(/^millrace_ingest_claims_bytes [1-9]/m);
+  });
+});
+
+describe('a tenant with too many claims', () => {
+  it('gets 429 for new events until claims expire, and keeps nobody else out', async () => {
+    const [{ name }, plain] = [await createTopic(3_600), await createTopic(0)];
+    const [full, beside] = ['full', 'beside'].map((tenant) => app.createKey({ tenant }).key);
+    const send = (id: string, key = full, topic = name) =>
+      publish(app, topic, '{}', { query: `?id=${id}`, key });
+    const untilFull = (tenants: number) =>
+      eventually(
+        () => app.app.get(LimitClaims, { strict: false }).execute().then(() => app.metrics()),
+        (metrics) => metrics.includes(`\nmillrace_ingest_full_tenants ${tenants}\n`),
+      );
+    await sql(
+      `INSERT INTO claim_counts VALUES ('full', now() + interval '1 day', ${MAX_TENANT_CLAIMS - 1})`,
+    );
+    await send('a');
+    await untilFull(1);
+    expect(await send('b')).toMatchObject({ status: 429, body: { code: 'INGEST.TOO_MANY_CLAIMS' } });
+    expect(await send('a')).toMatchObject({ status: 202, body: { duplicate: true } });
+    expect((await send('c', beside)).status).toBe(202);
+    expect((await send('d', full, plain.name)).status).toBe(202);
+    await sql(`UPDATE claim_counts SET expires_at = now() WHERE claims > 1000`);
+    await untilFull(0);
+    await send('b');
+    expect(await idsIn(name)).toEqual(['a', 'c', 'b']);
   });
 });
 

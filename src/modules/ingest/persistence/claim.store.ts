@@ -5,6 +5,7 @@ import { DataSource } from 'typeorm';
 import { GroupCommit } from '#common/async/group-commit.js';
 import { PeriodicTask } from '#common/async/periodic-task.js';
 import { waitAtMost } from '#common/async/wait.js';
+import { columnsOf } from '#common/database/columns-of.js';
 import { prepared } from '#common/database/session.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -70,6 +71,15 @@ const SAVE_RECEIPTS = prepared(
   ON CONFLICT (attempt) DO NOTHING`,
 );
 
+/** Each expiry is rounded up by at most 2% of its window, so a tenant has 50 rows for each window. */
+const ADD_COUNTS = `
+  INSERT INTO claim_counts (tenant, expires_at, claims)
+  SELECT tenant, to_timestamp(ceil((extract(epoch FROM now()) + seconds) / step) * step), sum(claims)
+  FROM unnest($1::text[], $2::int[], $3::bigint[]) AS added(tenant, seconds, claims),
+    greatest(seconds / 50, 1) AS step
+  GROUP BY 1, 2 ORDER BY 1, 2
+  ON CONFLICT (tenant, expires_at) DO UPDATE SET claims = claim_counts.claims + excluded.claims`;
+
 /** Rows stay a minute longer, for repeats that arrived within the window and still wait. */
 const removalFrom = (table: string): string => `
   DELETE FROM ${table} WHERE ctid = ANY(ARRAY(
@@ -81,6 +91,13 @@ interface ClaimRow extends Omit<HeldClaim, 'eventId' | 'fingerprint' | 'place'> 
   readonly eventId: string | null;
   readonly fingerprint: string | null;
   readonly place: Buffer | null;
+}
+
+/** New claims of one tenant with one window. */
+export interface ClaimCount {
+  readonly tenant: string;
+  readonly windowSeconds: number;
+  claims: number;
 }
 
 interface ClaimRequest {
@@ -194,9 +211,23 @@ export class PostgresClaimStore implements ClaimStore, BeforeApplicationShutdown
     this.saving.start();
   }
 
+  async addCounts(counts: readonly ClaimCount[]): Promise<void> {
+    await this.dataSource.query(ADD_COUNTS, columnsOf(counts, 'tenant', 'windowSeconds', 'claims'));
+  }
+
+  /** Those of the tenants that have at least this many claims, by the counts of all processes. */
+  async tenantsWith(claims: number, tenants: readonly string[]): Promise<readonly string[]> {
+    const rows: { tenant: string }[] = await this.dataSource.query(
+      `SELECT tenant FROM claim_counts WHERE tenant = ANY($1) AND expires_at > now()
+       GROUP BY tenant HAVING sum(claims) >= $2`,
+      [tenants, claims],
+    );
+    return rows.map(({ tenant }) => tenant);
+  }
+
   /** Removes the rows whose window has ended, until none is left or the signal aborts. */
   async removeExpired(stopped: AbortSignal): Promise<void> {
-    for (const table of ['claims', 'receipts']) {
+    for (const table of ['claims', 'receipts', 'claim_counts']) {
       for (let removed = Infinity; removed >= EXPIRED_PER_STATEMENT && !stopped.aborted;) {
         [, removed] = await this.dataSource.query<[unknown, number]>(removalFrom(table));
       }

@@ -14,6 +14,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { EventTracer } from '#shared/tracing/event-tracer.js';
 import { acceptAll, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
 import type { Deduplication } from '../domain/deduplication.js';
+import { TooManyClaims } from '../domain/ingest.errors.js';
 import {
   isNew,
   isRejectedWithoutKey,
@@ -28,7 +29,8 @@ import { PublishSpans } from '../publishing/publish-spans.js';
 import { TopicRules } from '../publishing/topic-rules.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 import { CountTenantEvents } from './count-tenant-events.js';
-import { StoreOnce } from './store-once.js';
+import { LimitClaims } from './limit-claims.js';
+import { StoreOnce, type OncePublication } from './store-once.js';
 
 /** Events to publish. */
 export interface Publication {
@@ -68,6 +70,7 @@ export class PublishEvents {
     private readonly faults: CountSchemaFaults,
     private readonly tenants: CountTenantEvents,
     private readonly once: StoreOnce,
+    private readonly claims: LimitClaims,
     quotas: Quotas,
     @Optional() private readonly tracer?: EventTracer,
   ) {
@@ -79,7 +82,7 @@ export class PublishEvents {
    * @throws TopicForbidden, TopicNotFound
    * @throws TransportUnavailable if Kafka is not available to look up the topic or a schema
    * @throws BatchTooLarge, EventError, LogOverloaded if no event was stored
-   * @throws IdempotencyKeyReused, RepeatUndecided, DatabaseUnavailable only with deduplication
+   * @throws IdempotencyKeyReused, RepeatUndecided, TooManyClaims, DatabaseUnavailable with deduplication
    * @throws LogError if a single event was not stored; after LogUnavailable, it may have been
    * @throws PartlyStored if some events of a batch were not stored
    */
@@ -91,8 +94,11 @@ export class PublishEvents {
     let accepted: readonly AcceptedEvent[];
     try {
       accepted = acceptAll(events, batch, admission);
+      const full = this.claims.refusalOf(principal.tenant);
+      if (full !== undefined && isDeduplicated(topic, publication)) throw full;
     } catch (refusal) {
-      if (!(refusal instanceof EventError && isDeduplicated(topic, publication))) throw refusal;
+      const sparesRepeats = refusal instanceof EventError || refusal instanceof TooManyClaims;
+      if (!(sparesRepeats && isDeduplicated(topic, publication))) throw refusal;
       accepted = acceptAll(events, batch, withoutTopicRules(admission));
       const positions = await this.findRepeats(topic, accepted, publication);
       if (!positions.every((position) => position !== undefined)) throw refusal;
@@ -164,7 +170,13 @@ export class PublishEvents {
     const { name } = topic;
     const { principal, deduplication } = caller;
     if (!isDeduplicated(topic, caller)) return this.send(principal, name, accepted);
-    const publication = { topic, accepted, deduplication, holder: holderOf(principal) };
+    const publication: OncePublication = {
+      topic,
+      accepted,
+      deduplication,
+      holder: holderOf(principal),
+      onClaimed: (claims) => this.claims.count(principal.tenant, claims),
+    };
     return this.once.execute(publication, (events) => this.send(principal, name, events));
   }
 

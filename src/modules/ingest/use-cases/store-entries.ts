@@ -10,6 +10,7 @@ import { eventOf } from '#shared/ingest/attached-events.js';
 import { acceptEvent, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
 import { asEventError, type Position } from '../domain/stored-events.js';
 import { TopicRules } from '../publishing/topic-rules.js';
+import { LimitClaims } from './limit-claims.js';
 import { PublishEvents } from './publish-events.js';
 
 /** An entry's position, or why it has none. */
@@ -19,8 +20,8 @@ interface AcceptedEntry {
   readonly index: number;
   readonly entry: StoreEntry;
   readonly accepted: AcceptedEvent;
-  /** Set if a rule of the topic refuses the event. It is the outcome, unless the event is a repeat. */
-  readonly refusal?: EventError;
+  /** By a rule of the topic, or for too many claims. It is the outcome, unless the event is a repeat. */
+  readonly refusal?: MillraceError | undefined;
 }
 
 function orRefusal<T>(accept: () => T): T | EventError {
@@ -48,6 +49,7 @@ export class StoreEntries {
   constructor(
     private readonly rules: TopicRules,
     private readonly publish: PublishEvents,
+    private readonly claims: LimitClaims,
   ) {}
 
   /**
@@ -89,7 +91,8 @@ export class StoreEntries {
     return orRefusal(() => {
       const event = eventOf(attached, payload);
       const accepted = orRefusal(() => acceptEvent(event, admission));
-      if (!(accepted instanceof Error)) return { accepted };
+      if (!(accepted instanceof Error))
+        return { accepted, refusal: this.claims.refusalOf(accepted.event.tenant ?? null) };
       return { accepted: acceptEvent(event, withoutTopicRules(admission)), refusal: accepted };
     });
   }

@@ -26,6 +26,7 @@ export interface OncePublication {
   /** The caller's keys, by the index of the event. */
   readonly deduplication: readonly (Deduplication | undefined)[] | undefined;
   readonly holder: Holder;
+  readonly onClaimed?: OnceRequest['onClaimed'];
 }
 
 /** Stores events unless they repeat a caller's key, or an id within the topic's window. */
@@ -67,7 +68,7 @@ export class StoreOnce {
   }
 
   private async run<T>(
-    { topic, accepted, deduplication, holder }: OncePublication,
+    { topic, accepted, deduplication, holder, onClaimed }: OncePublication,
     work: (request: OnceRequest) => Promise<T>,
   ): Promise<T> {
     try {
@@ -80,7 +81,7 @@ export class StoreOnce {
           deduplication?.[index],
         ),
       );
-      return await work({ log, accepted, identities });
+      return await work({ log, accepted, identities, onClaimed });
     } catch (cause) {
       const error = translateDatabaseError(cause);
       if (error instanceof MillraceError && error.kind === 'unavailable')

@@ -1,9 +1,10 @@
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
 /**
- * The claims of deduplicated events, and one receipt for all events of a request (ADR 178). No row
+ * The claims of deduplicated events, and one receipt for all events of a request (ADR 178). Neither
  * is ever updated. `key` and `fingerprint` are hashes: `uuid` is Postgres's type for 16 bytes.
- * `places` is not compressed, so that Postgres can read a part of it.
+ * `places` is not compressed, so that Postgres can read a part of it. `claim_counts` has the
+ * number of each tenant's claims by the time at which they have expired.
  */
 export class AddClaims1798243380000 implements MigrationInterface {
   readonly name = 'AddClaims1798243380000';
@@ -28,10 +29,16 @@ export class AddClaims1798243380000 implements MigrationInterface {
         places bytea NOT NULL
       );
       ALTER TABLE receipts ALTER places SET STORAGE EXTERNAL;
-      CREATE INDEX receipts_by_expiry ON receipts (expires_at)`);
+      CREATE INDEX receipts_by_expiry ON receipts (expires_at);
+      CREATE TABLE claim_counts (
+        tenant text NOT NULL,
+        expires_at timestamptz NOT NULL,
+        claims bigint NOT NULL,
+        PRIMARY KEY (tenant, expires_at)
+      )`);
   }
 
   async down(runner: QueryRunner): Promise<void> {
-    await runner.query(`DROP TABLE claims, receipts`);
+    await runner.query(`DROP TABLE claims, receipts, claim_counts`);
   }
 }

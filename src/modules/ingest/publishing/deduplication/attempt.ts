@@ -67,6 +67,11 @@ export class Attempt {
       .map(({ identity }) => ({ key: identity.key, attempt: this.id }));
   }
 
+  /** The claims that stay, because their events may be in the log. */
+  keptClaims(sent: SentOutcomes): readonly Claim[] {
+    return this.claims.filter(({ index }) => mayBeStored(sent[index]));
+  }
+
   receipt(sent: SentOutcomes): Receipt {
     const places = this.plan.representatives.map((representative): Place | undefined => {
       if (typeof representative !== 'number') return representative;

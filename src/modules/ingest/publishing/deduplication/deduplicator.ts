@@ -7,7 +7,7 @@ import type { Position, PublishOutcome } from '../../domain/stored-events.js';
 import { Attempt, duplicateOf } from './attempt.js';
 import { LEASE_MS, SEND_WITHIN_MS } from './claim-terms.js';
 import { Originals } from './originals.js';
-import type { ClaimId, ClaimStore, TopicLog } from './ports.js';
+import type { Claim, ClaimId, ClaimStore, TopicLog } from './ports.js';
 
 /** Long enough to outlast the lease of a publisher that has died. */
 const DECIDE_WITHIN_MS = LEASE_MS + 5_000;
@@ -22,6 +22,8 @@ export interface OnceRequest {
   readonly accepted: readonly AcceptedEvent[];
   /** Of each event. */
   readonly identities: readonly (readonly Identity[])[];
+  /** Gets the claims that the request leaves behind. */
+  readonly onClaimed?: (claims: readonly Claim[]) => void;
 }
 
 /** The dependencies and listeners of a deduplicator. */
@@ -48,7 +50,7 @@ export class Deduplicator {
    * @throws IdempotencyKeyReused, RepeatUndecided, and the errors of the ports; it has sent nothing
    */
   async publish(
-    { log, accepted, identities }: OnceRequest,
+    { log, accepted, identities, onClaimed }: OnceRequest,
     send: Send,
   ): Promise<readonly PublishOutcome[]> {
     const { store, clock, onTakeover } = this.parts;
@@ -56,7 +58,7 @@ export class Deduplicator {
     const originals = new Originals(store, log, onTakeover);
     for (let round = 0; ; round += 1) {
       const attempt = new Attempt(accepted, planOf(identities, originals.found), log.ends);
-      if (await this.claimAll(attempt)) return this.carryOut(attempt, send);
+      if (await this.claimAll(attempt)) return this.carryOut(attempt, send, onClaimed);
       // The second round is the normal end of a batch with repeats, however long the first took.
       if (round > 0) await this.pause(round, arrivedAt);
       const wanted = attempt.claims.map(({ identity }) => identity);
@@ -106,7 +108,7 @@ export class Deduplicator {
     return false;
   }
 
-  private async carryOut(attempt: Attempt, send: Send): Promise<readonly PublishOutcome[]> {
+  private async carryOut(attempt: Attempt, send: Send, onClaimed: OnceRequest['onClaimed']): Promise<readonly PublishOutcome[]> {
     const sent: PublishOutcome[] = [];
     try {
       const outcomes = attempt.indexes.length === 0 ? [] : await send(attempt.events());
@@ -116,6 +118,7 @@ export class Deduplicator {
       throw error;
     }
     if (attempt.claims.length > 0) this.parts.store.confirm(attempt.receipt(sent));
+    onClaimed?.(attempt.keptClaims(sent));
     const unused = attempt.unusedClaims(sent);
     if (unused.length > 0) await this.release(unused);
     return attempt.outcomes(sent);

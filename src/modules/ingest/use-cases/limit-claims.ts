@@ -1,0 +1,85 @@
+import { Injectable, Logger, type BeforeApplicationShutdown } from '@nestjs/common';
+
+import { PeriodicTask } from '#common/async/periodic-task.js';
+import { messageOf } from '#common/errors/message-of.js';
+import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
+import { TooManyClaims } from '../domain/ingest.errors.js';
+import { PostgresClaimStore, type ClaimCount } from '../persistence/claim.store.js';
+import type { Claim } from '../publishing/deduplication/ports.js';
+
+/** A few gigabytes in Postgres. */
+export const MAX_TENANT_CLAIMS = 10_000_000;
+const SAVE_EVERY_MS = 5_000;
+/** No key has a longer tenant, so only the operator can publish for one. */
+const MAX_TENANT_LENGTH = 256;
+
+/**
+ * Bounds the claims of each tenant. A request only counts in memory. The processes add up their
+ * counts in Postgres every few seconds, so a tenant can exceed the bound by what it claims meanwhile.
+ */
+@Injectable()
+export class LimitClaims implements BeforeApplicationShutdown {
+  private readonly logger = new Logger('Deduplication');
+  private readonly unsaved = new Map<string, ClaimCount>();
+  private full: ReadonlySet<string> = new Set();
+  private readonly task = new PeriodicTask({
+    pauseMs: () => SAVE_EVERY_MS,
+    run: () => this.compare(),
+    isNeeded: () => this.unsaved.size + this.full.size > 0,
+    onError: (error, failures) => {
+      if (failures === 1) this.logger.warn(`Cannot count claims yet: ${messageOf(error)}`);
+    },
+  });
+
+  constructor(
+    private readonly store: PostgresClaimStore,
+    registry: MetricsRegistry,
+  ) {
+    showGauge(
+      registry,
+      'millrace_ingest_full_tenants',
+      'Tenants whose new deduplicated events this process refuses, because they have too many claims.',
+      () => this.full.size,
+    );
+  }
+
+  beforeApplicationShutdown(): Promise<void> {
+    return this.task.abandon();
+  }
+
+  /** The error for new claims of this tenant, if it may have no more. */
+  refusalOf(tenant: string | null): TooManyClaims | undefined {
+    if (tenant === null || !this.full.has(tenant)) return undefined;
+    return new TooManyClaims(MAX_TENANT_CLAIMS);
+  }
+
+  /** Counts new claims. Those of the operator have no bound. */
+  count(tenant: string | null, claims: readonly Claim[]): void {
+    if (tenant === null || tenant.length > MAX_TENANT_LENGTH) return;
+    for (const { identity } of claims) {
+      const { windowSeconds } = identity;
+      const key = `${windowSeconds} ${tenant}`;
+      const count = this.unsaved.get(key);
+      if (count === undefined) this.unsaved.set(key, { tenant, windowSeconds, claims: 1 });
+      else count.claims += 1;
+    }
+    this.task.start();
+  }
+
+  /** Saves the counts and finds the full tenants now, or joins the run that does so. */
+  execute(): Promise<void> {
+    return this.task.run();
+  }
+
+  /** A failure drops these counts: Postgres may have them, and too few harm less than too many. */
+  private async compare(): Promise<void> {
+    const counts = [...this.unsaved.values()];
+    this.unsaved.clear();
+    if (counts.length > 0) await this.store.addCounts(counts);
+    const tenants = [...this.full, ...counts.map(({ tenant }) => tenant)];
+    const full = await this.store.tenantsWith(MAX_TENANT_CLAIMS, tenants);
+    for (const tenant of full)
+      if (!this.full.has(tenant)) this.logger.warn(`The tenant ${tenant} has too many claims.`);
+    this.full = new Set(full);
+  }
+}
