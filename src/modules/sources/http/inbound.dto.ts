@@ -1,11 +1,6 @@
 import { explanation } from '#common/openapi/explain.decorator.js';
 import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
-import { problemSchema } from '#common/openapi/problem-schema.js';
-
-const problem = (description: string) => ({
-  description,
-  content: { 'application/problem+json': { schema: problemSchema } },
-});
+import { problem } from '#shared/ingest/event-routes.dto.js';
 
 const common = {
   tags: ['sources'],
