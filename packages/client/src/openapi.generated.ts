@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 6cf8f5c5a0275c0fc36b3871e9fbe46a854fb87e56dba26b03d020900c532f61
+ * Source: 76611733c0662f48b692e74d9b182b17f13dd61c03c19fdb8712a537c0159829
  */
 export interface paths {
     "/livez": {
@@ -1994,7 +1994,7 @@ export interface components {
             tokenHeader?: string;
             /**
              * @description The largest body. The topic's `maxEventBytes` holds too.
-             * @default 1048576
+             * @default 960000
              */
             maxBodyBytes?: number | null;
             /**
@@ -2039,7 +2039,7 @@ export interface components {
             tokenHeader?: string;
             /**
              * @description The largest body. The topic's `maxEventBytes` holds too.
-             * @default 1048576
+             * @default 960000
              */
             maxBodyBytes?: number | null;
             /**
@@ -6119,7 +6119,7 @@ export interface operations {
                      *           "tenant": null,
                      *           "provider": "stripe",
                      *           "secretCount": 1,
-                     *           "maxBodyBytes": 1048576,
+                     *           "maxBodyBytes": 960000,
                      *           "timeoutSeconds": 10,
                      *           "maxRequestsPerSecond": 1000,
                      *           "health": {
@@ -6194,7 +6194,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "provider": "stripe",
                      *       "secretCount": 1,
-                     *       "maxBodyBytes": 1048576,
+                     *       "maxBodyBytes": 960000,
                      *       "timeoutSeconds": 10,
                      *       "maxRequestsPerSecond": 1000,
                      *       "health": {
@@ -6229,7 +6229,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "provider": "stripe",
                      *       "secretCount": 1,
-                     *       "maxBodyBytes": 1048576,
+                     *       "maxBodyBytes": 960000,
                      *       "timeoutSeconds": 10,
                      *       "maxRequestsPerSecond": 1000,
                      *       "health": {
@@ -6287,7 +6287,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "provider": "stripe",
                      *       "secretCount": 1,
-                     *       "maxBodyBytes": 1048576,
+                     *       "maxBodyBytes": 960000,
                      *       "timeoutSeconds": 10,
                      *       "maxRequestsPerSecond": 1000,
                      *       "health": {
@@ -6361,7 +6361,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "provider": "stripe",
                      *       "secretCount": 1,
-                     *       "maxBodyBytes": 1048576,
+                     *       "maxBodyBytes": 960000,
                      *       "timeoutSeconds": 10,
                      *       "maxRequestsPerSecond": 1000,
                      *       "health": {
@@ -6397,7 +6397,7 @@ export interface operations {
                      *       "tenant": null,
                      *       "provider": "stripe",
                      *       "secretCount": 1,
-                     *       "maxBodyBytes": 1048576,
+                     *       "maxBodyBytes": 960000,
                      *       "timeoutSeconds": 10,
                      *       "maxRequestsPerSecond": 1000,
                      *       "health": {
@@ -9065,7 +9065,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description Too many events are waiting for Kafka. See Retry-After. */
+            /** @description Too many events are waiting for Kafka, or the tenant has too many deduplicated events. See Retry-After. */
             429: {
                 headers: {
                     [name: string]: unknown;
@@ -12342,7 +12342,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description The body exceeds the source's `maxBodyBytes`. */
+            /** @description The body exceeds the source's `maxBodyBytes`, or the topic's limit. */
             413: {
                 headers: {
                     [name: string]: unknown;
@@ -12592,7 +12592,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description The body exceeds the source's `maxBodyBytes`. */
+            /** @description The body exceeds the source's `maxBodyBytes`, or the topic's limit. */
             413: {
                 headers: {
                     [name: string]: unknown;

@@ -8,7 +8,10 @@ const FINAL_KINDS: ReadonlySet<ErrorKind> = new Set([
 ]);
 
 /** Too many claims last for hours, and the events of other tenants must not wait behind them. */
-const FINAL_CODES: ReadonlySet<string> = new Set(['INGEST.SCHEMA_UNUSABLE', 'INGEST.TOO_MANY_CLAIMS']);
+const FINAL_CODES: ReadonlySet<string> = new Set([
+  'INGEST.SCHEMA_UNUSABLE',
+  'INGEST.TOO_MANY_CLAIMS',
+]);
 
 /**
  * Whether an error of `IngestClient` comes again until somebody changes the event or its topic.

@@ -9,7 +9,10 @@ import type { PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
 import { stopApp } from '#platform/application.js';
 import { PostgresClaimStore } from '../../../src/modules/ingest/persistence/claim.store.js';
 import { ExpireClaims } from '../../../src/modules/ingest/use-cases/expire-claims.js';
-import { LimitClaims, MAX_TENANT_CLAIMS } from '../../../src/modules/ingest/use-cases/limit-claims.js';
+import {
+  LimitClaims,
+  MAX_TENANT_CLAIMS,
+} from '../../../src/modules/ingest/use-cases/limit-claims.js';
 import { TcpProxy } from '../../crash/support/tcp-proxy.js';
 import { eventually } from '../../support/eventually.js';
 import { startModules } from '../../support/module-app.js';
@@ -183,7 +186,11 @@ describe('a tenant with too many claims', () => {
       publish(app, topic, '{}', { query: `?id=${id}`, key });
     const untilFull = (tenants: number) =>
       eventually(
-        () => app.app.get(LimitClaims, { strict: false }).execute().then(() => app.metrics()),
+        () =>
+          app.app
+            .get(LimitClaims, { strict: false })
+            .execute()
+            .then(() => app.metrics()),
         (metrics) => metrics.includes(`\nmillrace_ingest_full_tenants ${tenants}\n`),
       );
     await sql(
@@ -191,7 +198,10 @@ describe('a tenant with too many claims', () => {
     );
     await send('a');
     await untilFull(1);
-    expect(await send('b')).toMatchObject({ status: 429, body: { code: 'INGEST.TOO_MANY_CLAIMS' } });
+    expect(await send('b')).toMatchObject({
+      status: 429,
+      body: { code: 'INGEST.TOO_MANY_CLAIMS' },
+    });
     expect(await send('a')).toMatchObject({ status: 202, body: { duplicate: true } });
     expect((await send('c', beside)).status).toBe(202);
     expect((await send('d', full, plain.name)).status).toBe(202);
@@ -239,7 +249,9 @@ describe('Idempotency-Key', () => {
     const { name } = await createTopic(0);
     const body = JSON.stringify([{ ...eventOf(''), id: undefined }]);
     const send = async () =>
-      (await publish(app, name, body, keyed('k', { type: BATCH }))).body['events'] as [PublishedEvent];
+      (await publish(app, name, body, keyed('k', { type: BATCH }))).body['events'] as [
+        PublishedEvent,
+      ];
     const [first] = await send();
     expect(await send()).toEqual([{ ...first, duplicate: true }]);
     await age(25 * 3_600);

@@ -38,6 +38,9 @@ export class RepeatUndecided extends errorClass('INGEST.REPEAT_UNDECIDED', 'unav
 /** The tenant has as many claims as it may. This request has stored nothing. */
 export class TooManyClaims extends errorClass('INGEST.TOO_MANY_CLAIMS', 'overloaded') {
   constructor(limit: number) {
-    super(`Millrace remembers at most ${limit} deduplicated events of a tenant. Try again when older ones have expired.`, { limit });
+    super(
+      `Millrace remembers at most ${limit} deduplicated events of a tenant. Try again when older ones have expired.`,
+      { limit },
+    );
   }
 }

@@ -37,7 +37,9 @@ export const publishOperation = {
     413: problem('An event, the batch or the body is too large.'),
     415: problem('The content type is not supported.'),
     422: problem('An earlier request had this Idempotency-Key and other content.'),
-    429: problem('Too many events are waiting for Kafka, or the tenant has too many deduplicated events. See Retry-After.'),
+    429: problem(
+      'Too many events are waiting for Kafka, or the tenant has too many deduplicated events. See Retry-After.',
+    ),
     503: problem(
       'Kafka did not acknowledge the events, but may have stored them. Or deduplication is not available. See Retry-After.',
     ),

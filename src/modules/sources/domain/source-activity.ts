@@ -145,7 +145,12 @@ function withCounts(before: Activity, tally: Tally): Activity {
 }
 
 /** The reason why a tally makes its source fail, if it does. */
-function failureIn(tally: Tally, activity: Activity, version: number, nowMs: number): Reason | undefined {
+function failureIn(
+  tally: Tally,
+  activity: Activity,
+  version: number,
+  nowMs: number,
+): Reason | undefined {
   const loss = [...tally.byReason.keys()].findLast((reason) => weightOf(reason) === 'loss');
   if (loss !== undefined) return loss;
   const { refusedInARow, lastAcceptedAt, suspectedVersion } = activity;

@@ -108,7 +108,11 @@ export class Deduplicator {
     return false;
   }
 
-  private async carryOut(attempt: Attempt, send: Send, onClaimed: OnceRequest['onClaimed']): Promise<readonly PublishOutcome[]> {
+  private async carryOut(
+    attempt: Attempt,
+    send: Send,
+    onClaimed: OnceRequest['onClaimed'],
+  ): Promise<readonly PublishOutcome[]> {
     const sent: PublishOutcome[] = [];
     try {
       const outcomes = attempt.indexes.length === 0 ? [] : await send(attempt.events());
