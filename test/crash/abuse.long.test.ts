@@ -55,7 +55,8 @@ describe('a Millrace that is abused', () => {
     ground = await ProvingGround.start();
     topic = await ground.client.createTopic({ partitions: 4 });
     stream = await ground.client.createStream(topic);
-    load = new Load(ground.target, { topic, keys: 4 });
+    // It continues while Millrace waits for the idle connections' time limit.
+    load = new Load(ground.target, { topic, keys: 4, pauseMs: 50 });
     await flows();
   });
   afterAll(() => ground.stop());

@@ -88,7 +88,7 @@ describeWithPython('files in an S3 server, as DuckDB reads them', () => {
       expect(answer.status).toBe(202);
       const { partition, offset } = (await answer.json()) as { partition: number; offset: number };
       published.push([partition, offset, Buffer.from(body).toString('hex')]);
-      await pause(3);
+      await pause(20);
     }
     return published.toSorted((a, b) => a[0] - b[0] || a[1] - b[1]);
   }

@@ -20,12 +20,19 @@ describe('kill -9 under load', () => {
   );
 
   it('loses no message of a queue, returns no acknowledged one, and keeps the order', async () => {
-    const faults = await faultsOfQueues(millrace, 'jobs', async () => {
+    const faults = await faultsOfQueues(millrace, 'jobs', async (flow) => {
+      for (const part of ['broker', 'postgres'] as const) {
+        await millrace.kill(part);
+        await flow();
+      }
+      await millrace.kill('application');
+      await millrace.start();
+      await flow();
       await millrace.kill('everything');
       await millrace.start();
     });
     expect(faults).toEqual([]);
-  });
+  }, 600_000);
 
   it('publishes each scheduled event and each run exactly once, in the order of its key', async () => {
     const { scheduled, stored } = await scheduledThroughKill(millrace);

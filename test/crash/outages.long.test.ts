@@ -35,15 +35,18 @@ class Traffic {
     const { client, target } = ground;
     const topic = await client.createTopic({ partitions: 4 });
     const [live, afterwards] = [await client.createStream(topic), await client.createStream(topic)];
-    // Without a pause, batches would take both cores, and reading them again would take most of the time.
-    const plans = [{ batch: 1 }, { batch: 100, pauseMs: 200 }];
-    const loads = plans.map((plan) => new Load(target, { topic, keys: 4, ...plan }));
+    // Without pauses, the load would take both cores for as long as Millrace waits for Postgres.
+    const plans = [
+      { batch: 1, keys: 4, pauseMs: 20 },
+      { batch: 100, keys: 2, pauseMs: 500 },
+    ];
+    const loads = plans.map((plan) => new Load(target, { topic, ...plan }));
     const traffic = new Traffic(ground, topic, afterwards, loads, new LiveReader(target, live));
     await traffic.flows();
     return traffic;
   }
 
-  /** Resolves when another thousand events were acknowledged and delivered. */
+  /** Resolves when more events of each size were acknowledged, and 500 more were delivered. */
   async flows(): Promise<void> {
     const goals = this.loads.map((load) => [load, load.count] as const);
     for (const [load, count] of goals) await eventually(() => load.count, moreThan(count + 50));

@@ -1,7 +1,7 @@
 import { eventually } from '../support/eventually.js';
 import { Audience, characters, targets } from './support/audience.js';
 import { Load } from './support/load.js';
-import { webhookBugs } from './support/planted-bugs.js';
+import { webhookBugs, type Bug } from './support/planted-bugs.js';
 import { PlantedCopy } from './support/planted-copy.js';
 import { createLoadTopic, RealMillrace } from './support/real-millrace.js';
 
@@ -35,35 +35,45 @@ async function faultsAfterKill(millrace: RealMillrace, audience: Audience) {
   return [...undrained, ...faults];
 }
 
-/** The faults that the checker finds in one installation of a program. */
-async function faultsOf(program: string): Promise<string> {
-  const millrace = await RealMillrace.create(program);
-  await createLoadTopic(millrace, 'planted', []);
-  const audience = await Audience.invite(millrace, 'planted', [busy, slow, stuck, hopeless]);
+/** The faults that the checker finds in one installation of a program with these bugs. */
+async function faultsWith(bugs: readonly Bug[]): Promise<string> {
+  const copy = await PlantedCopy.make(...bugs.map(({ plant }) => plant));
+  const cleanUps = [() => copy.remove()];
   try {
+    const millrace = await RealMillrace.create(copy.program);
+    cleanUps.unshift(() => millrace.remove());
+    await createLoadTopic(millrace, 'planted', []);
+    const audience = await Audience.invite(millrace, 'planted', [busy, slow, stuck, hopeless]);
+    cleanUps.push(() => audience.leave());
     return (await faultsAfterKill(millrace, audience)).join('\n');
   } finally {
-    await millrace.remove();
-    await audience.leave();
+    for (const cleanUp of cleanUps) await cleanUp();
   }
 }
 
 /** A kill can meet a moment in which a bug does no harm. Correct code gets no second try. */
 const TRIES_FOR_A_BUG = 3;
 
+/** Each run costs two starts, so bugs with independent faults share one. */
+const runs = [
+  ...webhookBugs.filter(({ sharesRun }) => !sharesRun).map((bug) => [bug]),
+  webhookBugs.filter(({ sharesRun }) => sharesRun),
+].map((bugs) => [bugs.map(({ name }) => name).join('; '), bugs] as const);
+
 describe('the checker of webhooks, after a kill under load', () => {
-  it.each(webhookBugs)(
-    'gives the right result if the planted bug is: $name',
-    async ({ plant, fault }) => {
-      const copy = await PlantedCopy.make(plant);
-      try {
-        let faults = await faultsOf(copy.program);
-        for (let tries = 1; fault?.test(faults) === false && tries < TRIES_FOR_A_BUG; tries += 1)
-          faults = await faultsOf(copy.program);
-        expect(faults).toMatch(fault ?? /^$/);
-      } finally {
-        await copy.remove();
+  it('finds no fault in correct code', async () => {
+    expect(await faultsWith([])).toBe('');
+  }, 900_000);
+
+  it.each(runs)(
+    'detects what was planted: %s',
+    async (_, bugs) => {
+      let missed: readonly Bug[] = bugs;
+      for (let tries = 0; missed.length > 0 && tries < TRIES_FOR_A_BUG; tries += 1) {
+        const faults = await faultsWith(missed);
+        missed = missed.filter(({ fault }) => !fault.test(faults));
       }
+      expect(missed).toEqual([]);
     },
     900_000,
   );

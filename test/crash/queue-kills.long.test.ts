@@ -3,27 +3,7 @@ import { freshDatabase, type TestDatabase } from '../support/fresh-database.js';
 import { RealMillrace } from './support/real-millrace.js';
 import { faultsOfQueues } from './support/workers.js';
 
-describe('queues in one process', () => {
-  let millrace: RealMillrace;
-
-  beforeAll(async () => {
-    millrace = await RealMillrace.create();
-  });
-  afterAll(() => millrace.remove());
-
-  it('keep their promises through kill -9 of each part', async () => {
-    const faults = await faultsOfQueues(millrace, 'parts', async (flow) => {
-      for (const part of ['broker', 'postgres'] as const) {
-        await millrace.kill(part);
-        await flow();
-      }
-      await millrace.kill('application');
-      await millrace.start();
-    });
-    expect(faults).toEqual([]);
-  });
-});
-
+// kill-parts.test.ts kills the parts of one process.
 describe('queues in two processes of their own', () => {
   let database: TestDatabase;
   let others: RealMillrace;

@@ -1,16 +1,17 @@
 import type { Plant } from './planted-copy.js';
 
 /** A bug, and what the checker of webhooks must say about it. */
-interface Bug {
+export interface Bug {
   readonly name: string;
-  readonly plant?: Plant;
+  readonly plant: Plant;
   /** The fault that the checker must find, and its subscription. */
-  readonly fault?: RegExp;
+  readonly fault: RegExp;
+  /** Whether it can share a run: no other such bug causes its fault, or prevents it. */
+  readonly sharesRun?: true;
 }
 
 /** The bugs of planted-webhook-bugs.long.test.ts. */
 export const webhookBugs: readonly Bug[] = [
-  { name: 'none' },
   {
     name: 'a floor that passes what is not settled',
     plant: {
@@ -37,6 +38,7 @@ export const webhookBugs: readonly Bug[] = [
       becomes: 'row === undefined ? startOffset : null',
     },
     fault: /^slow-.*: lost/m,
+    sharesRun: true,
   },
   {
     name: 'parked events that are forgotten at a restart',
@@ -55,6 +57,7 @@ export const webhookBugs: readonly Bug[] = [
       becomes: 'false;',
     },
     fault: /^stuck-.*: order/m,
+    sharesRun: true,
   },
   {
     name: 'dead letters that are dropped',
@@ -63,7 +66,8 @@ export const webhookBugs: readonly Bug[] = [
       text: `delivery.state = 'dead-lettering';`,
       becomes: 'return this.close(delivery);',
     },
-    fault: /^hopeless-.*: lost/m,
+    fault: /^hopeless-.*: lost.*tried [1-9]/m,
+    sharesRun: true,
   },
 ];
 
@@ -76,6 +80,6 @@ export const answerBeforeCommit: Plant = {
 
 /** Every planted bug. test/architecture/planted-bugs.test.ts checks that its text still exists. */
 export const plants: readonly Plant[] = [
-  ...webhookBugs.flatMap(({ plant }) => plant ?? []),
+  ...webhookBugs.map(({ plant }) => plant),
   answerBeforeCommit,
 ];

@@ -36,15 +36,15 @@ function withPlant(bundle: string, { file, text, becomes }: Plant): string {
   return files.with(index, parts.join(becomes)).join('');
 }
 
-/** The bundled program with a bug. Millrace itself knows nothing of such copies. */
+/** The bundled program with bugs. Millrace itself knows nothing of such copies. */
 export class PlantedCopy {
   private constructor(readonly program: string) {}
 
-  /** @throws Error unless the text occurs exactly once: then update the planted bug */
-  static async make(plant?: Plant): Promise<PlantedCopy> {
+  /** @throws Error unless each text occurs exactly once: then update the planted bug */
+  static async make(...plants: readonly Plant[]): Promise<PlantedCopy> {
     const path = bundlePath()!;
     const bundle = await readFile(path, 'utf8');
-    const code = plant === undefined ? bundle : withPlant(bundle, plant);
+    const code = plants.reduce((planted, plant) => withPlant(planted, plant), bundle);
     // Beside the bundle, because it finds the broker and other files from there.
     const program = join(dirname(path), `planted-${randomUUID()}.cjs`);
     await writeFile(program, `${code}\n${START}`);

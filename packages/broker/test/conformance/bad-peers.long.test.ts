@@ -1,7 +1,8 @@
-import { fork, type ChildProcess } from 'node:child_process';
+import { execFile, fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { memoryFolder } from '../../../../test/support/memory-folder.mjs';
 import { batchOf, fetchOne, PRODUCE, produce, produceBody } from './support/batches.js';
 import { startBrokerProcess, type BrokerProcess } from './support/broker-process.js';
@@ -16,6 +17,11 @@ const embedded = isForeign ? describe.skip : describe;
 
 /** A million and more by hand: 600 MiB are to be enough for them. */
 const IDS = Number(process.env['BAD_PEERS_IDS'] ?? 200_000);
+const BOUND_MIB = 400;
+/** Floods of groups and members have fewer ids, but so long that they alone exceed the bound. */
+const NAMES = Math.ceil(IDS / 10);
+const PADDING = '.'.repeat(Math.ceil((1.1 * BOUND_MIB * 2 ** 20) / NAMES));
+const longName = (index: number): string => `${index}${PADDING}`;
 const CONNECTIONS = 10_000;
 /** Requests that are under way at a time. */
 const WINDOW = 500;
@@ -35,7 +41,8 @@ beforeEach(async () => {
 afterEach(async () => {
   bystander.close();
   await broker.kill();
-  await rm(directory, { recursive: true, force: true });
+  // Node's own `rm` takes 15 processor seconds for the flood of topics.
+  await promisify(execFile)('rm', ['-rf', directory]);
   // A slow disk takes minutes to remove the folders of 50,000 topics.
 }, 900_000);
 
@@ -54,6 +61,7 @@ async function sendMany(
   version: number,
   count: number,
   bodyOf: (index: number) => Record<string, unknown>,
+  clientId?: string,
 ): Promise<void> {
   const client = await open();
   for (let sent = 0, answered = 0; answered < count; answered++) {
@@ -61,7 +69,7 @@ async function sendMany(
     if (sent - answered <= WINDOW / 2) {
       client.socket.cork();
       for (; sent < count && sent - answered < WINDOW; sent++) {
-        client.socket.write(encodeRequest(key, version, sent, bodyOf(sent)));
+        client.socket.write(encodeRequest(key, version, sent, bodyOf(sent), clientId));
       }
       client.socket.uncork();
     }
@@ -76,24 +84,24 @@ async function served(): Promise<readonly string[]> {
   return (await fetchOne(bystander, topic, { offset })).values;
 }
 
+/** No member expires during a flood, however slow the machine is. */
+const patient = { sessionTimeoutMs: 600_000 };
 const membership = { generationIdOrMemberEpoch: -1, memberId: '', groupInstanceId: null };
 
 embedded('a flood of different ids', () => {
   it.each([
-    ['groups that somebody joins', GROUP_KEY.JOIN_GROUP, 5, (i: number) => joinBody(`group-${i}`)],
-    ['members of one group', GROUP_KEY.JOIN_GROUP, 5, () => joinBody('group')],
     [
-      'members of many groups',
+      'groups that somebody joins',
       GROUP_KEY.JOIN_GROUP,
       5,
-      (i: number) => joinBody(`group-${i % 5_000}`),
+      (i: number) => joinBody(longName(i), patient),
     ],
     [
       'groups that somebody commits for',
       GROUP_KEY.OFFSET_COMMIT,
       7,
       (i: number) => ({
-        groupId: `group-${i}`,
+        groupId: longName(i),
         ...membership,
         topics: [
           {
@@ -109,14 +117,40 @@ embedded('a flood of different ids', () => {
       'groups that are looked for',
       GROUP_KEY.FIND_COORDINATOR,
       3,
-      (i: number) => ({ key: `group-${i}`, keyType: 0 }),
+      (i: number) => ({ key: longName(i), keyType: 0 }),
     ],
     [
       'groups that beat their hearts',
       GROUP_KEY.HEARTBEAT,
       3,
-      (i: number) => ({ groupId: `group-${i}`, generationId: 1, memberId: 'm' }),
+      (i: number) => ({ groupId: longName(i), generationId: 1, memberId: 'm' }),
     ],
+  ] as const)(
+    'take bounded memory: %s',
+    async (_, key, version, bodyOf) => {
+      await sendMany(key, version, NAMES, bodyOf);
+      expect(await memory()).toBeLessThan(BOUND_MIB);
+      expect(await served()).toEqual(['still here']);
+    },
+    300_000,
+  );
+
+  // A member's id begins with its client's.
+  it.each([
+    ['one group', 1],
+    ['many groups', 5_000],
+  ])(
+    'take bounded memory: members of %s',
+    async (_, groups) => {
+      const bodyOf = (i: number) => joinBody(`group-${i % groups}`, patient);
+      await sendMany(GROUP_KEY.JOIN_GROUP, 5, NAMES, bodyOf, PADDING);
+      expect(await memory()).toBeLessThan(BOUND_MIB);
+      expect(await served()).toEqual(['still here']);
+    },
+    300_000,
+  );
+
+  it.each([
     [
       'producers without a transactional id',
       INIT_PRODUCER_ID,
@@ -150,7 +184,7 @@ embedded('a flood of different ids', () => {
     'take bounded memory: %s',
     async (_, key, version, bodyOf) => {
       await sendMany(key, version, IDS, bodyOf);
-      expect(await memory()).toBeLessThan(400);
+      expect(await memory()).toBeLessThan(BOUND_MIB);
       expect(await served()).toEqual(['still here']);
     },
     300_000,

@@ -94,6 +94,7 @@ export function encodeRequest(
   version: number,
   correlationId: number,
   body: Record<string, unknown>,
+  clientId = 'raw',
 ): Buffer {
   const api = apiOf(key)!;
   const encoding = encodingOf(api.flexibleFrom, version);
@@ -102,8 +103,9 @@ export function encodeRequest(
   writer.int16(key);
   writer.int16(version);
   writer.int32(correlationId);
-  writer.int16(3);
-  writer.utf8('raw', 3);
+  const clientIdBytes = Buffer.byteLength(clientId);
+  writer.int16(clientIdBytes);
+  writer.utf8(clientId, clientIdBytes);
   if (encoding.flexible) writer.unsignedVarint(0);
   writeStruct(api.request, writer, body, encoding);
   const frame = Buffer.concat(writer.finish());
