@@ -18,6 +18,7 @@ const BATCH = 1_000;
 const WARM_UP = 10_000;
 const STEADY = { perSecond: 200, seconds: 10, senders: 16, leadMs: 15_000 };
 const REST_SECONDS = 5;
+const REST_PERIODS = 5;
 
 const option = (value) => ({ type: 'string', default: value });
 const { values, positionals } = parseArgs({
@@ -152,19 +153,29 @@ const SEED = `
   FROM copies c, unpublished_events WHERE topic = 'rest'`;
 
 /** The processor time of the application and of its connections to Postgres. */
+/** Reports the median of some periods, because one garbage collection can fill a single one. */
 async function costAtRest(database, what) {
   const { rows } = await database.query(`SELECT pid FROM pg_stat_activity`);
   const pids = [platform.pid, ...rows.map(({ pid }) => pid)];
-  const before = await Promise.all(pids.map(cpuSecondsOf));
-  await pause(REST_SECONDS * 1000);
-  const used = await Promise.all(
-    pids.map(async (pid, at) => (await cpuSecondsOf(pid)) - before[at]),
-  );
-  const share = (seconds) => `${((seconds / REST_SECONDS) * 100).toFixed(1)} %`;
-  const postgres = used.slice(1).reduce((sum, seconds) => sum + (seconds || 0), 0);
+  const [application, postgres] = [[], []];
+  for (let period = 0; period < REST_PERIODS; period++) {
+    const before = await Promise.all(pids.map(cpuSecondsOf));
+    await pause(REST_SECONDS * 1000);
+    const used = await Promise.all(
+      pids.map(async (pid, at) => (await cpuSecondsOf(pid)) - before[at]),
+    );
+    application.push(used[0]);
+    postgres.push(used.slice(1).reduce((sum, seconds) => sum + (seconds || 0), 0));
+  }
+  const share = (periods) => {
+    const sorted = periods
+      .toSorted((a, b) => a - b)
+      .map((seconds) => ((seconds / REST_SECONDS) * 100).toFixed(1));
+    return `${sorted[(REST_PERIODS - 1) / 2]} % (${sorted[0]} to ${sorted.at(-1)})`;
+  };
   const kib = /VmRSS:\s+(\d+)/.exec(await readFile(`/proc/${platform.pid}/status`, 'utf8'))[1];
   say(
-    `At rest, ${what}: application ${share(used[0])} of a core and ${Math.round(kib / 1024)} MiB, Postgres ${share(postgres)}`,
+    `At rest, ${what}: application ${share(application)} of a core and ${Math.round(kib / 1024)} MiB, Postgres ${share(postgres)}`,
   );
 }
 
