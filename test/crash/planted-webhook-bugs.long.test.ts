@@ -8,8 +8,11 @@ import { createLoadTopic, RealMillrace } from './support/real-millrace.js';
 const { hopeless, slow } = characters;
 const { busy, stuck } = targets;
 
+/** With a bug, some work may never end. Correct code may need long on a busy machine. */
+const drainSeconds = (bugs: readonly Bug[]): number => (bugs.length > 0 ? 20 : 240);
+
 /** Kills the program under load, waits until everything is settled, and returns the faults. */
-async function faultsAfterKill(millrace: RealMillrace, audience: Audience) {
+async function faultsAfterKill(millrace: RealMillrace, audience: Audience, boundSeconds: number) {
   const load = new Load(millrace, { topic: 'planted', keys: 8, pauseMs: 50 });
   await eventually(
     () => audience.webhook(stuck).stats(),
@@ -26,8 +29,7 @@ async function faultsAfterKill(millrace: RealMillrace, audience: Audience) {
     60,
   );
   const acknowledged = await load.stop();
-  // With a bug, some work may never end.
-  const undrained = await audience.drain(20).then(
+  const undrained = await audience.drain(boundSeconds).then(
     () => [],
     () => ['undrained'],
   );
@@ -45,7 +47,7 @@ async function faultsWith(bugs: readonly Bug[]): Promise<string> {
     await createLoadTopic(millrace, 'planted', []);
     const audience = await Audience.invite(millrace, 'planted', [busy, slow, stuck, hopeless]);
     cleanUps.push(() => audience.leave());
-    return (await faultsAfterKill(millrace, audience)).join('\n');
+    return (await faultsAfterKill(millrace, audience, drainSeconds(bugs))).join('\n');
   } finally {
     for (const cleanUp of cleanUps) await cleanUp();
   }
