@@ -9,6 +9,8 @@ import {
   topicInputSchema,
 } from '#kafka/contracts/catalog.contracts.js';
 import { definitionSchema } from '#kafka/contracts/subscription-shapes.js';
+import { tenantLimitsSchema } from '#kafka/contracts/tenants.contracts.js';
+import { TENANT_ID } from '#modules/access/domain/tenant.js';
 import { scheduleFields } from '#modules/scheduler/http/schedule.dto.js';
 import { sourceSchema } from '#modules/sources/http/source.dto.js';
 import { definedPartOf } from '../../packages/cli/src/apply/definitions.js';
@@ -57,6 +59,15 @@ const source = bare({
     secrets: s.array(s.string()),
   },
 });
+const tenant = bare(
+  s.closed(
+    s.settings({
+      name: s.string(),
+      metadata: s.record(s.string()),
+      limits: s.closed(s.settings({ ...tenantLimitsSchema.properties })),
+    }),
+  ),
+);
 const patterns = s.optional(s.array(s.string({ pattern: '^[\\w.-]*\\*?$', minLength: 1 })));
 
 const fileSchema = s.closed({
@@ -77,6 +88,7 @@ const fileSchema = s.closed({
   }),
   schedules: byId(bare(s.closed(scheduleFields))),
   sources: byId(source),
+  tenants: byName(s.nullable(tenant), TENANT_ID.source, '1 to 256 characters'),
 });
 
 const generated = `/**

@@ -140,6 +140,17 @@ ${hook}
     await must(`subscriptions delete ${id}-hook`);
   });
 
+  it('applies a tenant, changes single fields, and lists it', async () => {
+    const id = uniqueName('Tenant');
+    const text = `tenants: { ${id}: { name: Acme, limits: { endpoints: 5 } } }`;
+    const apply = () => must('apply -f -', { stdin: Readable.from([text]) });
+    expect([await apply(), await apply()]).toEqual([`+ tenant ${id}\n`, '']);
+    await must(`tenants set ${id} --endpoints none --events-per-second 9`);
+    expect(await must(`tenants --prefix ${id}`)).toMatch(/Acme +active/);
+    expect(await must(`tenants show ${id}`)).toContain('"eventsPerSecond":9');
+    expect(await apply()).toContain('limits.endpoints: null → 5');
+  });
+
   it('applies schedules and sources, keeps a pause, and replaces a secret', async () => {
     const [topic, id] = [uniqueName('topic'), uniqueName('applied')];
     const head = `owns: { topics: ['${topic}*'], schedules: ['${id}*'], sources: ['${id}*'] }

@@ -87,6 +87,8 @@ const ROUTES = [
   'POST GET /in/{id}',
   'POST GET /v1/keys',
   'GET DELETE /v1/keys/{id}',
+  'GET /v1/tenants',
+  'PUT GET /v1/tenants/{id}',
   'GET /v1/encryption',
   'POST /v1/encryption/reencrypt',
 ];

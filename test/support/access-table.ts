@@ -146,6 +146,15 @@ export const routes: Readonly<Record<string, Route>> = {
   'POST /v1/schedules/{id}/pause': ofSchedule,
   'POST /v1/schedules/{id}/resume': ofSchedule,
 
+  // A tenant's key reads its own tenant: see the e2e tests of tenants.
+  'GET /v1/tenants': { scope: manage, limit: 'list' },
+  'GET /v1/tenants/{id}': { scope: manage, limit: 'list' },
+  'PUT /v1/tenants/{id}': {
+    scope: manage,
+    limit: 'installation',
+    request: () => ({ ...stale(), json: {} }),
+  },
+
   // Writes need the scope `publish` too: see the module tests of sources.
   'GET /v1/sources': { scope: manage, limit: 'list' },
   'POST /v1/sources': {

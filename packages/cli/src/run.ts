@@ -19,6 +19,7 @@ import { addServe } from './commands/serve.js';
 import { addSources } from './commands/sources.js';
 import { addSubscriptions } from './commands/subscriptions.js';
 import { addTail } from './commands/tail.js';
+import { addTenants } from './commands/tenants.js';
 import { addTopics } from './commands/topics.js';
 import { ExitCode, failureOf } from './failure.js';
 import { Session, type GlobalOptions, type Host } from './session.js';
@@ -41,6 +42,7 @@ const commands = [
   addDeadLetters,
   addSeek,
   addKeys,
+  addTenants,
   addEncryption,
   addAudit,
   addCluster,

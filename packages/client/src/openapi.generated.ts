@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 76611733c0662f48b692e74d9b182b17f13dd61c03c19fdb8712a537c0159829
+ * Source: ed1c60656dabe5717f21c7ff814f791bc7b413667a053e120f412aa6c21e87a8
  */
 export interface paths {
     "/livez": {
@@ -234,6 +234,50 @@ export interface paths {
          * @description The key, its read tokens and its sessions stop working in all processes within a second.
          */
         delete: operations["KeysController_revoke"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/tenants": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List tenants
+         * @description Returns the registered tenants, sorted by id, with their health and last activity. A tenant's key gets only its own.
+         */
+        get: operations["TenantsController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/tenants/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a tenant
+         * @description Returns its definition, health and last activity, with an `ETag` for `If-Match`. A tenant that is only named in events, keys or subscriptions is not found.
+         */
+        get: operations["TenantsController_get"];
+        /**
+         * Register or replace a tenant
+         * @description Sets its name, metadata and limits. The id is the value of `tenant` in its events, keys and subscriptions, which may exist already. It needs a key without limits. A repeat is safe.
+         */
+        put: operations["TenantsController_put"];
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -1878,6 +1922,22 @@ export interface components {
              */
             expiresAt?: string | null;
         };
+        TenantLimitsBody: {
+            /** @description The most webhook subscriptions that the tenant can have. null: no limit. */
+            endpoints?: number | null;
+            /** @description How many of the tenant's events each process of `ingest` accepts. null: no limit. */
+            eventsPerSecond?: number | null;
+        };
+        TenantBody: {
+            /** @description A name for people. */
+            name?: string | null;
+            /** @description Your own notes: at most 50 texts, with 4096 bytes as JSON. */
+            metadata?: {
+                [key: string]: string;
+            } | null;
+            /** @description A limit that is missing or null does not apply. */
+            limits?: components["schemas"]["TenantLimitsBody"] | null;
+        };
         TopicBody: {
             /**
              * @description Can only grow.
@@ -2768,6 +2828,86 @@ export interface components {
             data: components["schemas"]["KeyView"][];
             nextCursor: string | null;
         };
+        TenantDetailsView: {
+            /** Format: uuid */
+            uid: string;
+            /** @example acme */
+            id: string;
+            /** @enum {string} */
+            status: "active" | "deleting" | "deleted";
+            name: string | null;
+            /** @description The operator's notes. null for the tenant's own key. */
+            metadata: {
+                [key: string]: string;
+            } | null;
+            limits: {
+                /** @description The most webhook subscriptions that the tenant can have. null: no limit. */
+                endpoints: number | null;
+                /** @description How many of the tenant's events each process of `ingest` accepts. null: no limit. */
+                eventsPerSecond: number | null;
+            };
+            /** Format: date-time */
+            createdAt: string;
+            /** @description null: unknown. */
+            health: {
+                /**
+                 * @description That of its worst subscription; `healthy` if it has none.
+                 * @enum {string}
+                 */
+                state: "healthy" | "behind" | "failing" | "stalled" | "paused" | "disabled";
+                /** @description Its webhook subscriptions. */
+                endpoints: number;
+                /** @description Its subscriptions of all kinds, by their health. */
+                subscriptions: {
+                    healthy: number;
+                    behind: number;
+                    failing: number;
+                    stalled: number;
+                    paused: number;
+                    disabled: number;
+                };
+            } | null;
+            /** @description Since it was registered. null: unknown. */
+            activity: {
+                /**
+                 * Format: date-time
+                 * @description When an event of the tenant was last stored.
+                 */
+                lastPublishedAt: string | null;
+                /**
+                 * Format: date-time
+                 * @description When one of its subscriptions last got an event.
+                 */
+                lastDeliveredAt: string | null;
+            } | null;
+            /** @description The modules that did not reply, so that `health` or `activity` is unknown. */
+            unavailable: ("subscriptions" | "activity")[];
+        };
+        TenantDetailsPageView: {
+            data: components["schemas"]["TenantDetailsView"][];
+            nextCursor: string | null;
+        };
+        TenantView: {
+            /** Format: uuid */
+            uid: string;
+            /** @example acme */
+            id: string;
+            /** @enum {string} */
+            status: "active" | "deleting" | "deleted";
+            name: string | null;
+            /** @description The operator's notes. null for the tenant's own key. */
+            metadata: {
+                [key: string]: string;
+            } | null;
+            limits: {
+                /** @description The most webhook subscriptions that the tenant can have. null: no limit. */
+                endpoints: number | null;
+                /** @description How many of the tenant's events each process of `ingest` accepts. null: no limit. */
+                eventsPerSecond: number | null;
+            };
+            /** Format: date-time */
+            createdAt: string;
+        };
         TopicView: {
             /** Format: uuid */
             uid: string;
@@ -3493,7 +3633,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key. */
@@ -3503,11 +3643,11 @@ export interface components {
             } | null;
             subject: {
                 /** @enum {string} */
-                type: "key" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event" | "schedule";
+                type: "key" | "topic" | "subscription" | "source" | "job" | "encryption-key" | "scheduled-event" | "schedule" | "tenant";
                 uid: string;
                 /** @description For a topic, its name. For an encryption key, its fingerprint. */
                 id: string;
-                /** @description Null for a key. */
+                /** @description Null for a key or a tenant. */
                 topic: string | null;
                 tenant: string | null;
             };
@@ -4403,6 +4543,234 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TenantsController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description The beginning of the id or the name, in any case. */
+                prefix?: string;
+                status?: "active" | "deleting" | "deleted";
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "id": "acme",
+                     *           "status": "active",
+                     *           "name": "Acme Inc.",
+                     *           "metadata": {
+                     *             "plan": "team"
+                     *           },
+                     *           "limits": {
+                     *             "endpoints": 5,
+                     *             "eventsPerSecond": 100
+                     *           },
+                     *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "health": {
+                     *             "state": "failing",
+                     *             "endpoints": 2,
+                     *             "subscriptions": {
+                     *               "healthy": 1,
+                     *               "behind": 0,
+                     *               "failing": 1,
+                     *               "stalled": 0,
+                     *               "paused": 0,
+                     *               "disabled": 0
+                     *             }
+                     *           },
+                     *           "activity": {
+                     *             "lastPublishedAt": "2026-03-02T09:30:30.000Z",
+                     *             "lastDeliveredAt": "2026-03-02T09:30:30.000Z"
+                     *           },
+                     *           "unavailable": []
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TenantDetailsPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TenantsController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example acme */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "acme",
+                     *       "status": "active",
+                     *       "name": "Acme Inc.",
+                     *       "metadata": {
+                     *         "plan": "team"
+                     *       },
+                     *       "limits": {
+                     *         "endpoints": 5,
+                     *         "eventsPerSecond": 100
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "health": {
+                     *         "state": "failing",
+                     *         "endpoints": 2,
+                     *         "subscriptions": {
+                     *           "healthy": 1,
+                     *           "behind": 0,
+                     *           "failing": 1,
+                     *           "stalled": 0,
+                     *           "paused": 0,
+                     *           "disabled": 0
+                     *         }
+                     *       },
+                     *       "activity": {
+                     *         "lastPublishedAt": "2026-03-02T09:30:30.000Z",
+                     *         "lastDeliveredAt": "2026-03-02T09:30:30.000Z"
+                     *       },
+                     *       "unavailable": []
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TenantDetailsView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TenantsController_put: {
+        parameters: {
+            query?: {
+                /** @description Checks the request and returns its result with 200, but stores nothing. */
+                dryRun?: boolean;
+            };
+            header?: never;
+            path: {
+                /** @example acme */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "name": "Acme Inc.",
+                 *       "metadata": {
+                 *         "plan": "team"
+                 *       },
+                 *       "limits": {
+                 *         "endpoints": 5,
+                 *         "eventsPerSecond": 100
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["TenantBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "acme",
+                     *       "status": "active",
+                     *       "name": "Acme Inc.",
+                     *       "metadata": {
+                     *         "plan": "team"
+                     *       },
+                     *       "limits": {
+                     *         "endpoints": 5,
+                     *         "eventsPerSecond": 100
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TenantView"];
+                };
+            };
+            /** @description Registered. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "id": "acme",
+                     *       "status": "active",
+                     *       "name": "Acme Inc.",
+                     *       "metadata": {
+                     *         "plan": "team"
+                     *       },
+                     *       "limits": {
+                     *         "endpoints": 5,
+                     *         "eventsPerSecond": 100
+                     *       },
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TenantView"];
+                };
             };
             /** @description An error; docs/errors.md explains the codes. */
             default: {
@@ -9065,7 +9433,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description Too many events are waiting for Kafka, or the tenant has too many deduplicated events. See Retry-After. */
+            /** @description Too many events are waiting for Kafka, or the tenant is over its rate or has too many deduplicated events. See Retry-After. */
             429: {
                 headers: {
                     [name: string]: unknown;
@@ -9335,7 +9703,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only about the key, topic, subscription or job with this id. */

@@ -37,6 +37,18 @@ beforeEach(() => void jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrota
 afterEach(() => void jest.useRealTimers());
 
 describe('publish', () => {
+  it('holds back only the tenant that is over its rate, and keeps its order', async () => {
+    const overRate = () =>
+      problem(429, 'INGEST.TENANT_RATE_EXCEEDED', { tenant: 'slow' }, { 'retry-after': '60' });
+    const { millrace, batches } = setUp([overRate]);
+    const publish = (id: string, tenant: string) => millrace.publish('t', { id, tenant });
+    const calls = [publish('a', 'slow'), publish('b', 'fast')];
+    await jest.advanceTimersByTimeAsync(1_000);
+    calls.push(publish('c', 'slow'), publish('d', 'fast'));
+    await finish(calls);
+    expect(batches()).toEqual(['ab', 'b', 'd', 'ac']);
+  });
+
   it('sends the same id and data after refusals, silence and the errors of a proxy', async () => {
     const { millrace, sent, retries } = setUp([
       refuse,

@@ -122,7 +122,8 @@ export class Publisher {
       this.#pendingBytes += bytes + CALL_BYTES;
       return await new Promise<Result>((resolve, reject) => {
         const sender = this.#senderOf(route, topic);
-        pending = { json, bytes, idempotencyKey, timing, doubts: 0, resolve, reject };
+        const { tenant } = event;
+        pending = { json, bytes, tenant, idempotencyKey, timing, doubts: 0, resolve, reject };
         sender.add(pending);
         cancel = onAbort(signal, () => sender.fail(pending!, signal!.reason));
       });

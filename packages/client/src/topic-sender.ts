@@ -16,6 +16,7 @@ export interface Timing {
 export interface Pending {
   readonly json: string;
   readonly bytes: number;
+  readonly tenant?: string | undefined;
   readonly idempotencyKey?: string;
   readonly timing?: Timing;
   /** The number of attempts that may have stored it. */
@@ -54,6 +55,9 @@ export class TopicSender {
   readonly #onEmpty: () => void;
   readonly #waiting = new Set<Pending>();
   readonly #abandoned = new AbortController();
+  /** The tenants that are over their rate. The events of others pass theirs. */
+  readonly #held = new Set<unknown>();
+  #wake?: () => void;
   #maxBytes = MAX_BATCH_BYTES;
   /** Falls while the sender searches for an event that Millrace rejects without naming it. */
   #maxEvents = MAX_BATCH_EVENTS;
@@ -73,6 +77,7 @@ export class TopicSender {
   /** Puts an event behind all others. */
   add(pending: Pending): void {
     this.#waiting.add(pending);
+    this.#wake?.();
   }
 
   /** Rejects an event's call, and sends the event no more. */
@@ -96,6 +101,10 @@ export class TopicSender {
     const first = new WeakSet([...this.#waiting].slice(0, 1));
     while (this.#waiting.size > 0) {
       const batch = this.#nextBatch();
+      if (batch.length === 0) {
+        await new Promise<void>((resolve) => (this.#wake = resolve));
+        continue;
+      }
       for (const pending of batch) pending.doubts += 1;
       try {
         const send = () => this.#send(batch);
@@ -118,6 +127,7 @@ export class TopicSender {
     const batch: Pending[] = [];
     let bytes = 0;
     for (const pending of this.#waiting) {
+      if (this.#held.has(pending.tenant)) continue;
       bytes += pending.bytes;
       if (batch.length >= this.#maxEvents || (batch.length > 0 && bytes > this.#maxBytes)) break;
       if (batch.length > 0 && !shareRequest(batch[0]!, pending)) break;
@@ -164,11 +174,26 @@ export class TopicSender {
   async #recover(batch: readonly Pending[], error: MillraceError): Promise<void> {
     if (!error.mayBeStored) for (const pending of batch) pending.doubts -= 1;
     if (!error.transient) return this.#blame(batch, error);
+    // Only INGEST.TENANT_RATE_EXCEEDED names a tenant, and only to a key without one.
+    const { tenant } = error.problem;
+    if (tenant && batch.some((pending) => pending.tenant === tenant))
+      return void this.#hold(tenant, error);
     if (error.code === 'INGEST.PARTLY_STORED') {
       this.#settle(batch, error.problem['events'] as Outcome[]);
       if (!batch.some((pending) => this.#waiting.has(pending))) return;
     }
     await this.#connection.backOff(error, ++this.#failures, this.#abandoned.signal);
+  }
+
+  /** Keeps one tenant's events back for the time that Millrace has asked for. */
+  async #hold(tenant: unknown, error: MillraceError): Promise<void> {
+    this.#held.add(tenant);
+    await this.#connection.backOff(error, 1, this.#abandoned.signal).catch((reason: unknown) => {
+      for (const pending of this.#waiting)
+        if (pending.tenant === tenant) this.fail(pending, reason);
+    });
+    this.#held.delete(tenant);
+    this.#wake?.();
   }
 
   /** Fails the events that caused a rejection, or makes the next batch smaller to find them. */

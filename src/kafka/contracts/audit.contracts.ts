@@ -6,6 +6,7 @@ import * as sample from './samples.js';
 /** What the audit log records. docs/audit.md explains each action. */
 export const auditActions = [
   ...(['key.created', 'key.revoked'] as const),
+  ...(['tenant.created', 'tenant.changed'] as const),
   ...(['encryption-key.rotated', 'encryption-key.retired'] as const),
   ...(['topic.created', 'topic.rejected', 'topic.changed', 'topic.deleted'] as const),
   'schema.changed',
@@ -40,10 +41,11 @@ const subject = s.object({
     'encryption-key',
     'scheduled-event',
     'schedule',
+    'tenant',
   ]),
   uid: s.string(),
   id: s.string('For a topic, its name. For an encryption key, its fingerprint.'),
-  topic: s.nullable(s.string(), 'Null for a key.'),
+  topic: s.nullable(s.string(), 'Null for a key or a tenant.'),
   tenant: s.nullable(s.string()),
 });
 export type AuditSubject = s.Infer<typeof subject>;

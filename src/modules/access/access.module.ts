@@ -2,40 +2,49 @@ import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '#common/database/database.module.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
+import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { keyStateOf } from './domain/api-key-record.js';
+import { tenantStateOf } from './domain/tenant.js';
 import { EncryptionController } from './http/encryption.controller.js';
 import { KeysController } from './http/keys.controller.js';
+import { TenantsController } from './http/tenants.controller.js';
 import { KeysHandlers } from './kafka/keys.handlers.js';
 import { KeyEntity } from './persistence/key.entity.js';
 import { KeyStore } from './persistence/key.store.js';
 import { CreateAccess1798228800010 } from './persistence/migrations/1798228800010-create-access.js';
 import { AddKeyExpiry1798243320000 } from './persistence/migrations/1798243320000-add-key-expiry.js';
+import { AddTenants1798243430000 } from './persistence/migrations/1798243430000-add-tenants.js';
+import { TenantEntity } from './persistence/tenant.entity.js';
+import { TenantStore } from './persistence/tenant.store.js';
 import { AnnounceExpiries } from './use-cases/announce-expiries.js';
 import { CreateKey } from './use-cases/create-key.js';
+import { FindTenants } from './use-cases/find-tenants.js';
 import { GetKey } from './use-cases/get-key.js';
 import { ListKeys } from './use-cases/list-keys.js';
+import { PutTenant } from './use-cases/put-tenant.js';
 import { Reencrypt } from './use-cases/reencrypt.js';
 import { SaveKeyUses } from './use-cases/save-key-uses.js';
 import { SurveyRotation } from './use-cases/survey-rotation.js';
 
-/** Creates and revokes API keys, and publishes them to every process. Leads the rotation of the encryption key. */
+/** Keeps API keys and tenants, and publishes them to every process. Leads the rotation of the encryption key. */
 @Module({
   imports: [
     DatabaseModule.forModule({
       module: 'access',
-      entities: [KeyEntity],
+      entities: [KeyEntity, TenantEntity],
       migrations: [
         CreateTransport1798228800001,
         CreateAccess1798228800010,
         AddKeyExpiry1798243320000,
+        AddTenants1798243430000,
       ],
     }),
     TransportModule.forModule({ module: 'access', sendsRequests: true }),
   ],
-  controllers: [EncryptionController, KeysController, KeysHandlers],
+  controllers: [EncryptionController, KeysController, KeysHandlers, TenantsController],
   providers: [
     AnnounceExpiries,
     CreateKey,
@@ -46,6 +55,10 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     SurveyRotation,
     KeyStore,
     tableSource(keysState, KeyEntity, keyStateOf),
+    FindTenants,
+    PutTenant,
+    TenantStore,
+    tableSource(tenantsState, TenantEntity, tenantStateOf),
   ],
 })
 export class AccessModule {}

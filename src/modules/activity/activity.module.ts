@@ -13,6 +13,7 @@ import { AuditHandlers } from './kafka/audit.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
+import { TenantActivityHandlers } from './kafka/tenant-activity.handlers.js';
 import { AttemptStore } from './persistence/attempt.store.js';
 import { AuditStore } from './persistence/audit.store.js';
 import { CounterStore } from './persistence/counter.store.js';
@@ -20,10 +21,12 @@ import { IncidentStore } from './persistence/incident.store.js';
 import { CreateActivity1798228800016 } from './persistence/migrations/1798228800016-create-activity.js';
 import { NameIncidentSubjects1798243320001 } from './persistence/migrations/1798243320001-name-incident-subjects.js';
 import { AddAuditLog1798243320002 } from './persistence/migrations/1798243320002-add-audit-log.js';
+import { AddTenantActivity1798243430001 } from './persistence/migrations/1798243430001-add-tenant-activity.js';
 import { PeriodStore } from './persistence/period.store.js';
 import { ReportListeners } from './persistence/report-listeners.js';
 import { ReportStore } from './persistence/report.store.js';
 import { SampleStore } from './persistence/sample.store.js';
+import { TenantActivityStore } from './persistence/tenant-activity.store.js';
 import { DeliveryModules } from './reading/delivery-modules.js';
 import { ReadableTopics } from './reading/readable-topics.js';
 import { StoredEvents } from './reading/stored-events.js';
@@ -55,6 +58,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
         CreateActivity1798228800016,
         NameIncidentSubjects1798243320001,
         AddAuditLog1798243320002,
+        AddTenantActivity1798243430001,
       ],
     }),
     TransportModule.forModule({ module: 'activity', sendsRequests: true }),
@@ -67,6 +71,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     FateController,
     IncidentsHandlers,
     EncryptionHandlers,
+    TenantActivityHandlers,
   ],
   providers: [
     // Attempts
@@ -93,6 +98,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     SampleTopics,
     SelectCounters,
     SurveyBacklogs,
+    TenantActivityStore,
     // Fate
     DeliveryModules,
     FindEvent,

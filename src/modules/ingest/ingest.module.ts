@@ -21,6 +21,7 @@ import { CountSchemaFaults } from './use-cases/count-schema-faults.js';
 import { CountTenantEvents } from './use-cases/count-tenant-events.js';
 import { ExpireClaims } from './use-cases/expire-claims.js';
 import { LimitClaims } from './use-cases/limit-claims.js';
+import { LimitTenantRates } from './use-cases/limit-tenant-rates.js';
 import { ListSchemaFaults } from './use-cases/list-schema-faults.js';
 import { PublishEvents } from './use-cases/publish-events.js';
 import { StoreEntries } from './use-cases/store-entries.js';
@@ -49,6 +50,7 @@ import { StoreOnce } from './use-cases/store-once.js';
     PostgresClaimStore,
     ExpireClaims,
     LimitClaims,
+    LimitTenantRates,
     EventRoutes,
     PublishHttpRoute,
     CountSchemaFaults,

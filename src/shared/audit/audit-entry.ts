@@ -46,3 +46,7 @@ export const topicSubject = ({
   readonly uid: string;
   readonly name: string;
 }): AuditSubject => subjectOf('topic', { uid, id: name, topic: name, tenant: null });
+
+/** A tenant as a subject. */
+export const tenantSubject = ({ uid, id }: Pick<AuditSubject, 'uid' | 'id'>): AuditSubject =>
+  subjectOf('tenant', { uid, id, topic: null, tenant: id });

@@ -10,6 +10,7 @@ import { RequestVerifier } from './request-verifier.js';
 import { SessionController } from './sessions/session.controller.js';
 import { Sessions } from './sessions/sessions.js';
 import { SlowClients } from './slow-clients.js';
+import { TenantDirectory } from './tenant-directory.js';
 
 /** Checks the key or session of every request. Every process has this module. */
 @Global()
@@ -24,8 +25,9 @@ import { SlowClients } from './slow-clients.js';
     RequestVerifier,
     LargeBodyGate,
     SlowClients,
+    TenantDirectory,
     { provide: APP_GUARD, useExisting: AuthGuard },
   ],
-  exports: [KeyVerifier, KeyUses, AuthGuard, ReadTokens, RequestVerifier],
+  exports: [KeyVerifier, KeyUses, AuthGuard, ReadTokens, RequestVerifier, TenantDirectory],
 })
 export class AuthModule {}

@@ -21,7 +21,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { attachedEventOf, attachmentOf } from './attached-events.js';
 import { StoreQueue, type StoreCall } from './store-queue.js';
 
-export { isFinal } from './is-final.js';
+export { isFinal, isRateLimited } from './is-final.js';
 
 /** In whose name a module publishes. The module itself checks the scope. */
 export type Publisher = Pick<Principal, 'keyUid' | 'tenant' | 'publishTopics'>;

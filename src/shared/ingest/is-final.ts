@@ -22,3 +22,7 @@ export function isFinal(error: unknown): boolean {
   if (!(error instanceof MillraceError) || error.code.startsWith('TRANSPORT.')) return false;
   return FINAL_KINDS.has(error.kind) || FINAL_CODES.has(error.code);
 }
+
+/** Whether `ingest` has not stored an event, because its tenant has used up its `eventsPerSecond`. */
+export const isRateLimited = (error: unknown): boolean =>
+  error instanceof MillraceError && error.code === 'INGEST.TENANT_RATE_EXCEEDED';

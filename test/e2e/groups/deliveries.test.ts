@@ -6,3 +6,4 @@ import '../webhook-dead-letters.test.js';
 import '../batches.test.js';
 import '../sources.test.js';
 import '../scheduling.test.js';
+import '../tenants.test.js';

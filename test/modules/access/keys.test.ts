@@ -44,6 +44,13 @@ describe('API keys', () => {
   const statusElsewhere = async (key: string) =>
     (await other.call('GET', '/metrics', { key })).status;
 
+  it('read tenants while the modules that know their health are away', async () => {
+    await access.must('PUT', '/v1/tenants/alone', { json: {} });
+    expect(await access.must('GET', '/v1/tenants?prefix=alone')).toMatchObject({
+      data: [{ health: null, activity: null, unavailable: ['subscriptions', 'activity'] }],
+    });
+  });
+
   it('are returned once and stored as a hash', async () => {
     const id = uniqueName('key');
     const answer = await access.call<Key>('POST', '/v1/keys', {

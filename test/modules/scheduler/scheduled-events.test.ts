@@ -16,6 +16,7 @@ import { ScheduleEvents } from '#modules/scheduler/use-cases/schedule-events.js'
 import { ADMIN } from '#shared/auth/principal.js';
 import { eventually } from '../../support/eventually.js';
 import { eventOf, FAR, NOW, SchedulerApp } from './scheduler-app.js';
+import { describeTenantRates } from './tenant-rates.js';
 
 let app: SchedulerApp;
 
@@ -471,3 +472,5 @@ describe('the dispatcher', () => {
     expect(await app.drained(topic)).toEqual(['gone', 'a', 'gone']);
   });
 });
+
+describeTenantRates(() => app);

@@ -19,7 +19,10 @@ export type ScheduleDefinition = Schemas['ScheduleBody'];
 /** A whole source, as the body of its PUT. */
 export type SourceDefinition = Schemas['SourceBody'];
 
-/** The sections of a file that define something. */
+/** A whole tenant, as the body of its PUT. */
+export type TenantDefinition = Schemas['TenantBody'];
+
+/** The sections of a file whose entities it can own. A file never deletes a tenant. */
 export const sections = ['topics', 'subscriptions', 'schedules', 'sources'] as const;
 export type Section = (typeof sections)[number];
 
@@ -27,6 +30,7 @@ export type Section = (typeof sections)[number];
 export interface Definitions {
   /** Patterns of the names that `--prune` may delete. */
   readonly owns?: Partial<Record<Section, readonly string[]>>;
+  readonly tenants?: Readonly<Record<string, TenantDefinition | null>>;
   readonly topics?: Readonly<Record<string, TopicDefinition | null>>;
   readonly subscriptions?: Readonly<Record<string, SubscriptionDefinition>>;
   readonly schedules?: Readonly<Record<string, ScheduleDefinition>>;

@@ -767,6 +767,62 @@ export const fileSchema: object = {
         "pattern": "^[a-z0-9][a-z0-9._-]{0,63}$",
         "description": "1 to 64 of a-z, 0-9, \".\", \"_\" and \"-\", and begin with a letter or digit"
       }
+    },
+    "tenants": {
+      "type": "object",
+      "additionalProperties": {
+        "type": [
+          "object",
+          "null"
+        ],
+        "additionalProperties": false,
+        "properties": {
+          "name": {
+            "type": [
+              "string",
+              "null"
+            ]
+          },
+          "metadata": {
+            "type": [
+              "object",
+              "null"
+            ],
+            "additionalProperties": {
+              "type": "string"
+            }
+          },
+          "limits": {
+            "type": [
+              "object",
+              "null"
+            ],
+            "additionalProperties": false,
+            "properties": {
+              "endpoints": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 0,
+                "maximum": 1000000
+              },
+              "eventsPerSecond": {
+                "type": [
+                  "integer",
+                  "null"
+                ],
+                "minimum": 1,
+                "maximum": 1000000
+              }
+            }
+          }
+        }
+      },
+      "propertyNames": {
+        "pattern": "^[^\\p{Cc}\\p{Cs}\\p{Noncharacter_Code_Point}]{1,256}$",
+        "description": "1 to 256 characters"
+      }
     }
   }
 };

@@ -19,6 +19,7 @@ import {
 } from './plan.js';
 
 const TOPIC = '/v1/topics/{topic}';
+const TENANT = '/v1/tenants/{id}';
 const SCHEMA = '/v1/topics/{topic}/schemas/{type}';
 const NOT_FOUND: Readonly<Record<DependentKind, string>> = {
   subscription: 'SUBSCRIPTIONS.NOT_FOUND',
@@ -145,9 +146,13 @@ export async function readState(session: Session, file: Definitions): Promise<St
   const awaitedTopics: string[] = [];
   for (const topic of surplus)
     if (await hasWaitingEvents(session, topic)) awaitedTopics.push(topic);
+  const tenants = await readEach(Object.keys(file.tenants ?? {}), 'ACCESS.TENANT_NOT_FOUND', (id) =>
+    session.tagged((request) => request('GET', TENANT, { params: { id } })),
+  );
   const read = (kind: DependentKind) => readDependents(session, file, kind, surplus);
   return {
     topics,
+    tenants,
     schemas,
     awaitedTopics,
     subscriptions: (await read('subscription')) as State['subscriptions'],
@@ -155,6 +160,18 @@ export async function readState(session: Session, file: Definitions): Promise<St
     sources: await read('source'),
   };
 }
+
+const saveTenant = (
+  session: Session,
+  { name: id, body, etag }: Change & { kind: 'tenant' },
+  dryRun?: true,
+): Promise<unknown> =>
+  session.request('PUT', TENANT, {
+    params: { id },
+    body,
+    query: { dryRun },
+    headers: ifMatch(etag),
+  });
 
 function saveInCatalog(
   session: Session,
@@ -174,23 +191,25 @@ function saveInCatalog(
     : session.request('PUT', SCHEMA, { params: { topic, type }, body, query, headers });
 }
 
-/** Tries the new and changed topics and schemas in dry runs. It changes nothing. */
+/** Tries the new and changed tenants, topics and schemas in dry runs. It changes nothing. */
 export async function rejectionsOf(
   session: Session,
   changes: readonly Change[],
 ): Promise<ReadonlyMap<Change, Rejection>> {
   const rejections = new Map<Change, Rejection>();
-  for (const change of changes)
+  for (const change of changes) {
+    const note = (error: unknown) => rejections.set(change, rejectionOf(error));
+    if (change.kind === 'tenant') await saveTenant(session, change, true).catch(note);
     if ((change.kind === 'topic' || change.kind === 'schema') && change.action !== 'delete')
-      await saveInCatalog(session, change, true).catch((error: unknown) =>
-        rejections.set(change, rejectionOf(error)),
-      );
+      await saveInCatalog(session, change, true).catch(note);
+  }
   return rejections;
 }
 
 async function send(session: Session, change: Change): Promise<boolean> {
   const { name, etag } = change;
   const headers = ifMatch(etag);
+  if (change.kind === 'tenant') return saveTenant(session, change).then(() => true);
   if (change.kind !== 'topic' && change.kind !== 'schema') {
     if (change.body !== undefined) {
       const saved = await session.tagged((request) => saveDependent(request, change));

@@ -23,6 +23,7 @@ const subscription = (id: string, more = {}) => ({
 const jobs = { topic: 'orders', kind: 'queue' } as const;
 
 interface Present {
+  readonly tenants?: { id: string }[];
   readonly topics?: ReturnType<typeof topic>[];
   readonly subscriptions?: ReturnType<typeof subscription>[];
   readonly schedules?: { id: string }[];
@@ -42,6 +43,7 @@ function planned(file: Definitions, present: Present, may: Permissions = {}) {
     ofSurplusTopics: views,
   });
   const state = {
+    tenants: dependents(present.tenants).present,
     topics: new Map(topics.map((each) => [each.name, each])),
     subscriptions: dependents(subscriptions),
     schedules: dependents(present.schedules),
@@ -213,6 +215,28 @@ describe('the plan', () => {
       expect(refused.includes(code)).toBe(!changes);
     },
   );
+});
+
+describe('the plan of tenants', () => {
+  const limits = { endpoints: 1, eventsPerSecond: null };
+  const tenants = [{ id: 'acme', name: null, metadata: {}, limits }];
+
+  it.each([
+    [1, [], /TOO_MANY_ENDPOINTS/],
+    [0, ['update tenant acme'], /TOO_MANY_ENDPOINTS/],
+    [2, ['update tenant acme', 'create subscription hook'], /^$/],
+    [null, ['update tenant acme', 'create subscription hook'], /^$/],
+  ])('makes room for an endpoint only with a higher limit: %s', (endpoints, steps, refused) => {
+    const file: Definitions = {
+      tenants: { acme: { limits: { endpoints } } },
+      subscriptions: { hook: { topic: 'orders', kind: 'webhook', tenant: 'acme' } },
+    };
+    const rehearsals = { hook: { code: 'SUBSCRIPTIONS.TOO_MANY_ENDPOINTS', message: '' } };
+    expect(planned(file, { tenants, rehearsals })).toMatchObject({
+      steps,
+      refused: expect.stringMatching(refused),
+    });
+  });
 });
 
 describe('the plan of schedules and sources', () => {

@@ -13,6 +13,7 @@ import {
   type Section,
   type SourceDefinition,
   type SubscriptionDefinition,
+  type TenantDefinition,
   type TopicDefinition,
 } from './definitions.js';
 
@@ -57,6 +58,7 @@ export interface Dependents<View extends Dependent = Dependent> {
 
 /** The part of an installation that a file names or owns. */
 export interface State {
+  readonly tenants: ReadonlyMap<string, Tagged<Views['TenantView']>>;
   readonly topics: ReadonlyMap<string, Tagged<Topic>>;
   /** Those of the file's topics. */
   readonly schemas: readonly Tagged<Views['SchemaView']>[];
@@ -95,6 +97,7 @@ export type Change = {
   readonly awaits?: string;
 } & (
   | { readonly kind: 'topic'; readonly body?: Views['TopicBody']; readonly withEvents?: boolean }
+  | { readonly kind: 'tenant'; readonly body: TenantDefinition }
   | { readonly kind: 'schema'; readonly type: string; readonly body: SchemaDefinition }
   | { readonly kind: 'subscription'; readonly body?: SubscriptionDefinition }
   | { readonly kind: 'schedule'; readonly body?: ScheduleDefinition }
@@ -145,6 +148,18 @@ function differencesOf(from: unknown, to: unknown, field = ''): Difference[] {
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
     differencesOf(before.get(key), after.get(key), field === '' ? key : `${field}.${key}`),
   );
+}
+
+function planTenant(name: string, body: TenantDefinition, state: State): Part {
+  const present = state.tenants.get(name);
+  const change = { kind: 'tenant', name, body, etag: present?.etag } as const;
+  if (present === undefined) return { changes: [{ ...change, action: 'create' }] };
+  const limits = { endpoints: null, eventsPerSecond: null, ...body.limits };
+  const wanted = { ...present, name: body.name ?? null, metadata: body.metadata ?? {}, limits };
+  const differences = differencesOf(present, wanted);
+  return differences.length === 0
+    ? {}
+    : { changes: [{ ...change, action: 'update', differences }] };
 }
 
 function planTopic(name: string, wanted: TopicDefinition, state: State, may: Permissions): Part {
@@ -206,6 +221,16 @@ function isCured(body: SubscriptionDefinition, code: string, ofTopic: Change | u
   return code === 'SUBSCRIPTIONS.QUEUE_DELAY_INVALID' && seconds >= longestWaitOf(body);
 }
 
+/** Whether the plan raises the limit of endpoints because of which a subscription was rejected. */
+const getsRoom = ({ tenant }: SubscriptionDefinition, code: string, earlier: readonly Change[]) =>
+  code === 'SUBSCRIPTIONS.TOO_MANY_ENDPOINTS' &&
+  earlier
+    .flatMap((each) => (each.kind === 'tenant' && each.name === tenant && each.differences) || [])
+    .some(
+      ({ field, from, to }) =>
+        field === 'limits.endpoints' && Number(to ?? Infinity) > Number(from),
+    );
+
 /** A dry run knows only the present retention, so only the plan can compare with the new one. */
 function clashWithRetention(body: SubscriptionDefinition, ofTopic: Change | undefined) {
   const seconds = newRetentionOf(ofTopic) ?? Infinity;
@@ -227,7 +252,11 @@ function planSubscription(
   const refused = (reason: string): Part => refusal('subscription', name, reason);
   if (present?.status === 'broken') return refused('Its topic was deleted. Delete it first.');
   const ofTopic = earlier.find((each) => each.kind === 'topic' && each.name === body.topic);
-  if ('code' in rehearsal && !isCured(body, rehearsal.code, ofTopic))
+  if (
+    'code' in rehearsal &&
+    !isCured(body, rehearsal.code, ofTopic) &&
+    !getsRoom(body, rehearsal.code, earlier)
+  )
     return refused(`${rehearsal.message} (${rehearsal.code})`);
   const clash = clashWithRetention(body, ofTopic);
   if (clash !== undefined) return refused(clash);
@@ -360,6 +389,7 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
  */
 function rankOf(change: Change, state: State): number {
   const { kind, action, name } = change;
+  if (kind === 'tenant') return -1;
   if (kind === 'schedule' || kind === 'source') return action === 'delete' ? 5 : 4;
   if (action === 'delete') return kind === 'subscription' ? 6 : 8;
   if (kind === 'schema') return state.topics.has(name) ? 0 : 2;
@@ -371,20 +401,32 @@ function rankOf(change: Change, state: State): number {
 
 /** The changes that make an installation match a file. It never deletes an entity to replace it. */
 export function plan(file: Definitions, state: State, may: Permissions): Plan {
+  const ofTenants = Object.entries(file.tenants ?? {}).map(([id, body]) =>
+    planTenant(id, body ?? {}, state),
+  );
   const ofTopics = Object.entries(file.topics ?? {}).flatMap(([name, topic]) => [
     planTopic(name, topic ?? {}, state, may),
     planSchemas(name, topic ?? {}, state),
   ]);
   const earlier = ofTopics.flatMap(({ changes = [] }) => changes);
   const ofSubscriptions = Object.entries(file.subscriptions ?? {}).map(([id, body]) =>
-    planSubscription(id, body, state, earlier),
+    planSubscription(id, body, state, [
+      ...earlier,
+      ...ofTenants.flatMap(({ changes = [] }) => changes),
+    ]),
   );
   const ofPublishers = (['schedule', 'source'] as const).flatMap((kind) =>
     Object.entries(file[`${kind}s`] ?? {}).map(([name, body]) =>
       planPublisher({ kind, action: 'create', name, body }, state, earlier),
     ),
   );
-  const parts = [...ofTopics, ...ofSubscriptions, ...ofPublishers, planDeletions(file, state, may)];
+  const parts = [
+    ...ofTenants,
+    ...ofTopics,
+    ...ofSubscriptions,
+    ...ofPublishers,
+    planDeletions(file, state, may),
+  ];
   return {
     changes: parts
       .flatMap(({ changes = [] }) => changes)
@@ -406,7 +448,7 @@ function isCuredBy(earlier: readonly Change[], change: Change, { code, queues }:
   return queues?.every((id) => has('subscription', id)) ?? false;
 }
 
-/** Adds the results of the dry runs of a plan's topics and schemas. */
+/** Adds the results of the dry runs of a plan's tenants, topics and schemas. */
 export function withRejections(planned: Plan, rejections: ReadonlyMap<Change, Rejection>): Plan {
   const refusals = [...planned.refusals];
   const changes = planned.changes.map((change, index) => {
@@ -416,7 +458,7 @@ export function withRejections(planned: Plan, rejections: ReadonlyMap<Change, Re
     if (isCuredBy(planned.changes.slice(0, index), change, rejection))
       return { ...change, awaits: code };
     const path = [
-      'topics',
+      change.kind === 'tenant' ? 'tenants' : 'topics',
       change.name,
       ...(change.kind === 'schema' ? ['schemas', change.type] : []),
     ];

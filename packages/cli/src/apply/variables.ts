@@ -5,7 +5,7 @@ const REFERENCE = /\$\$\{|\$\{(?:([A-Za-z_]\w*)\})?/g;
 const SECRET_FIELD =
   /^(webhook\.secret|batch\.files\.s3\.(secretAccessKey|sessionToken)|secrets\.\d+)$/;
 /** A topic's JSON Schemas stay as they are written. */
-const FILLED_SECTIONS = new Set(['subscriptions', 'schedules', 'sources']);
+const FILLED_SECTIONS = new Set(['subscriptions', 'schedules', 'sources', 'tenants']);
 /** A shorter value is no secret, and hiding it would garble every message. */
 const MIN_HIDDEN_LENGTH = 4;
 

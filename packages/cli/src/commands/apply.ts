@@ -29,7 +29,7 @@ const CONCURRENT_CHANGE = /PRECONDITION_FAILED|ID_TAKEN|SCHEMA_VERSION_CONFLICT/
 export function addApply(program: Command, session: () => Session): void {
   program
     .command('apply')
-    .summary('make topics, subscriptions, schedules and sources match a YAML file')
+    .summary('make topics, subscriptions, schedules, sources and tenants match a YAML file')
     .description(
       'Checks the whole file, and then creates and changes what differs. It deletes only with --prune, and only what the file `owns`. docs/definitions.md describes the file.',
     )

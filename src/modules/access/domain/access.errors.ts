@@ -32,3 +32,18 @@ export class KeyOutlivesCreator extends errorClass('ACCESS.KEY_OUTLIVES_CREATOR'
 
 /** Not all processes write with the new encryption key yet. */
 export class RotationNotReady extends errorClass('ENCRYPTION.ROTATION_NOT_READY', 'conflict') {}
+
+/** No tenant with this id is registered, or the key belongs to another tenant. */
+export class TenantNotFound extends errorClass('ACCESS.TENANT_NOT_FOUND', 'not-found') {
+  constructor(id: string) {
+    super(
+      `No tenant "${id}" is registered. Its events, keys and subscriptions work without that.`,
+      {
+        id,
+      },
+    );
+  }
+}
+
+/** The id or the metadata of a tenant breaks a rule. */
+export class TenantInvalid extends errorClass('ACCESS.TENANT_INVALID', 'invalid') {}

@@ -2,12 +2,10 @@ import { ENTITY_ID } from '#common/entities/ids.js';
 import type { KeyState } from '#kafka/contracts/access.contracts.js';
 import { TOPIC_NAME } from '#kafka/contracts/catalog.contracts.js';
 import { KeyRightsInvalid } from './access.errors.js';
+import { TENANT_ID } from './tenant.js';
 
 /** The scopes of a key and its limits (null: no limit). */
 export type KeyRights = Pick<KeyState, 'scopes' | 'topics' | 'subscriptions' | 'tenant'>;
-
-/** Matches the valid values of an event's attribute `tenant`. */
-const TENANT = /^[^\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]{1,256}$/u;
 
 function requireNames(names: readonly string[] | null, rule: RegExp, what: string): void {
   const wrong = names?.find((name) => !rule.test(name));
@@ -30,7 +28,7 @@ export function checkedRights(rights: KeyRights): KeyRights {
   }
   requireNames(rights.topics, TOPIC_NAME, 'topic name');
   requireNames(rights.subscriptions, ENTITY_ID, 'subscription id');
-  requireNames(rights.tenant === null ? null : [rights.tenant], TENANT, 'tenant');
+  requireNames(rights.tenant === null ? null : [rights.tenant], TENANT_ID, 'tenant');
   return {
     scopes: unique(rights.scopes),
     topics: rights.topics && unique(rights.topics),

@@ -44,3 +44,23 @@ export class TooManyClaims extends errorClass('INGEST.TOO_MANY_CLAIMS', 'overloa
     );
   }
 }
+
+/** A tenant has used up its `eventsPerSecond`. This request has stored nothing. */
+export class TenantRateExceeded extends errorClass('INGEST.TENANT_RATE_EXCEEDED', 'overloaded') {
+  /** @param tenant undefined: that of the key, which has no other events to send meanwhile */
+  constructor(
+    limit: number,
+    private readonly waitMs: number,
+    tenant: string | undefined,
+  ) {
+    const who = tenant === undefined ? 'You' : `The tenant "${tenant}"`;
+    super(`${who} may publish at most ${limit} events a second. Try again later.`, {
+      limit,
+      tenant,
+    });
+  }
+
+  override get retryAfterSeconds(): number {
+    return Math.ceil(this.waitMs / 1_000);
+  }
+}

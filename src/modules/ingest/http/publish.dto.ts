@@ -38,7 +38,7 @@ export const publishOperation = {
     415: problem('The content type is not supported.'),
     422: problem('An earlier request had this Idempotency-Key and other content.'),
     429: problem(
-      'Too many events are waiting for Kafka, or the tenant has too many deduplicated events. See Retry-After.',
+      'Too many events are waiting for Kafka, or the tenant is over its rate or has too many deduplicated events. See Retry-After.',
     ),
     503: problem(
       'Kafka did not acknowledge the events, but may have stored them. Or deduplication is not available. See Retry-After.',

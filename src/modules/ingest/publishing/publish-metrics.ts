@@ -42,13 +42,18 @@ export class PublishMetrics {
     help: 'Claims that a repeat took over, because the log did not have their event.',
     registers: [],
   });
+  private readonly rateLimited = new Counter({
+    name: 'millrace_ingest_rate_limited_events_total',
+    help: "Events that were refused for now, because of a tenant's eventsPerSecond.",
+    registers: [],
+  });
 
   constructor(
     registry: MetricsRegistry,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {
     registry.addCollector(() => this.collect());
-    for (const metric of [this.faults, this.undecided, this.takeovers])
+    for (const metric of [this.faults, this.undecided, this.takeovers, this.rateLimited])
       registry.registerMetric(metric);
     for (const reason of faultReasons) this.faults.inc({ reason }, 0);
   }
@@ -66,6 +71,11 @@ export class PublishMetrics {
   /** Adds claims whose event was not in the log. */
   countTakeovers(claims: number): void {
     this.takeovers.inc(claims);
+  }
+
+  /** Adds events that a tenant's rate has refused for now. */
+  countRateLimited(refused: number): void {
+    this.rateLimited.inc(refused);
   }
 
   /** Adds the outcome of one call to the log. */

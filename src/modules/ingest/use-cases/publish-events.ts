@@ -30,6 +30,7 @@ import { TopicRules } from '../publishing/topic-rules.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 import { CountTenantEvents } from './count-tenant-events.js';
 import { LimitClaims } from './limit-claims.js';
+import { LimitTenantRates } from './limit-tenant-rates.js';
 import { StoreOnce, type OncePublication } from './store-once.js';
 
 /** Events to publish. */
@@ -71,6 +72,7 @@ export class PublishEvents {
     private readonly tenants: CountTenantEvents,
     private readonly once: StoreOnce,
     private readonly claims: LimitClaims,
+    private readonly rates: LimitTenantRates,
     quotas: Quotas,
     @Optional() private readonly tracer?: EventTracer,
   ) {
@@ -81,7 +83,7 @@ export class PublishEvents {
    * Resolves when Kafka has acknowledged every event.
    * @throws TopicForbidden, TopicNotFound
    * @throws TransportUnavailable if Kafka is not available to look up the topic or a schema
-   * @throws BatchTooLarge, EventError, LogOverloaded if no event was stored
+   * @throws BatchTooLarge, EventError, TenantRateExceeded, LogOverloaded if no event was stored
    * @throws IdempotencyKeyReused, RepeatUndecided, TooManyClaims, DatabaseUnavailable with deduplication
    * @throws LogError if a single event was not stored; after LogUnavailable, it may have been
    * @throws PartlyStored if some events of a batch were not stored
@@ -104,6 +106,7 @@ export class PublishEvents {
       if (!positions.every((position) => position !== undefined)) throw refusal;
       return { topic: name, accepted, positions };
     }
+    this.rates.admitAll(accepted, principal.tenant);
     return storedEvents(name, accepted, await this.storeAccepted(topic, accepted, publication));
   }
 

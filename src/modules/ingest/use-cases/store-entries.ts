@@ -11,6 +11,7 @@ import { acceptEvent, withoutTopicRules, type AcceptedEvent } from '../domain/ac
 import { asEventError, type Position } from '../domain/stored-events.js';
 import { TopicRules } from '../publishing/topic-rules.js';
 import { LimitClaims } from './limit-claims.js';
+import { LimitTenantRates } from './limit-tenant-rates.js';
 import { PublishEvents } from './publish-events.js';
 
 /** An entry's position, or why it has none. */
@@ -50,6 +51,7 @@ export class StoreEntries {
     private readonly rules: TopicRules,
     private readonly publish: PublishEvents,
     private readonly claims: LimitClaims,
+    private readonly rates: LimitTenantRates,
   ) {}
 
   /**
@@ -97,6 +99,18 @@ export class StoreEntries {
     });
   }
 
+  /** The first entries, which their tenant's rate allows. It sets the outcomes of the others. */
+  private withinRate(
+    entries: readonly AcceptedEntry[],
+    outcomes: EntryOutcome[],
+  ): readonly AcceptedEntry[] {
+    const tenant = entries[0]?.accepted.event.tenant;
+    const { admitted, refusal } = this.rates.admitFirst(tenant, entries.length);
+    if (refusal === undefined) return entries;
+    for (const { index } of entries.slice(admitted)) outcomes[index] = refusal;
+    return entries.slice(0, admitted);
+  }
+
   /** Sets the outcomes of one tenant's entries. */
   private async store(
     topic: TopicState,
@@ -104,12 +118,13 @@ export class StoreEntries {
     outcomes: EntryOutcome[],
   ): Promise<void> {
     const refused = group.filter(({ refusal }) => refusal !== undefined);
-    const allowed = group.filter(({ refusal }) => refusal === undefined);
+    const valid = group.filter(({ refusal }) => refusal === undefined);
     try {
       if (refused.length > 0) {
         const repeats = await this.publish.findRepeats(topic, ...publicationOf(refused));
         refused.forEach(({ index, refusal }, at) => (outcomes[index] = repeats[at] ?? refusal!));
       }
+      const allowed = this.withinRate(valid, outcomes);
       if (allowed.length === 0) return;
       const stored = await this.publish.storeAccepted(topic, ...publicationOf(allowed));
       allowed.forEach(({ index }, at) => {

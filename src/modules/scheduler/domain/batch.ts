@@ -32,6 +32,8 @@ export interface Outcomes {
   readonly refused: readonly (DueEvent & { readonly error: Refusal })[];
   /** They may be in the topic, and must be sent again. */
   readonly undecided: readonly DueEvent[];
+  /** They wait, because their tenant has used up its rate. */
+  readonly limited: readonly DueEvent[];
 }
 
 /** Numbers of a lane's events, and their size. */
@@ -51,6 +53,8 @@ export interface LaneChange extends LaneCounts {
 }
 
 const MAX_MESSAGE_LENGTH = 1_000;
+/** A tenant can save up one second of its rate, so this pause loses none of it. */
+const LIMITED_PAUSE_MS = 500;
 
 /** A message may quote the event's data, and Postgres stores neither NUL nor half a character. */
 export function refusalOf({ code, message }: Refusal, { isRepeat }: DueEvent): Refusal {
@@ -59,22 +63,26 @@ export function refusalOf({ code, message }: Refusal, { isRepeat }: DueEvent): R
 }
 
 /**
- * How a batch changes its lanes. A lane with undecided events backs off.
+ * How a batch changes its lanes. A lane with undecided events backs off. One over its rate only pauses.
  * @param removed the rows that were deleted, because their events are published
  */
 export function laneChanges(
   { lanes }: Batch,
-  { refused, undecided }: Outcomes,
+  { refused, undecided, limited }: Outcomes,
   removed: readonly LaneCounts[],
 ): LaneChange[] {
   const removedOf = new Map(removed.map((counts) => [counts.lane, counts]));
   const refusedOf = groupBy(refused, ({ lane }) => lane);
   const stuck = new Set(undecided.map(({ lane }) => lane));
+  const paced = new Set(limited.map(({ lane }) => lane));
   return lanes.map(({ lane, failures: before }) => {
     const { waiting = 0, failed = 0, bytes = 0 } = removedOf.get(lane) ?? {};
     const refusals = refusedOf.get(lane)?.length ?? 0;
     const failures = stuck.has(lane) ? before + 1 : 0;
-    const pauseMs = failures === 0 ? 0 : backOffMs(failures);
+    const pauseMs = Math.max(
+      failures === 0 ? 0 : backOffMs(failures),
+      paced.has(lane) ? LIMITED_PAUSE_MS : 0,
+    );
     return {
       lane,
       waiting: -waiting - refusals,

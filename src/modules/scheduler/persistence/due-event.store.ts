@@ -3,6 +3,7 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
 import { prepared } from '#common/database/session.js';
+import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import {
   laneChanges,
   type Batch,
@@ -24,7 +25,7 @@ const NEXT = `
 
 /** After it has waited for a lock, Postgres checks `due_at` again. */
 const LOCK_DUE = `
-  SELECT lane, failures FROM lanes
+  SELECT lane, tenant, failures FROM lanes
   WHERE due_at <= now() AND lane = ANY(ARRAY(
     SELECT lane FROM lanes WHERE topic = $1 AND due_at <= now() ORDER BY due_at LIMIT ${BATCH.lanes}))
   ORDER BY lane FOR UPDATE`;
@@ -32,11 +33,12 @@ const LOCK_DUE = `
 /** Takes the first event of each lane, then the second, and so on. */
 const MARK = `
   WITH heads AS (
-    SELECT head.*, l.due_at, l.sending @> head.seq AS marked FROM lanes l, LATERAL (
+    SELECT head.*, l.due_at, l.sending @> head.seq AS marked
+    FROM unnest($1::uuid[], $2::integer[]) AS share (lane, events) JOIN lanes l USING (lane), LATERAL (
       SELECT *, row_number() OVER (ORDER BY publish_at, seq) AS turn FROM (
         SELECT * FROM unpublished_events e
         WHERE e.lane = l.lane AND waiting AND publish_at <= now()
-        ORDER BY publish_at, seq LIMIT $2) AS due) AS head
+        ORDER BY publish_at, seq LIMIT share.events) AS due) AS head
     WHERE l.lane = ANY($1::uuid[])
   ), batch AS MATERIALIZED (
     SELECT * FROM (
@@ -69,6 +71,10 @@ const FAIL = `
     WHERE e.seq = f.seq AND l.lane = e.lane AND l.sending @> e.seq RETURNING e.seq)
   SELECT seq::float8 FROM failed`;
 
+/** A lane that gets its turns, but only at its tenant's rate. A tenant must not raise an alert. */
+const PACED = `failures = 0 AND held_until > now() - interval '1 minute'
+  AND tenant IN (SELECT unnest($1::text[]))`;
+
 /** The scheduler's counts over all topics. */
 export interface Totals {
   readonly waiting: number;
@@ -83,7 +89,10 @@ export interface Totals {
 /** The dispatcher's side of the tables. */
 @Injectable()
 export class DueEventStore {
-  constructor(@InjectDataSource('scheduler') private readonly dataSource: DataSource) {}
+  constructor(
+    @InjectDataSource('scheduler') private readonly dataSource: DataSource,
+    private readonly tenants: TenantDirectory,
+  ) {}
 
   /** The topic whose turn is next, and the time until then. It reads no event. */
   async next(except: readonly string[]): Promise<{ topic: string; inMs: number } | undefined> {
@@ -98,11 +107,17 @@ export class DueEventStore {
   take(topic: string): Promise<Batch> {
     return this.dataSource.transaction(async (manager) => {
       await preferIndexes(manager);
-      const lanes = await manager.query<Batch['lanes']>(LOCK_DUE, [topic]);
+      const lanes = await manager.query<(Batch['lanes'][number] & { tenant: string })[]>(LOCK_DUE, [
+        topic,
+      ]);
       if (lanes.length === 0) return { topic, lanes, events: [] };
+      const share = Math.floor(BATCH.events / lanes.length);
       const events = await manager.query<DueEvent[]>(MARK, [
         lanes.map(({ lane }) => lane),
-        Math.floor(BATCH.events / lanes.length),
+        // `ingest` would refuse more than a second's worth.
+        lanes.map(({ tenant }) =>
+          Math.min(share, this.tenants.get(tenant)?.limits.eventsPerSecond ?? share),
+        ),
       ]);
       // A lane that the batch had no room for keeps its place in the line.
       const served = new Set(events.map(({ lane }) => lane));
@@ -133,9 +148,10 @@ export class DueEventStore {
   async totals(): Promise<Totals> {
     const [totals] = await this.dataSource.query<[Totals]>(
       `SELECT coalesce(sum(waiting), 0)::float8 AS waiting, coalesce(sum(failed), 0)::float8 AS failed,
-         greatest(date_part('epoch', now() - min(first_at)), 0) AS "overdueSeconds",
+         greatest(date_part('epoch', now() - min(first_at) FILTER (WHERE (${PACED}) IS NOT TRUE)), 0) AS "overdueSeconds",
          (SELECT count(next_run_at)::int FROM schedules) AS active,
          (SELECT count(*)::int FROM schedules WHERE next_run_at IS NULL) AS paused FROM lanes`,
+      [this.tenants.withRateLimit()],
     );
     return totals;
   }

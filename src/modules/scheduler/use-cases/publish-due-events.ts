@@ -5,7 +5,7 @@ import { CLOCK, type Clock } from '#common/time/clock.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { IngestClient, isFinal } from '#shared/ingest/ingest-client.js';
+import { IngestClient, isFinal, isRateLimited } from '#shared/ingest/ingest-client.js';
 import { SchedulerMetrics } from '../dispatching/scheduler-metrics.js';
 import { incidentsOf, refusalOf, type DueEvent } from '../domain/batch.js';
 import { fromKept } from '../domain/scheduled-event.js';
@@ -14,7 +14,8 @@ import { DueEventStore } from '../persistence/due-event.store.js';
 /** The longest that `ingest` allows: the scheduler may be down for long after a crash. */
 const DEDUPLICATION_SECONDS = 604_800;
 
-const isUndecided = (error: Error | undefined): boolean => error !== undefined && !isFinal(error);
+const isUndecided = (error: Error | undefined): boolean =>
+  error !== undefined && !isFinal(error) && !isRateLimited(error);
 
 /**
  * Publishes one batch of a topic's due events (ADR 180). Postgres marks the events first, and
@@ -44,6 +45,7 @@ export class PublishDueEvents {
     const outcomes = {
       published: events.filter((_, at) => errors[at] === undefined),
       undecided: events.filter((_, at) => isUndecided(errors[at])),
+      limited: events.filter((_, at) => isRateLimited(errors[at])),
       refused: events.flatMap((due, at) =>
         isFinal(errors[at]) ? { ...due, error: refusalOf(errors[at] as MillraceError, due) } : [],
       ),

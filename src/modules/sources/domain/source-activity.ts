@@ -19,7 +19,10 @@ const REASONS = {
   incomplete: ['suspect', 'The bodies of its requests do not arrive in time.'],
   flooded: ['suspect', 'Forged requests have used up its budget for large bodies.'],
   'too-large': ['suspect', 'Its requests are larger than maxBodyBytes, and cannot be verified.'],
-  'rate-limited': ['loss', 'The provider has sent more than maxRequestsPerSecond.'],
+  'rate-limited': [
+    'loss',
+    "The provider has sent more than maxRequestsPerSecond, or the tenant's eventsPerSecond.",
+  ],
   rejected: ['loss', 'Its topic is gone, or has rejected an event.'],
   unavailable: ['loss', 'An event could not be stored in time.'],
 } as const satisfies Record<string, readonly [Weight, message: string]>;

@@ -2,13 +2,13 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { Cipher } from '#common/encryption/cipher.js';
 import { ENTITY_ID } from '#common/entities/ids.js';
+import { Allowance } from '#common/quota/allowance.js';
 import { ownedBy, type Holder } from '#common/quota/quota.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { sourcesState, type SourceState } from '#kafka/contracts/sources.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { Allowance } from '../domain/allowance.js';
 import { receiverOf } from '../domain/receiver.js';
 import type { Receiver } from '../domain/reception.js';
 import type { ProviderName } from '../domain/source-settings.js';

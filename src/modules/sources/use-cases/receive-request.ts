@@ -16,7 +16,7 @@ import {
 import type { Quota } from '#common/quota/quota.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { IngestClient, isFinal } from '#shared/ingest/ingest-client.js';
+import { IngestClient, isFinal, isRateLimited } from '#shared/ingest/ingest-client.js';
 import { REPEAT_WINDOW_SECONDS } from '../domain/receiver.js';
 import type { InboundRequest, ProviderResponse, Reception, Verified } from '../domain/reception.js';
 import type { Reason } from '../domain/source-activity.js';
@@ -80,6 +80,12 @@ const dependsOnBody = ({ provider }: OpenSource, reason: Reason): boolean =>
 
 const isVerified = (reception: Reception): boolean =>
   reception.outcome === 'handshake' ? reception.isVerified : reception.outcome === 'event';
+
+/** Why `ingest` has not stored an event. */
+function reasonOf(error: unknown): Reason {
+  if (isRateLimited(error)) return 'rate-limited';
+  return isFinal(error) ? 'rejected' : 'unavailable';
+}
 
 /** An error may quote a payload, and Postgres takes no NUL. */
 const shortened = (text: string): string => text.slice(0, MAX_TEXT_LENGTH).replace(/\p{Cc}/gu, ' ');
@@ -184,7 +190,7 @@ export class ReceiveRequest {
     } catch (error) {
       const { status, code, detail } = problemOf(error).body;
       if (status === 500) this.logger.error(`The source ${source.id} failed: ${messageOf(error)}`);
-      const reason = isFinal(error) ? 'rejected' : 'unavailable';
+      const reason = reasonOf(error);
       const refusal = this.refuse(source, reason, `${code}: ${detail}`, event);
       throw status === 413 ? new RequestTooLarge("The event exceeds its topic's limit.") : refusal;
     } finally {

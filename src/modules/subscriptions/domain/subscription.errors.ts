@@ -130,3 +130,10 @@ export class BatchLimitInvalid extends errorClass('SUBSCRIPTIONS.BATCH_LIMIT_INV
     super(`\`batch.${field}\` must be from ${minimum} to ${maximum}.`, { field, minimum, maximum });
   }
 }
+
+/** The tenant has as many webhook subscriptions as its limit `endpoints` allows. */
+export class TooManyEndpoints extends errorClass('SUBSCRIPTIONS.TOO_MANY_ENDPOINTS', 'conflict') {
+  constructor(limit: number) {
+    super(`The tenant has reached its limit of ${limit} endpoints.`, { limit });
+  }
+}

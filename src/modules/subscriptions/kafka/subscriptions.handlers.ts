@@ -2,6 +2,7 @@ import { Controller } from '@nestjs/common';
 import { Ctx, Payload } from '@nestjs/microservices';
 
 import { topicDeleted } from '#kafka/contracts/catalog.contracts.js';
+import type { ReplyOf, RequestOf } from '#kafka/contracts/contract.js';
 import {
   reencryptSubscriptions,
   type Reencryption,
@@ -15,6 +16,7 @@ import {
   type HealthReport,
 } from '#kafka/contracts/health.contracts.js';
 import { countSubscriptions } from '#kafka/contracts/subscriptions.contracts.js';
+import { tallySubscriptions } from '#kafka/contracts/tenants.contracts.js';
 import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import { HandlesEvent, HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
@@ -73,6 +75,13 @@ export class SubscriptionsHandlers {
   @HandlesRequest(reencryptSubscriptions)
   reencrypt(@Payload() request: ReencryptionRequest): Promise<Reencryption> {
     return this.reencryptUseCase.execute(request);
+  }
+
+  @HandlesRequest(tallySubscriptions)
+  async tally(
+    @Payload() { ids }: RequestOf<typeof tallySubscriptions>,
+  ): Promise<ReplyOf<typeof tallySubscriptions>> {
+    return { tenants: await this.store.tally(ids) };
   }
 
   @HandlesRequest(countSubscriptions)

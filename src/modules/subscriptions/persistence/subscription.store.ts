@@ -5,7 +5,12 @@ import type { QueryDeepPartialEntity } from 'typeorm/query-builder/QueryPartialE
 
 import { allRows } from '#common/database/all-rows.js';
 import { markSoleKey } from '#common/database/key-mark.js';
-import type { HealthReport, HealthState } from '#kafka/contracts/health.contracts.js';
+import {
+  healthStates,
+  type HealthReport,
+  type HealthState,
+} from '#kafka/contracts/health.contracts.js';
+import type { SubscriptionTally } from '#kafka/contracts/tenants.contracts.js';
 import { haltedHealth } from '#shared/subscriptions/domain/health.js';
 import { SubscriptionIdTaken } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
@@ -20,6 +25,16 @@ const SEARCHED = `concat_ws(chr(10), s.id, s.name, s.topic, s.tenant, settings -
 const HEALTH = `CASE s.status ${Object.entries(haltedHealth)
   .map(([status, { state }]) => `WHEN '${status}' THEN '${state}'`)
   .join(' ')} ELSE coalesce(s.health ->> 'state', 'healthy') END`;
+
+const BY_HEALTH = healthStates.map(
+  (state) => `'${state}', count(s.uid) FILTER (WHERE ${HEALTH} = '${state}')`,
+);
+
+const TALLY = `
+  SELECT count(*) FILTER (WHERE s.kind = 'webhook')::int AS endpoints,
+    json_build_object(${BY_HEALTH.join(', ')}) AS subscriptions
+  FROM unnest($1::text[]) WITH ORDINALITY AS asked (tenant, place)
+  LEFT JOIN subscriptions s USING (tenant) GROUP BY place ORDER BY place`;
 
 /** The conditions that a caller can set on a list. All of them must hold. */
 export interface SubscriptionSearch {
@@ -134,6 +149,19 @@ export class SubscriptionStore {
 
   async countByTopic(topicUid: string): Promise<number> {
     return this.dataSource.manager.countBy(SubscriptionEntity, { topicUid });
+  }
+
+  /** The subscriptions of each tenant, counted, in the order of the ids. */
+  tally(tenants: readonly string[]): Promise<readonly SubscriptionTally[]> {
+    return this.dataSource.query(TALLY, [tenants]);
+  }
+
+  /** Counts a tenant's webhooks. The next caller waits for this transaction, and so counts its row. */
+  async lockAndCountEndpoints(manager: EntityManager, tenant: string): Promise<number> {
+    await manager.query(`SELECT pg_advisory_xact_lock(hashtextextended($1, 0))`, [
+      `endpoints of ${tenant}`,
+    ]);
+    return manager.countBy(SubscriptionEntity, { tenant, kind: 'webhook' });
   }
 
   /** @throws SubscriptionIdTaken */

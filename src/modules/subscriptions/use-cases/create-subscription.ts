@@ -21,12 +21,13 @@ import {
   tenantFor,
 } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { parseStart } from '#shared/subscriptions/positions/start-position.js';
 import { requireWithinRetention } from '../domain/queue-definition.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
 import { requireKind, type SubscriptionInput } from '../domain/subscription-input.js';
-import { SubscriptionIdTaken } from '../domain/subscription.errors.js';
+import { SubscriptionIdTaken, TooManyEndpoints } from '../domain/subscription.errors.js';
 import { appendRevision, type Subscription } from '../domain/subscription.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
@@ -48,6 +49,7 @@ export class CreateSubscription {
     private readonly store: SubscriptionStore,
     private readonly writer: SubscriptionWriter,
     private readonly settings: SubscriptionSettings,
+    private readonly tenants: TenantDirectory,
   ) {
     this.topics = topics.indexBy(({ name }) => name);
   }
@@ -55,7 +57,7 @@ export class CreateSubscription {
   /**
    * @param chosenId undefined: Millrace generates one
    * @param dryRun whether to check the subscription without storing it
-   * @throws SubscriptionIdTaken, IdForbidden, UnknownKind, PositionInvalid, TopicNotFound,
+   * @throws SubscriptionIdTaken, TooManyEndpoints, IdForbidden, UnknownKind, PositionInvalid, TopicNotFound,
    * TenantForbidden, FilterInvalid, RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, and the errors of
    * SubscriptionSettings.create
    */
@@ -72,6 +74,8 @@ export class CreateSubscription {
     // The operator has chosen the ids that a key is limited to.
     if (principal.subscriptions === null) requireChoiceOfId(principal, chosenId);
     const subscription = await this.design(principal, { uid, id }, input);
+    // The transaction should not wait for Kafka, but must know a limit that was just set.
+    if (subscription.kind === 'webhook') await this.tenants.current(subscription.tenant);
     if (dryRun) await this.rehearse(principal, subscription);
     else await this.unitOfWork.run((tx) => this.insert(tx, principal, subscription));
     return subscription;
@@ -85,8 +89,20 @@ export class CreateSubscription {
     if (await this.deletedTopics.lockAndAsk(tx.manager, subscription.topicUid))
       throw new TopicNotFound(subscription.topic);
     await this.writer.create(tx, subscription, subscriptionCreated);
+    await this.requireWithinLimit(tx, subscription);
     const subject = subjectOf('subscription', subscription);
     recordAction(tx, auditEntry(principal, 'subscription.created', subject));
+  }
+
+  /** After the insert, so that a repeated request learns that its id is taken. */
+  private async requireWithinLimit(
+    { manager }: UnitOfWorkTransaction,
+    { kind, tenant }: Subscription,
+  ): Promise<void> {
+    const limit = this.tenants.get(tenant)?.limits.endpoints ?? null;
+    if (kind !== 'webhook' || tenant === null || limit === null) return;
+    if ((await this.store.lockAndCountEndpoints(manager, tenant)) > limit)
+      throw new TooManyEndpoints(limit);
   }
 
   /** A dry run leaves no trace, so it must not let a key probe for ids that are hidden from it. */

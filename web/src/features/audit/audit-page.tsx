@@ -18,6 +18,8 @@ import { auditQuery, type Entry } from './queries';
 const ACTIONS: Record<Entry['action'], string> = {
   'key.created': 'Created a key',
   'key.revoked': 'Revoked a key',
+  'tenant.created': 'Registered a tenant',
+  'tenant.changed': 'Changed a tenant',
   'encryption-key.rotated': 'Began to encrypt anew',
   'encryption-key.retired': 'Retired an encryption key',
   'topic.created': 'Created a topic',

@@ -6,7 +6,7 @@ export class Allowance {
   private left: number;
   private atMs = -Infinity;
 
-  constructor(private readonly perSecond: number) {
+  constructor(readonly perSecond: number) {
     this.left = perSecond;
   }
 
@@ -14,6 +14,11 @@ export class Allowance {
   isUsedUp(nowMs: number): boolean {
     this.spend(0, nowMs);
     return this.left < 1;
+  }
+
+  /** The time until one unit is left; 0: now. */
+  waitMs(nowMs: number): number {
+    return this.isUsedUp(nowMs) ? ((1 - this.left) / this.perSecond) * 1_000 : 0;
   }
 
   spend(amount: number, nowMs: number): void {

@@ -12,6 +12,7 @@ describe('an allowance', () => {
   it('stays used up until a debt is paid', () => {
     const allowance = new Allowance(10);
     allowance.spend(30, 0);
+    expect(allowance.waitMs(0)).toBeCloseTo(2_100);
     expect([2_000, 2_200].map((nowMs) => allowance.isUsedUp(nowMs))).toEqual([true, false]);
   });
 });

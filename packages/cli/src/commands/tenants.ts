@@ -1,0 +1,98 @@
+import type { components } from '@millrace/client';
+import type { Command } from 'commander';
+
+import { unless } from '../failure.js';
+import type { Session } from '../session.js';
+import { examples, facts } from '../text.js';
+import { atLeast, jsonObject } from '../values.js';
+
+type Details = components['schemas']['TenantDetailsView'];
+
+const PATH = '/v1/tenants/{id}';
+const NO_LIMIT = 'none';
+
+interface SetOptions {
+  readonly name?: string;
+  readonly metadata?: Record<string, string>;
+  readonly endpoints?: number | typeof NO_LIMIT;
+  readonly eventsPerSecond?: number | typeof NO_LIMIT;
+}
+
+const limit = (least: number) => (text: string) =>
+  text === NO_LIMIT ? NO_LIMIT : atLeast(least)(text);
+
+/** Adds `millrace tenants`. */
+export function addTenants(program: Command, session: () => Session): void {
+  const tenants = program
+    .command('tenants')
+    .summary('register your customers, and limit them')
+    .description(
+      'A tenant is a customer. It works as soon as an event or a key names it. Register it to give it a name and limits, and to see its health.',
+    )
+    .addHelpText(
+      'after',
+      examples(
+        'tenants set acme --name Acme --endpoints 5 --events-per-second 100',
+        'tenants list --prefix ac',
+      ),
+    );
+  tenants
+    .command('list', { isDefault: true })
+    .description('list the registered tenants with their health')
+    .option('--prefix <text>', 'only those whose id or name begins like this')
+    .action((only) => list(session(), only));
+  tenants
+    .command('set <id>')
+    .description('register a tenant, or change it; what you leave out stays')
+    .option('--name <name>', 'for people')
+    .option('--metadata <json>', 'your own notes, as texts by name; replaces them all', jsonObject)
+    .option('--endpoints <n>', 'the most webhook subscriptions, or none for no limit', limit(0))
+    .option('--events-per-second <n>', 'in each process, or none for no limit', limit(1))
+    .action((id, options) => set(session(), id, options));
+  tenants
+    .command('show <id>')
+    .description('show its limits, health and last activity')
+    .action((id) => show(session(), id));
+}
+
+const summaryOf = ({ id, name, status, health, activity }: Details) => ({
+  id,
+  name,
+  status,
+  health: health?.state ?? 'unknown',
+  endpoints: health?.endpoints ?? 'unknown',
+  ...(activity ?? { lastPublishedAt: 'unknown', lastDeliveredAt: 'unknown' }),
+});
+
+const list = (session: Session, only: { prefix?: string }) =>
+  session.list(
+    (page) => session.request('GET', '/v1/tenants', { query: { ...page, ...only } }),
+    summaryOf,
+  );
+
+async function set(session: Session, id: string, options: SetOptions) {
+  const params = { id };
+  const present = await unless(
+    'ACCESS.TENANT_NOT_FOUND',
+    session.tagged((request) => request('GET', PATH, { params })),
+  );
+  const { name = present?.name, metadata = present?.metadata } = options;
+  const limitOf = (field: 'endpoints' | 'eventsPerSecond') => {
+    const given = options[field];
+    return given === NO_LIMIT ? null : (given ?? present?.limits[field]);
+  };
+  const limits = { endpoints: limitOf('endpoints'), eventsPerSecond: limitOf('eventsPerSecond') };
+  const headers = present && { 'if-match': present.etag };
+  const saved = await session.request('PUT', PATH, {
+    params,
+    body: { name, metadata, limits },
+    headers,
+  });
+  await session.show(saved, `The tenant ${id} is ${present ? 'changed' : 'registered'}.`);
+}
+
+async function show(session: Session, id: string) {
+  const found = await session.request('GET', PATH, { params: { id } });
+  const { limits, metadata, createdAt } = found;
+  await session.show(found, facts({ ...summaryOf(found), limits, metadata, createdAt }));
+}

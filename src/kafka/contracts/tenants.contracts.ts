@@ -1,0 +1,84 @@
+import * as s from '#common/json/schema.js';
+import { defineRequest, defineState } from './contract.js';
+import { healthStates, type HealthState } from './health.contracts.js';
+
+/** A tenant that is `deleting` or `deleted` keeps its id until the operator releases it. */
+export const tenantStatuses = ['active', 'deleting', 'deleted'] as const;
+export type TenantStatus = (typeof tenantStatuses)[number];
+
+/** The limits of a tenant. Null: no limit. */
+export const tenantLimitsSchema = s.object({
+  endpoints: s.nullable(
+    s.integer({ minimum: 0, maximum: 1_000_000 }),
+    'The most webhook subscriptions that the tenant can have. null: no limit.',
+  ),
+  eventsPerSecond: s.nullable(
+    s.integer({ minimum: 1, maximum: 1_000_000 }),
+    "How many of the tenant's events each process of `ingest` accepts. null: no limit.",
+  ),
+});
+export type TenantLimits = s.Infer<typeof tenantLimitsSchema>;
+
+/** What every process knows about a tenant. Its name and metadata stay with `access`. */
+export const tenantStateSchema = s.object({
+  uid: s.string(),
+  id: s.string('The value of `tenant` in its events, keys and subscriptions.'),
+  status: s.choice(tenantStatuses),
+  limits: tenantLimitsSchema,
+});
+export type TenantState = s.Infer<typeof tenantStateSchema>;
+
+/** The registered tenants. One that is only named in an event or a key has no record. */
+export const tenantsState = defineState({
+  name: 'access.tenants.v1',
+  owner: 'access',
+  description: 'Tenants by uid: status and limits. A released tenant is a tombstone.',
+  schema: tenantStateSchema,
+});
+
+/** A list of tenants waits no longer for another module. */
+const FACTS_WITHIN_MS = 2_000;
+
+const count = s.integer({ minimum: 0 });
+
+/** The subscriptions of a tenant, counted. */
+export const subscriptionTallySchema = s.object({
+  endpoints: s.annotated(count, 'Its webhook subscriptions.'),
+  subscriptions: s.object(
+    Object.fromEntries(healthStates.map((state) => [state, count])) as Record<
+      HealthState,
+      typeof count
+    >,
+    'Its subscriptions of all kinds, by their health.',
+  ),
+});
+export type SubscriptionTally = s.Infer<typeof subscriptionTallySchema>;
+
+/** `access` sends it once for a page of tenants. */
+export const tallySubscriptions = defineRequest({
+  name: 'subscriptions.tenants.tally.v1',
+  owner: 'subscriptions',
+  access: 'internal',
+  description: 'Counts the subscriptions of each tenant, in the order of the request.',
+  schema: s.closed({ ids: s.array(s.string()) }),
+  replySchema: s.object({ tenants: s.array(subscriptionTallySchema) }),
+  timeoutMs: FACTS_WITHIN_MS,
+});
+
+/** When a tenant was last active. Null: not since it was registered. */
+export const tenantActivitySchema = s.object({
+  lastPublishedAt: s.nullable(s.time(), 'When an event of the tenant was last stored.'),
+  lastDeliveredAt: s.nullable(s.time(), 'When one of its subscriptions last got an event.'),
+});
+export type TenantActivity = s.Infer<typeof tenantActivitySchema>;
+
+/** `access` sends it once for a page of tenants. */
+export const getTenantActivity = defineRequest({
+  name: 'activity.tenants.get.v1',
+  owner: 'activity',
+  access: 'internal',
+  description: 'Returns the last activity of each tenant, in the order of the request.',
+  schema: s.closed({ uids: s.array(s.string()) }),
+  replySchema: s.object({ tenants: s.array(tenantActivitySchema) }),
+  timeoutMs: FACTS_WITHIN_MS,
+});

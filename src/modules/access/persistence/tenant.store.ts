@@ -1,0 +1,56 @@
+import { Injectable } from '@nestjs/common';
+import { InjectDataSource } from '@nestjs/typeorm';
+import { DataSource, type EntityManager } from 'typeorm';
+
+import { tenantsState, type TenantStatus } from '#kafka/contracts/tenants.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import { tenantStateOf, type Tenant } from '../domain/tenant.js';
+import { TenantEntity } from './tenant.entity.js';
+
+/** The conditions of a list. All of them must hold. */
+export interface TenantSearch {
+  readonly id?: string | undefined;
+  /** The beginning of the id or the name, in any case. */
+  readonly prefix?: string | undefined;
+  readonly status?: TenantStatus | undefined;
+  readonly afterId?: string | undefined;
+}
+
+/** The id's own collation knows only the cases of ASCII. */
+const HAS_PREFIX = `(starts_with(lower(t.id COLLATE "default"), lower(:prefix))
+  OR starts_with(lower(t.name), lower(:prefix)))`;
+
+/** Stores tenants and publishes them to every process, both in one transaction. */
+@Injectable()
+export class TenantStore {
+  constructor(@InjectDataSource('access') private readonly dataSource: DataSource) {}
+
+  async find(id: string): Promise<Tenant | undefined> {
+    return (await this.dataSource.manager.findOneBy(TenantEntity, { id })) ?? undefined;
+  }
+
+  /** At most `limit` tenants, sorted by id. */
+  list({ id, prefix, status, afterId }: TenantSearch, limit: number): Promise<readonly Tenant[]> {
+    const rows = this.dataSource.manager.createQueryBuilder(TenantEntity, 't');
+    if (id !== undefined) rows.andWhere('t.id = :id', { id });
+    if (prefix !== undefined) rows.andWhere(HAS_PREFIX, { prefix });
+    if (status !== undefined) rows.andWhere('t.status = :status', { status });
+    if (afterId !== undefined) rows.andWhere('t.id > :afterId', { afterId });
+    return rows.orderBy('t.id').limit(limit).getMany();
+  }
+
+  /** Locks an id until the transaction ends, also one that no tenant has. @returns its tenant */
+  async lockId(manager: EntityManager, id: string): Promise<Tenant | undefined> {
+    await manager.query(`SELECT pg_advisory_xact_lock(hashtextextended($1, 0))`, [
+      `access tenant ${id}`,
+    ]);
+    const lock = { mode: 'pessimistic_write' } as const;
+    return (await manager.findOne(TenantEntity, { where: { id }, lock })) ?? undefined;
+  }
+
+  /** Stores a tenant whose id the transaction has locked. The caller has raised its version. */
+  async save(tx: UnitOfWorkTransaction, tenant: Tenant): Promise<void> {
+    await tx.manager.upsert(TenantEntity, { ...tenant }, ['uid']);
+    tx.publishState(tenantsState, tenant.uid, tenant.version, tenantStateOf(tenant));
+  }
+}

@@ -1,0 +1,92 @@
+import { Injectable, Logger } from '@nestjs/common';
+
+import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import { MillraceError } from '#common/errors/millrace-error.js';
+import type { RequestContract } from '#kafka/contracts/contract.js';
+import {
+  getTenantActivity,
+  tallySubscriptions,
+  type SubscriptionTally,
+  type TenantActivity,
+} from '#kafka/contracts/tenants.contracts.js';
+import { RequestClient } from '#kafka/transport/client/request-client.js';
+import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import { requireUnlimited, seesTenant } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { TenantNotFound } from '../domain/access.errors.js';
+import type { Tenant } from '../domain/tenant.js';
+import { TenantStore, type TenantSearch } from '../persistence/tenant.store.js';
+
+/** A tenant, with what other modules know about it. Undefined: that module did not reply. */
+export interface FoundTenant {
+  readonly tenant: Tenant;
+  readonly tally: SubscriptionTally | undefined;
+  readonly activity: TenantActivity | undefined;
+}
+
+/** Selects a page of tenants. */
+export interface TenantQuery extends Pick<TenantSearch, 'prefix' | 'status'> {
+  readonly limit: number;
+  readonly cursor?: string | undefined;
+}
+
+/** An operator's key that is limited to some topics must not learn the names of all customers. */
+function requireReader(principal: Principal): void {
+  if (principal.tenant === null) requireUnlimited(principal);
+}
+
+/** Reads registered tenants. A tenant's key finds only its own. */
+@Injectable()
+export class FindTenants {
+  private readonly logger = new Logger('Tenants');
+
+  constructor(
+    private readonly store: TenantStore,
+    @InjectRequestClient('access') private readonly requests: RequestClient,
+  ) {}
+
+  /** @throws KeyLimited, TenantNotFound */
+  async one(principal: Principal, id: string): Promise<FoundTenant> {
+    requireReader(principal);
+    const tenant = seesTenant(principal, id) ? await this.store.find(id) : undefined;
+    if (tenant === undefined) throw new TenantNotFound(id);
+    const [found] = await this.withFacts([tenant]);
+    return found!;
+  }
+
+  /** @throws KeyLimited, CursorInvalid */
+  async page(principal: Principal, query: TenantQuery): Promise<Page<FoundTenant>> {
+    requireReader(principal);
+    const { prefix, status, limit, cursor } = query;
+    const afterId = cursor === undefined ? undefined : String(decodePageCursor(cursor, 1)[0]);
+    const search = { id: principal.tenant ?? undefined, prefix, status, afterId };
+    const page = pageOf(await this.store.list(search, limit + 1), limit, ({ id }) => [id]);
+    return { ...page, data: await this.withFacts(page.data) };
+  }
+
+  /** Sends one request to each module, both at once. */
+  private async withFacts(tenants: readonly Tenant[]): Promise<readonly FoundTenant[]> {
+    if (tenants.length === 0) return [];
+    const [tallies, activities] = await Promise.all([
+      this.ask(tallySubscriptions, { ids: tenants.map(({ id }) => id) }),
+      this.ask(getTenantActivity, { uids: tenants.map(({ uid }) => uid) }),
+    ]);
+    return tenants.map((tenant, at) => ({ tenant, tally: tallies[at], activity: activities[at] }));
+  }
+
+  /** @returns no facts if the module fails to reply */
+  private async ask<Request, Fact>(
+    contract: RequestContract<Request, { readonly tenants: readonly Fact[] }>,
+    request: Request,
+  ): Promise<readonly Fact[]> {
+    try {
+      return (await this.requests.request(contract, request)).tenants;
+    } catch (error) {
+      if (!(error instanceof MillraceError)) throw error;
+      this.logger.warn(
+        `Tenants are shown without the facts of ${contract.owner}: ${error.message}`,
+      );
+      return [];
+    }
+  }
+}

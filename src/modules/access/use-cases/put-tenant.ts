@@ -1,0 +1,79 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import { requireIfMatch } from '#common/entities/etag.js';
+import { newUid } from '#common/entities/ids.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { auditEntry, tenantSubject } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
+import { requireUnlimited } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import {
+  changedFields,
+  newTenant,
+  requireMetadata,
+  requireTenantId,
+  type Tenant,
+  type TenantDefinition,
+} from '../domain/tenant.js';
+import { TenantStore } from '../persistence/tenant.store.js';
+
+/** A request to write a tenant. */
+export interface TenantWrite {
+  readonly id: string;
+  readonly definition: TenantDefinition;
+  readonly ifMatch: string | undefined;
+  /** Whether to check the tenant without storing it. */
+  readonly dryRun: boolean;
+}
+
+/** A tenant after a write, and whether the write registered it. */
+export interface PutResult {
+  readonly tenant: Tenant;
+  readonly created: boolean;
+}
+
+/** Registers a tenant, or replaces its definition. Idempotent. */
+@Injectable()
+export class PutTenant {
+  constructor(
+    @InjectUnitOfWork('access') private readonly unitOfWork: UnitOfWork,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly store: TenantStore,
+  ) {}
+
+  /**
+   * The limits hold on all topics, so a key with any limit cannot set them.
+   * @throws KeyLimited, TenantInvalid, PreconditionFailed
+   */
+  execute(principal: Principal, request: TenantWrite): Promise<PutResult> {
+    requireUnlimited(principal);
+    requireTenantId(request.id);
+    requireMetadata(request.definition.metadata);
+    const write = (tx: UnitOfWorkTransaction) => this.write(tx, principal, request);
+    return request.dryRun ? this.unitOfWork.rehearse(write) : this.unitOfWork.run(write);
+  }
+
+  private async write(
+    tx: UnitOfWorkTransaction,
+    principal: Principal,
+    { id, definition, ifMatch }: TenantWrite,
+  ): Promise<PutResult> {
+    const present = await this.store.lockId(tx.manager, id);
+    requireIfMatch(ifMatch, present);
+    if (present === undefined) {
+      const tenant = { ...newTenant(newUid(), id, this.clock.now()), ...definition };
+      await this.store.save(tx, tenant);
+      recordAction(tx, auditEntry(principal, 'tenant.created', tenantSubject(tenant)));
+      return { tenant, created: true };
+    }
+    const fields = changedFields(present, definition);
+    if (fields.length === 0) return { tenant: present, created: false };
+    const tenant = { ...present, ...definition, version: present.version + 1 };
+    await this.store.save(tx, tenant);
+    recordAction(tx, auditEntry(principal, 'tenant.changed', tenantSubject(tenant), { fields }));
+    return { tenant, created: false };
+  }
+}

@@ -1,0 +1,77 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import { Allowance } from '#common/quota/allowance.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import { TenantDirectory } from '#shared/auth/tenant-directory.js';
+import type { AcceptedEvent } from '../domain/accept-event.js';
+import { TenantRateExceeded } from '../domain/ingest.errors.js';
+import { PublishMetrics } from '../publishing/publish-metrics.js';
+
+/**
+ * Holds each tenant to its `eventsPerSecond`, over all topics, in this process (ADR 183). Refused
+ * events cost nothing, so a publisher that keeps trying gets the whole rate.
+ */
+@Injectable()
+export class LimitTenantRates {
+  /** By the uid of a tenant with a limit. */
+  private readonly allowances = new Map<string, Allowance>();
+
+  constructor(
+    private readonly tenants: TenantDirectory,
+    private readonly metrics: PublishMetrics,
+    @Inject(CLOCK) private readonly clock: Clock,
+  ) {}
+
+  /**
+   * Admits all events of a request, or none. A batch may overdraw an allowance: otherwise one that
+   * is larger than the limit would never pass.
+   * @param ownTenant the tenant of the publisher's key
+   * @throws TenantRateExceeded
+   */
+  admitAll(accepted: readonly AcceptedEvent[], ownTenant: string | null): void {
+    let costs: Map<Allowance, number> | undefined;
+    for (const { event } of accepted) {
+      const allowance = this.allowanceOf(event.tenant);
+      if (allowance === undefined) continue;
+      const cost = (costs ??= new Map()).get(allowance) ?? 0;
+      const waitMs = cost === 0 ? allowance.waitMs(this.clock.monotonicMs()) : 0;
+      if (waitMs > 0) {
+        this.metrics.countRateLimited(accepted.length);
+        const tenant = ownTenant === null ? event.tenant : undefined;
+        throw new TenantRateExceeded(allowance.perSecond, waitMs, tenant);
+      }
+      costs.set(allowance, cost + 1);
+    }
+    costs?.forEach((cost, allowance) => allowance.spend(cost, this.clock.monotonicMs()));
+  }
+
+  /**
+   * Admits the first of a tenant's events, as far as its allowance goes.
+   * @returns how many, and the error for the others
+   */
+  admitFirst(
+    tenant: string | undefined,
+    events: number,
+  ): { readonly admitted: number; readonly refusal?: TenantRateExceeded } {
+    const allowance = this.allowanceOf(tenant);
+    if (allowance === undefined) return { admitted: events };
+    const now = this.clock.monotonicMs();
+    let admitted = 0;
+    while (admitted < events && allowance.take(now)) admitted += 1;
+    if (admitted === events) return { admitted };
+    this.metrics.countRateLimited(events - admitted);
+    const refusal = new TenantRateExceeded(allowance.perSecond, allowance.waitMs(now), tenant);
+    return { admitted, refusal };
+  }
+
+  private allowanceOf(id: string | undefined): Allowance | undefined {
+    const tenant = this.tenants.get(id);
+    if (tenant === undefined || tenant.limits.eventsPerSecond === null) return undefined;
+    let allowance = this.allowances.get(tenant.uid);
+    if (allowance?.perSecond !== tenant.limits.eventsPerSecond) {
+      allowance = new Allowance(tenant.limits.eventsPerSecond);
+      this.allowances.set(tenant.uid, allowance);
+    }
+    return allowance;
+  }
+}
