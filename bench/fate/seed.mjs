@@ -21,7 +21,7 @@ function rowsOf(events) {
     width: length === 1 ? 1 : 256,
     status,
     facts: JSON.stringify({ trigger: 'schedule', number: 1, ...facts }),
-    ranges: `\\x${Buffer.from(packRanges(Array.from({ length }, (_, index) => rangeAt(offset + index)))[0], 'base64').toString('hex')}`,
+    ranges: `\\x${Buffer.from(packRanges(Array.from({ length }, (_, index) => rangeAt(offset + index)))[0].ranges, 'base64').toString('hex')}`,
   });
   const rows = [];
   for (let offset = 0; offset < events; offset += 1) {

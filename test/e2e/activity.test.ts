@@ -73,6 +73,46 @@ describe('the attempt log', () => {
     ]);
   }
 
+  async function ofDelivery(topic: string): Promise<void> {
+    const headers = { 'x-api-key': 'secret-of-acme' };
+    const filter = { exact: { type: 'paid' } };
+    const hook = await subscribe(topic, { headers }, { tenant: 'acme', filter });
+    const key = await millrace().createKey({ scopes: ['manage'], tenant: 'acme' });
+    const paid = await millrace().publish(topic, 'a1', { id: 'a1', type: 'paid', tenant: 'acme' });
+    await millrace().publish(topic, 'b1', { type: 'sent', tenant: 'acme' });
+    const names = { type: 'paid', eventId: 'a1', messageId: paid.messageId };
+    expect(await logged(hook.id, 1, 'eventId=a1')).toMatchObject([names]);
+    const read = (offset: number) =>
+      millrace().call('GET', `${hook.path}/deliveries/0/${offset}`, { key });
+    const { body } = await eventually(
+      () => read(0),
+      (response) => response.body['request'] !== null,
+    );
+    const [sent] = hook.attemptsOf('a1');
+    expect(body).toMatchObject({
+      ...names,
+      expired: false,
+      event: { id: 'a1', data: 'a1' },
+      attempts: [{ status: 'delivered' }],
+      request: {
+        rebuilt: true,
+        body: sent!.body.toString(),
+        headers: expect.arrayContaining([
+          { name: 'webhook-id', value: paid.messageId },
+          { name: 'webhook-signature', value: '[hidden]' },
+          { name: 'x-api-key', value: '[hidden]' },
+        ]),
+      },
+    });
+    expect((await read(1)).body['code']).toBe('ACTIVITY.DELIVERY_NOT_FOUND');
+    await expire(topic, 2);
+    const gone = await eventually(
+      () => read(0),
+      (response) => response.body['expired'] === true,
+    );
+    expect(gone.body).toMatchObject({ ...names, event: null, request: null, attempts: [names] });
+  }
+
   async function ofProbe(topic: string): Promise<void> {
     const hook = await subscribe(topic, { maxInFlight: 1 });
     hook.respond(() => ({ status: 503 }));
@@ -89,7 +129,13 @@ describe('the attempt log', () => {
     const body = JSON.stringify({ batchItemFailures: [{ itemIdentifier: 1 }] });
     hook.receiver.respond(() => ({ status: 200, body }));
     await publishLabels(millrace(), topic, 'a1', 'b1', 'c1');
-    expect(brief(await logged(hook.id, 3))).toEqual([
+    const attempts = await logged(hook.id, 3);
+    expect(attempts.map(({ offset, eventId }) => `${offset} ${eventId}`).sort()).toEqual([
+      '0 a1',
+      '1 b1',
+      '2 c1',
+    ]);
+    expect(brief(attempts)).toEqual([
       '0 #1 delivered 200',
       '1 #1 failed 200',
       '2 #1 delivered 200',
@@ -135,7 +181,7 @@ describe('the attempt log', () => {
   // Side by side, because each one waits for a report.
   // oxlint-disable-next-line jest/expect-expect -- each part has its own assertions
   it('shows requests, probes, batches, leases and files', async () => {
-    const parts = [ofWebhook, ofProbe, ofBatchedWebhook, ofQueue, ofFile];
+    const parts = [ofWebhook, ofDelivery, ofProbe, ofBatchedWebhook, ofQueue, ofFile];
     await Promise.all(
       parts.map(async (part) => part(await millrace().createTopic({ partitions: 1 }))),
     );

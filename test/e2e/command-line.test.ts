@@ -405,7 +405,7 @@ sources:
     }
   });
 
-  it('lists and redrives dead letters', async () => {
+  it('lists and redrives dead letters, and shows their deliveries', async () => {
     const topic = await millrace().createTopic({ partitions: 1 });
     const hook = await subscribe(topic, { retry: { scheduleSeconds: [] } });
     hook.respond(() => ({ status: 500 }));
@@ -419,6 +419,14 @@ sources:
     );
     expect(count).toContain('Dead letters: 1.');
     expect(await must(`${next!.trim()} --wait`)).toBe('Delivered 1 of 1.\n');
+    await eventually(
+      () => must(`deliveries list ${hook.id} --event-id a1 --limit 1`),
+      (text) => /^AT [^\n]+\n[^\n]+ told +a1 +0 +0 +delivered +200\n$/.test(text),
+    );
+    await eventually(
+      () => must(`deliveries show ${hook.id} 0 0`),
+      (text) => /answered 500[^]+webhook-signature: \[hidden\][^]+"data":"a1"/.test(text),
+    );
   });
 
   it('lists waiting events, and tries them at once', async () => {

@@ -47,6 +47,8 @@ const ROUTES = [
   'POST /v1/subscriptions/{id}/seek',
   'GET /v1/subscriptions/{id}/stats',
   'GET /v1/subscriptions/{id}/attempts',
+  'GET /v1/subscriptions/{id}/deliveries/{partition}/{offset}',
+  'GET /v1/activity/attempts',
   'GET /v1/subscriptions/{id}/gaps',
   'GET /v1/subscriptions/{id}/waiting',
   'POST /v1/subscriptions/{id}/retry-now',

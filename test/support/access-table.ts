@@ -198,6 +198,10 @@ export const routes: Readonly<Record<string, Route>> = {
   },
   'GET /v1/subscriptions/{id}/stats': { scope: manage, orRead: true, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/attempts': { scope: manage, limit: 'subscription' },
+  'GET /v1/subscriptions/{id}/deliveries/{partition}/{offset}': {
+    scope: manage,
+    limit: 'subscription',
+  },
   'GET /v1/subscriptions/{id}/gaps': { scope: manage, orRead: true, limit: 'subscription' },
   'GET /v1/subscriptions/{id}/files': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/flush': { scope: manage, limit: 'subscription' },
@@ -262,6 +266,8 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/activity/series': { scope: manage, orRead: true, limit: 'list' },
   // Its limits: see test/modules/activity/audit-log.ts.
   'GET /v1/activity/audit': { scope: manage, limit: 'list' },
+  // Its limits: see test/modules/activity/attempts.test.ts.
+  'GET /v1/activity/attempts': { scope: manage, limit: 'list' },
 
   'GET /v1/batch-jobs': { scope: manage, limit: 'list' },
   'POST /v1/batch-jobs': {

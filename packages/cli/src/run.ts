@@ -6,6 +6,7 @@ import { addAudit } from './commands/audit.js';
 import { addBackup } from './commands/backup.js';
 import { addCluster } from './commands/cluster.js';
 import { addDeadLetters } from './commands/dead-letters.js';
+import { addDeliveries } from './commands/deliveries.js';
 import { addDoctor } from './commands/doctor.js';
 import { addEncryption } from './commands/encryption.js';
 import { addExport } from './commands/export.js';
@@ -39,6 +40,7 @@ const commands = [
   addSchedules,
   addSources,
   addApply,
+  addDeliveries,
   addDeadLetters,
   addSeek,
   addKeys,

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: ed1c60656dabe5717f21c7ff814f791bc7b413667a053e120f412aa6c21e87a8
+ * Source: c96ae19e11b36363e05172faf5b8c89489a0d3b01bc38fa3b2adcee5020286f7
  */
 export interface paths {
     "/livez": {
@@ -1184,9 +1184,49 @@ export interface paths {
         };
         /**
          * List attempts
-         * @description Returns the attempts of a webhook, a queue or a batch subscription, newest first: one item per event and attempt. An attempt appears some seconds after its end. A stream has none.
+         * @description Returns the attempts of a webhook, a queue or a batch subscription, newest first: one item per event and attempt. An attempt appears some seconds after its end. A stream has none. A search by `type`, `eventId` or `messageId` reads a limited part: repeat it with `cursor` until `nextCursor` is null.
          */
         get: operations["AttemptsController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/activity/attempts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List a tenant's attempts
+         * @description Returns the attempts of all webhooks of a tenant, newest first. It selects and searches like a subscription's list.
+         */
+        get: operations["AttemptsController_listOfTenant"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/deliveries/{partition}/{offset}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a delivery
+         * @description Returns an event that a webhook has attempted, with its attempts and its request. The event comes from the topic. The request is rebuilt from the webhook's present settings, without secret values.
+         */
+        get: operations["AttemptsController_delivery"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3588,12 +3628,20 @@ export interface components {
             /** @description Newest first. */
             events: components["schemas"]["TriedEventView"][];
         };
-        AttemptView: {
+        ListedAttemptView: {
+            /** @description The subscription's id. */
+            subscription: string;
             /**
              * Format: date-time
              * @description When the attempt ended.
              */
             at: string;
+            /** @description The event's type. Null: neither the log nor the topic tells it. */
+            type: string | null;
+            /** @description The event's id. Null: as for `type`. */
+            eventId: string | null;
+            /** @description Null: as for `type`. */
+            messageId: string | null;
             partition: number;
             offset: number;
             /**
@@ -3613,19 +3661,97 @@ export interface components {
             /** @description The receiver's HTTP status. */
             responseStatus: number | null;
             error: components["schemas"]["AttemptFaultView"] | null;
-            /** @description Only failures of webhooks and queues have it. */
-            messageId: string | null;
             /** @description The URL of the file. */
             file: string | null;
         };
         AttemptPageView: {
-            data: components["schemas"]["AttemptView"][];
+            data: components["schemas"]["ListedAttemptView"][];
+            /** @description Null: the list is complete. A search may return a cursor with a short or empty page. */
             nextCursor: string | null;
             /**
              * Format: date-time
              * @description Attempts before this time may be missing. Null: the attempt log is switched off.
              */
             completeSince: string | null;
+        };
+        RebuiltRequestView: {
+            /**
+             * @description It is rebuilt from the webhook's present settings, so an earlier attempt may have sent another one.
+             * @enum {boolean}
+             */
+            rebuilt: true;
+            /** @enum {string} */
+            method: "POST";
+            url: string;
+            /** @description A value is `[hidden]` if it may be secret, or if it differs between attempts. */
+            headers: {
+                name: string;
+                value: string;
+            }[];
+            /** @description Of a webhook with batches: a batch with only this event. */
+            body: string;
+            /** @enum {string} */
+            bodyEncoding: "utf8" | "base64";
+            /** @description The size of the whole body. */
+            bodyBytes: number;
+            /** @description Whether `body` has only its first 64 KiB. */
+            bodyTruncated: boolean;
+        };
+        AttemptView: {
+            /**
+             * Format: date-time
+             * @description When the attempt ended.
+             */
+            at: string;
+            /** @description The event's type. Null: neither the log nor the topic tells it. */
+            type: string | null;
+            /** @description The event's id. Null: as for `type`. */
+            eventId: string | null;
+            /** @description Null: as for `type`. */
+            messageId: string | null;
+            partition: number;
+            offset: number;
+            /**
+             * @description `dead-lettered`: it failed, and the event became a dead letter. `released`: a lease ended without using up a delivery.
+             * @enum {string}
+             */
+            status: "delivered" | "failed" | "dead-lettered" | "released";
+            /**
+             * @description `probe`: it tested a failing receiver. `operation`: a user asked for a redrive, a resend or a retry.
+             * @enum {string}
+             */
+            trigger: "schedule" | "probe" | "operation";
+            /** @description 1 + the attempts that the event had used up before. Null for files. */
+            number: number | null;
+            /** @description Of the request, the lease, or writing the file. Null: unknown. */
+            durationMs: number | null;
+            /** @description The receiver's HTTP status. */
+            responseStatus: number | null;
+            error: components["schemas"]["AttemptFaultView"] | null;
+            /** @description The URL of the file. */
+            file: string | null;
+        };
+        DeliveryView: {
+            /** @description The subscription's id. */
+            subscription: string;
+            /** @description The event's type. Null: neither the log nor the topic tells it. */
+            type: string | null;
+            /** @description The event's id. Null: as for `type`. */
+            eventId: string | null;
+            /** @description Null: as for `type`. */
+            messageId: string | null;
+            partition: number;
+            offset: number;
+            /** @description Whether the topic no longer has the event. */
+            expired: boolean;
+            /** @description Null: the event has expired, or the module `webhooks` has not replied. */
+            request: components["schemas"]["RebuiltRequestView"] | null;
+            /** @description The newest 100, oldest first. */
+            attempts: components["schemas"]["AttemptView"][];
+            /** @description CloudEvents 1.0, JSON format. Null: it has expired. */
+            event: {
+                [key: string]: unknown;
+            } | null;
         };
         AuditEntryView: {
             /** Format: uuid */
@@ -9640,6 +9766,12 @@ export interface operations {
                 since?: string;
                 /** @description Only attempts before this time. */
                 until?: string;
+                /** @description Searches a webhook's attempts for events of this type. */
+                type?: string;
+                /** @description Searches them for events with this id. */
+                eventId?: string;
+                /** @description Searches them for this message id, the header `webhook-id`. */
+                messageId?: string;
                 /** @description With `offset`: one event. */
                 partition?: number;
                 /** @description With `partition`: one event. */
@@ -9663,19 +9795,22 @@ export interface operations {
                      * @example {
                      *       "data": [
                      *         {
+                     *           "subscription": "mail",
                      *           "at": "2026-03-02T09:30:00.000Z",
+                     *           "type": "order.created",
+                     *           "eventId": "order-1042",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "partition": 0,
                      *           "offset": 41,
                      *           "status": "failed",
                      *           "trigger": "schedule",
-                     *           "number": 3,
-                     *           "durationMs": 15002,
+                     *           "number": 1,
+                     *           "durationMs": 15000,
                      *           "responseStatus": null,
                      *           "error": {
                      *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
-                     *             "message": "The receiver did not answer within timeoutSeconds."
+                     *             "message": "No response came in time."
                      *           },
-                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *           "file": null
                      *         }
                      *       ],
@@ -9684,6 +9819,176 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["AttemptPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AttemptsController_listOfTenant: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description `failed` includes `dead-lettered`. */
+                status?: "delivered" | "failed" | "dead-lettered" | "released";
+                /** @description Only attempts at or after this time. */
+                since?: string;
+                /** @description Only attempts before this time. */
+                until?: string;
+                /** @description Searches a webhook's attempts for events of this type. */
+                type?: string;
+                /** @description Searches them for events with this id. */
+                eventId?: string;
+                /** @description Searches them for this message id, the header `webhook-id`. */
+                messageId?: string;
+                /** @description Default: the key's own tenant. */
+                tenant?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "subscription": "mail",
+                     *           "at": "2026-03-02T09:30:00.000Z",
+                     *           "type": "order.created",
+                     *           "eventId": "order-1042",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "status": "failed",
+                     *           "trigger": "schedule",
+                     *           "number": 1,
+                     *           "durationMs": 15000,
+                     *           "responseStatus": null,
+                     *           "error": {
+                     *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *             "message": "No response came in time."
+                     *           },
+                     *           "file": null
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "completeSince": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["AttemptPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AttemptsController_delivery: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example mail */
+                id: string;
+                /** @example 0 */
+                partition: number;
+                /** @example 41 */
+                offset: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "subscription": "mail",
+                     *       "type": "order.created",
+                     *       "eventId": "order-1042",
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "partition": 0,
+                     *       "offset": 41,
+                     *       "expired": false,
+                     *       "request": {
+                     *         "rebuilt": true,
+                     *         "method": "POST",
+                     *         "url": "https://example.com/hooks",
+                     *         "headers": [
+                     *           {
+                     *             "name": "webhook-id",
+                     *             "value": "msg_4kq5vx2mt7bn6cr3slw3zpa2de"
+                     *           },
+                     *           {
+                     *             "name": "webhook-signature",
+                     *             "value": "[hidden]"
+                     *           }
+                     *         ],
+                     *         "body": "{\"type\":\"order.created\",\"timestamp\":\"2026-03-02T09:30:00.000Z\",\"data\":{\"orderId\":\"1042\",\"total\":59.9}}",
+                     *         "bodyEncoding": "utf8",
+                     *         "bodyBytes": 102,
+                     *         "bodyTruncated": false
+                     *       },
+                     *       "attempts": [
+                     *         {
+                     *           "at": "2026-03-02T09:30:00.000Z",
+                     *           "type": "order.created",
+                     *           "eventId": "order-1042",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *           "partition": 0,
+                     *           "offset": 41,
+                     *           "status": "failed",
+                     *           "trigger": "schedule",
+                     *           "number": 1,
+                     *           "durationMs": 15000,
+                     *           "responseStatus": null,
+                     *           "error": {
+                     *             "code": "WEBHOOKS.TIMEOUT_HEADERS",
+                     *             "message": "No response came in time."
+                     *           },
+                     *           "file": null
+                     *         }
+                     *       ],
+                     *       "event": {
+                     *         "specversion": "1.0",
+                     *         "id": "order-1042",
+                     *         "source": "/shop",
+                     *         "type": "order.created",
+                     *         "time": "2026-03-02T09:30:00.000Z",
+                     *         "partitionkey": "1042",
+                     *         "data": {
+                     *           "orderId": "1042",
+                     *           "total": 59.9
+                     *         }
+                     *       }
+                     *     }
+                     */
+                    "application/json": components["schemas"]["DeliveryView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -10133,6 +10438,9 @@ export interface operations {
                      *           "attempts": [
                      *             {
                      *               "at": "2026-03-02T09:30:00.000Z",
+                     *               "type": "order.created",
+                     *               "eventId": "order-1042",
+                     *               "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *               "partition": 0,
                      *               "offset": 41,
                      *               "status": "failed",
@@ -10144,7 +10452,6 @@ export interface operations {
                      *                 "code": "WEBHOOKS.TIMEOUT_HEADERS",
                      *                 "message": "No response came in time."
                      *               },
-                     *               "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
                      *               "file": null
                      *             }
                      *           ],

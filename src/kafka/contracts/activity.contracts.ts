@@ -41,6 +41,12 @@ const attemptGroup = s.object({
     description:
       'Four zigzag varints per range: first offset, number of events, end of the attempt in Unix milliseconds, duration in milliseconds (-1: unknown). Offset and time are differences from the previous range.',
   }),
+  names: s.optional(
+    s.array(
+      s.string(),
+      'Three texts per range, if each range is one event: its type (empty: as in the previous range), its id and its message id.',
+    ),
+  ),
 });
 export type AttemptGroup = s.Infer<typeof attemptGroup>;
 

@@ -7,7 +7,7 @@ import {
   type DeliveryStats,
 } from './delivery-requests.js';
 import { testDeliverySchema } from './delivery-shapes.js';
-import { aboutSubscription } from './request-schemas.js';
+import { aboutSubscription, naturalNumber } from './request-schemas.js';
 
 /** The requests about webhook subscriptions. */
 export const webhookRequests = {
@@ -26,4 +26,40 @@ export const testWebhook = defineRequest({
   description: 'Sends a test event to the endpoint of a webhook subscription.',
   schema: aboutSubscription({ event: s.nullable(s.anyObject()) }),
   replySchema: testDeliverySchema,
+});
+
+/** The request that carries an event to a webhook. Millrace does not keep those that it has sent. */
+export const rebuiltRequestSchema = s.named('RebuiltRequestView', {
+  rebuilt: s.confirmed(
+    "It is rebuilt from the webhook's present settings, so an earlier attempt may have sent another one.",
+  ),
+  method: s.choice(['POST']),
+  url: s.string(),
+  headers: s.array(
+    s.object({ name: s.string(), value: s.string() }),
+    'A value is `[hidden]` if it may be secret, or if it differs between attempts.',
+  ),
+  body: s.string('Of a webhook with batches: a batch with only this event.'),
+  bodyEncoding: s.choice(['utf8', 'base64']),
+  bodyBytes: s.integer('The size of the whole body.'),
+  bodyTruncated: s.boolean('Whether `body` has only its first 64 KiB.'),
+});
+export type RebuiltRequest = s.Infer<typeof rebuiltRequestSchema>;
+
+const attemptedEvent = aboutSubscription({
+  topicId: s.string("Kafka's id of the topic."),
+  partition: naturalNumber,
+  offset: naturalNumber,
+  messageId: s.string('The event at the offset must have it.'),
+});
+export type AttemptedEvent = s.Infer<typeof attemptedEvent>;
+
+/** Returns the request that a webhook would get now for an event of its topic. Sends nothing. */
+export const rebuildRequest = defineRequest({
+  name: 'webhooks.request.rebuild.v1',
+  owner: 'webhooks',
+  access: 'internal',
+  description: 'Rebuilds the request of a delivery, without secret values.',
+  schema: attemptedEvent,
+  replySchema: rebuiltRequestSchema,
 });

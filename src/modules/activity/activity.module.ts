@@ -22,16 +22,20 @@ import { CreateActivity1798228800016 } from './persistence/migrations/1798228800
 import { NameIncidentSubjects1798243320001 } from './persistence/migrations/1798243320001-name-incident-subjects.js';
 import { AddAuditLog1798243320002 } from './persistence/migrations/1798243320002-add-audit-log.js';
 import { AddTenantActivity1798243430001 } from './persistence/migrations/1798243430001-add-tenant-activity.js';
+import { NameAttemptedEvents1798243460000 } from './persistence/migrations/1798243460000-name-attempted-events.js';
 import { PeriodStore } from './persistence/period.store.js';
 import { ReportListeners } from './persistence/report-listeners.js';
 import { ReportStore } from './persistence/report.store.js';
 import { SampleStore } from './persistence/sample.store.js';
 import { TenantActivityStore } from './persistence/tenant-activity.store.js';
 import { DeliveryModules } from './reading/delivery-modules.js';
+import { NamesInTopics } from './reading/names-in-topics.js';
 import { ReadableTopics } from './reading/readable-topics.js';
 import { StoredEvents } from './reading/stored-events.js';
+import { VisibleSubscriptions } from './reading/visible-subscriptions.js';
 import { AwaitMessages } from './use-cases/await-messages.js';
 import { ExpireAttempts } from './use-cases/attempts/expire-attempts.js';
+import { GetDelivery } from './use-cases/attempts/get-delivery.js';
 import { ListAttempts } from './use-cases/attempts/list-attempts.js';
 import { StoreReports } from './use-cases/attempts/store-reports.js';
 import { ExpireAuditEntries } from './use-cases/audit/expire-audit-entries.js';
@@ -59,6 +63,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
         NameIncidentSubjects1798243320001,
         AddAuditLog1798243320002,
         AddTenantActivity1798243430001,
+        NameAttemptedEvents1798243460000,
       ],
     }),
     TransportModule.forModule({ module: 'activity', sendsRequests: true }),
@@ -79,12 +84,15 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     AttemptStore,
     AwaitMessages,
     ExpireAttempts,
+    GetDelivery,
     ListAttempts,
+    NamesInTopics,
     PeriodStore,
     ReportListeners,
     ReportReader,
     ReportStore,
     StoreReports,
+    VisibleSubscriptions,
     // Audit log
     AuditStore,
     ExpireAuditEntries,

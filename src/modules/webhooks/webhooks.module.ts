@@ -17,7 +17,7 @@ import { WebhookReporter } from './sending/webhook-reporter.js';
 import { WebhookSender } from './sending/webhook-sender.js';
 import { WebhookTargets } from './sending/webhook-targets.js';
 import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
-
+import { RebuildRequest } from './use-cases/rebuild-request.js';
 import { SendTest } from './use-cases/send-test.js';
 
 /** Subscriptions of kind `webhook`: each event is signed and sent until the endpoint accepts it. */
@@ -53,6 +53,7 @@ import { SendTest } from './use-cases/send-test.js';
           useFactory: (keys: ConfigType<typeof keysConfig>) => new Cipher(...keyRingOf(keys)),
         },
 
+        RebuildRequest,
         SendTest,
         EndpointMonitor,
         WebhookReporter,

@@ -1,4 +1,6 @@
 /** The packed form of attempts, in reports and in Postgres. A range takes about four bytes. */
+import type { AttemptGroup } from '#kafka/contracts/activity.contracts.js';
+import { lengthOfNames, type EventNames } from './event-names.js';
 
 /** Events with consecutive offsets. */
 export interface OffsetRange {
@@ -12,10 +14,19 @@ export interface AttemptRange extends OffsetRange {
   readonly at: number;
   /** Whole milliseconds; -1: unknown. */
   readonly durationMs: number;
+  /** Only a range of one event may have them. */
+  readonly names?: EventNames | undefined;
 }
+
+/** Ranges in the form of a report. Either all of them have names, or none has. */
+export type Pack = Pick<AttemptGroup, 'ranges' | 'names'>;
 
 /** The limits of one pack. Queries rely on them to find the packs around an offset or a time. */
 export const PACK_LIMITS = { ranges: 1_000, offsets: 65_536, ms: 60_000 } as const;
+
+/** A pack fits a report even if JSON needs six bytes for each character of its names. */
+const NAMES_LENGTH = 12_000;
+const NAMES_PER_RANGE = 3;
 
 const FIELDS = 4;
 const LONGEST_VARINT = 8;
@@ -30,7 +41,8 @@ function writeVarint(value: number, position: number): number {
   return next + 1;
 }
 
-function pack(ranges: readonly AttemptRange[]): string {
+function pack(ranges: readonly AttemptRange[]): Pack {
+  const names: string[] = [];
   let end = 0;
   let previous: AttemptRange | undefined;
   for (const range of ranges) {
@@ -38,9 +50,13 @@ function pack(ranges: readonly AttemptRange[]): string {
     end = writeVarint(range.count, end);
     end = writeVarint(range.at - (previous?.at ?? 0), end);
     end = writeVarint(range.durationMs, end);
+    if (range.names !== undefined) {
+      const { type, eventId, messageId } = range.names;
+      names.push(type === previous?.names?.type ? '' : type, eventId, messageId);
+    }
     previous = range;
   }
-  return scratch.toString('base64', 0, end);
+  return { ranges: scratch.toString('base64', 0, end), ...(names.length > 0 && { names }) };
 }
 
 /** The ranges by offset, with those cut that are too long for a pack. */
@@ -57,23 +73,36 @@ function sortedPieces(ranges: readonly AttemptRange[]): readonly AttemptRange[] 
   return pieces.sort((one, other) => one.offset - other.offset);
 }
 
-const isNear = (first: AttemptRange, { offset, count, at }: AttemptRange): boolean =>
+const belongsTo = (first: AttemptRange, { offset, count, at, names }: AttemptRange): boolean =>
   offset + count - first.offset <= PACK_LIMITS.offsets &&
-  Math.abs(at - first.at) <= PACK_LIMITS.ms / 2;
+  Math.abs(at - first.at) <= PACK_LIMITS.ms / 2 &&
+  (names === undefined) === (first.names === undefined);
 
-/** Packs ranges of any order within PACK_LIMITS. @returns the packs in base64 */
-export function packRanges(ranges: readonly AttemptRange[]): readonly string[] {
+/** Packs ranges of any order within PACK_LIMITS. */
+export function packRanges(ranges: readonly AttemptRange[]): readonly Pack[] {
   const packs: AttemptRange[][] = [];
+  let length = 0;
   for (const range of sortedPieces(ranges)) {
     const open = packs.at(-1);
-    if (open && open.length < PACK_LIMITS.ranges && isNear(open[0]!, range)) open.push(range);
-    else packs.push([range]);
+    length += lengthOfNames(range.names);
+    const hasRoom = open && open.length < PACK_LIMITS.ranges && length <= NAMES_LENGTH;
+    if (hasRoom && belongsTo(open[0]!, range)) open.push(range);
+    else {
+      packs.push([range]);
+      length = lengthOfNames(range.names);
+    }
   }
   return packs.map(pack);
 }
 
+function namesAt(names: readonly string[], index: number, previous?: EventNames): EventNames {
+  const at = index * NAMES_PER_RANGE;
+  const type = names[at] || (previous?.type ?? '');
+  return { type, eventId: names[at + 1]!, messageId: names[at + 2]! };
+}
+
 /** The ranges of a pack, by offset. @throws RangeError if the pack ends inside a range */
-export function unpackRanges(packed: Uint8Array): readonly AttemptRange[] {
+export function unpackRanges(packed: Uint8Array, names?: Pack['names']): readonly AttemptRange[] {
   let position = 0;
   const read = (): number => {
     for (let value = 0, weight = 1; position < packed.length; weight *= 128) {
@@ -88,7 +117,8 @@ export function unpackRanges(packed: Uint8Array): readonly AttemptRange[] {
     offset += read();
     const count = read();
     at += read();
-    ranges.push({ offset, count, at, durationMs: read() });
+    const named = names && namesAt(names, ranges.length, ranges.at(-1)?.names);
+    ranges.push({ offset, count, at, durationMs: read(), names: named });
   }
   return ranges;
 }

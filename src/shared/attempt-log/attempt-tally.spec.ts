@@ -5,8 +5,15 @@ import {
   type AttemptFacts,
   type ReportLists,
 } from '#kafka/contracts/activity.contracts.js';
-import { PACK_LIMITS, packRanges, unpackRanges, type AttemptRange } from './attempt-ranges.js';
+import {
+  PACK_LIMITS,
+  packRanges,
+  unpackRanges,
+  type AttemptRange,
+  type Pack,
+} from './attempt-ranges.js';
 import { AttemptTally } from './attempt-tally.js';
+import { MAX_NAME_LENGTH, namesOf } from './event-names.js';
 import { reportBodies } from './report-bodies.js';
 
 const NOW = 1_800_000_000_000;
@@ -18,7 +25,7 @@ const success: AttemptFacts = {
   trigger: 'schedule',
 };
 const single = (offset: number, durationMs = 3) => ({ offset, count: 1, at: NOW, durationMs });
-const unpack = (pack: string) => unpackRanges(Buffer.from(pack, 'base64'));
+const unpack = ({ ranges, names }: Pack) => unpackRanges(Buffer.from(ranges, 'base64'), names);
 const spread = (numbers: readonly number[]): number => Math.max(...numbers) - Math.min(...numbers);
 
 const anyFacts = fc.oneof(
@@ -35,16 +42,24 @@ const anyFacts = fc.oneof(
     { error: { code: 'c', message: 'm' } },
   ),
 );
-const anyRange = fc.record({
+const anyNames = fc.record({
+  type: fc.constantFrom('paid', 'sent'),
+  eventId: fc.string(),
+  messageId: fc.constantFrom('m1', 'm2'),
+});
+const unnamedRange = fc.record({
   offset: fc.oneof({ weight: 5, arbitrary: fc.nat(6) }, fc.nat(200_000), fc.constant(2 ** 50)),
   count: fc.integer({ min: 1, max: 3 }),
   at: fc.constantFrom(NOW, NOW, NOW + 1, NOW - 30_000, NOW + 30_001),
   durationMs: fc.constantFrom(-1, 0, 0, 70_000),
 });
+const anyRange = fc
+  .tuple(unnamedRange, fc.option(anyNames))
+  .map(([range, names]) => (names ? { ...range, count: 1, names } : range));
 
 const eventsOf = (uid: string, facts: AttemptFacts, range: AttemptRange): readonly string[] =>
   Array.from({ length: range.count }, (_, index) =>
-    JSON.stringify([uid, facts, range.offset + index, range.at, range.durationMs]),
+    JSON.stringify([uid, facts, range.offset + index, range.at, range.durationMs, range.names]),
   );
 
 describe('a tally of attempts', () => {
@@ -58,8 +73,8 @@ describe('a tally of attempts', () => {
           return eventsOf(uid, { ...success, ...facts }, range);
         });
         const reported = [...tally.take().attempts].flatMap(
-          ({ subscriptionUid, ranges, ...facts }) =>
-            unpack(ranges).flatMap((range) => eventsOf(subscriptionUid, facts, range)),
+          ({ subscriptionUid, ranges, names, ...facts }) =>
+            unpack({ ranges, names }).flatMap((range) => eventsOf(subscriptionUid, facts, range)),
         );
         expect(reported.sort()).toEqual(recorded.sort());
         expect([...tally.take().attempts]).toEqual([]);
@@ -105,6 +120,17 @@ describe('a tally of attempts', () => {
 });
 
 describe('packs', () => {
+  it('fit a report, whatever types and ids a publisher chooses', () => {
+    const ranges = Array.from({ length: 200 }, (_, offset) => {
+      const name = `${offset}`.padEnd(10_000, '\0');
+      return { ...single(offset), names: namesOf({ type: name, id: name }, 'm') };
+    });
+    const packs = packRanges(ranges);
+    expect(Math.max(...packs.map((pack) => JSON.stringify(pack).length))).toBeLessThan(80_000);
+    expect(packs.flatMap(unpack)).toEqual(ranges);
+    expect(ranges[7]!.names.eventId).toBe(`${'7'.padEnd(MAX_NAME_LENGTH, '\0')}…`);
+  });
+
   it('keep the limits that queries rely on', () => {
     fc.assert(
       fc.property(fc.array(anyRange, { maxLength: 200, size: 'max' }), (ranges) => {

@@ -6,16 +6,21 @@ import {
   type SubscriptionCounts,
 } from '#kafka/contracts/activity.contracts.js';
 import { packRanges, type AttemptRange } from './attempt-ranges.js';
+import { lengthOfNames, type EventNames } from './event-names.js';
 import type { AttemptRecorder, ReportedSubscription, ReportSource } from './ports.js';
 
 interface OpenGroup {
   readonly facts: AttemptFacts;
   /** Offset, count, time and duration of each range. Numbers cause the garbage collector no work. */
   readonly numbers: number[];
+  /** Of each range. */
+  readonly names: (EventNames | undefined)[];
 }
 
 /** With so many ranges in memory, the tally is reported at the next opportunity. */
 const CROWDED_RANGES = 250_000;
+/** The same for the characters of names. Their reports must fit the reporter's queue. */
+const CROWDED_LENGTH = 6_000_000;
 /** An attempt is compared with so many groups of its partition before it opens another one. */
 const COMPARED_GROUPS = 8;
 
@@ -29,14 +34,20 @@ const areSame = (one: AttemptFacts, other: AttemptFacts): boolean =>
   one.error === other.error &&
   one.messageId === other.messageId;
 
-function append(numbers: number[], { offset, count, at, durationMs }: AttemptRange): void {
+function append({ numbers, names }: OpenGroup, range: AttemptRange): void {
+  const { offset, count, at, durationMs } = range;
   const last = numbers.length - 4;
   const isSameAttempt = last >= 0 && numbers[last + 2] === at && numbers[last + 3] === durationMs;
-  if (isSameAttempt && offset === numbers[last]! + numbers[last + 1]!) numbers[last + 1]! += count;
-  else numbers.push(offset, count, at, durationMs);
+  const continues = isSameAttempt && offset === numbers[last]! + numbers[last + 1]!;
+  if (continues && range.names === undefined && names.at(-1) === undefined) {
+    numbers[last + 1]! += count;
+    return;
+  }
+  numbers.push(offset, count, at, durationMs);
+  names.push(range.names);
 }
 
-function rangesOf({ numbers }: OpenGroup): readonly AttemptRange[] {
+function rangesOf({ numbers, names }: OpenGroup): readonly AttemptRange[] {
   const ranges: AttemptRange[] = [];
   for (let index = 0; index < numbers.length; index += 4) {
     ranges.push({
@@ -44,6 +55,7 @@ function rangesOf({ numbers }: OpenGroup): readonly AttemptRange[] {
       count: numbers[index + 1]!,
       at: numbers[index + 2]!,
       durationMs: numbers[index + 3]!,
+      names: names[index / 4],
     });
   }
   return ranges;
@@ -91,8 +103,8 @@ function countDuration(buckets: number[], durationMs: number, count: number): vo
 function* groupsOf(tallies: readonly SubscriptionTally[]): Iterable<AttemptGroup> {
   for (const { subscription, groups } of tallies) {
     for (const group of groups.flat()) {
-      for (const ranges of packRanges(rangesOf(group))) {
-        yield { subscriptionUid: subscription.uid, ranges, ...group.facts };
+      for (const pack of packRanges(rangesOf(group))) {
+        yield { subscriptionUid: subscription.uid, ...pack, ...group.facts };
       }
     }
   }
@@ -107,18 +119,21 @@ export class AttemptTally implements AttemptRecorder, ReportSource {
   private readonly tallies = new Map<string, SubscriptionTally>();
   private groups = 0;
   private ranges = 0;
+  private length = 0;
 
   /** @param mayWait whether many rows may delay its report */
   constructor(private readonly mayWait: boolean) {}
 
   get rows(): number {
-    return this.mayWait && this.ranges < CROWDED_RANGES ? this.groups + this.tallies.size : 0;
+    const isCrowded = this.ranges >= CROWDED_RANGES || this.length >= CROWDED_LENGTH;
+    return this.mayWait && !isCrowded ? this.groups + this.tallies.size : 0;
   }
 
   record(subscription: ReportedSubscription, facts: AttemptFacts, range: AttemptRange): void {
     const groups = (this.tallyOf(subscription).groups[facts.partition] ??= []);
-    append(this.groupOf(groups, facts).numbers, range);
+    append(this.groupOf(groups, facts), range);
     this.ranges += 1;
+    this.length += lengthOfNames(range.names);
   }
 
   /** Counts deliveries that have no attempts. */
@@ -131,6 +146,7 @@ export class AttemptTally implements AttemptRecorder, ReportSource {
     this.tallies.clear();
     this.groups = 0;
     this.ranges = 0;
+    this.length = 0;
     return { attempts: groupsOf(tallies), subscriptions: countsOf(tallies) };
   }
 
@@ -148,7 +164,7 @@ export class AttemptTally implements AttemptRecorder, ReportSource {
     for (let index = groups.length - 1; index >= oldest; index -= 1) {
       if (areSame(groups[index]!.facts, facts)) return groups[index]!;
     }
-    const group = { facts, numbers: [] };
+    const group = { facts, numbers: [], names: [] };
     groups.push(group);
     this.groups += 1;
     return group;

@@ -39,7 +39,7 @@ export const groupsOf = (
   ranges: readonly AttemptRange[],
   facts: Partial<AttemptFacts> = {},
 ): readonly AttemptGroup[] =>
-  packRanges(ranges).map((pack) => ({ subscriptionUid: uid, ...success, ...facts, ranges: pack }));
+  packRanges(ranges).map((pack) => ({ subscriptionUid: uid, ...success, ...facts, ...pack }));
 
 /** The module `activity` alone. The test sends the reports. */
 export class AttemptsApp extends ModuleApp {
@@ -58,9 +58,9 @@ export class AttemptsApp extends ModuleApp {
     return this.app.get<DataSource>(getDataSourceToken('activity')).query(sql);
   }
 
-  subscribe(): SubscriptionState {
+  subscribe(more: Partial<SubscriptionState> = {}): SubscriptionState {
     const since = new Date().toISOString();
-    const state: SubscriptionState = {
+    const state = {
       uid: newUid(),
       id: uniqueName('sub'),
       topic: 'orders',
@@ -76,7 +76,8 @@ export class AttemptsApp extends ModuleApp {
       reason: null,
       since,
       createdAt: since,
-    };
+      ...more,
+    } as SubscriptionState;
     this.apply(subscriptionsState, state.uid, state);
     return state;
   }

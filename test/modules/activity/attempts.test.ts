@@ -1,16 +1,22 @@
 /** Long because all tests of the attempt log share one process, which saves its start. */
 import * as fc from 'fast-check';
 
-import { encodePageCursor } from '#common/collections/paging.js';
+import { encodePageCursor, type Page } from '#common/collections/paging.js';
 import { attemptsConfig } from '#common/config/attempts.config.js';
+import { messageId } from '#common/events/message-id.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { attemptStatuses } from '#kafka/contracts/activity.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
 import { AttemptLog, type Attempt } from '#modules/activity/domain/attempts/attempt.js';
 import { PeriodStore } from '#modules/activity/persistence/period.store.js';
 import { ReportListeners } from '#modules/activity/persistence/report-listeners.js';
+import { namesOf } from '#shared/attempt-log/event-names.js';
 import { Reporter } from '#shared/attempt-log/reporter.js';
 import { attemptsOf, waitForAttempts } from '../../support/attempts.js';
+import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { testBed } from '../../support/module-app.js';
 import { AttemptsApp, groupsOf, single, success } from './attempts-app.js';
@@ -90,13 +96,151 @@ describe('the list of attempts', () => {
     expect(await ask('red')).toMatchObject({ status: 404 });
   });
 
-  it.each(['offset=1', 'since=today', 'status=lost', `cursor=${encodePageCursor([1, 'a', 1.5])}`])(
-    'rejects %s',
-    async (query) => {
-      const path = `/v1/subscriptions/${own.id}/attempts?${query}`;
-      expect((await harness.client.call('GET', path)).status).toBe(400);
-    },
-  );
+  it.each([
+    'offset=1',
+    'type=paid',
+    'messageId=7',
+    'since=today',
+    'status=lost',
+    `cursor=${encodePageCursor([1, 'a', 1.5])}`,
+  ])('rejects %s', async (query) => {
+    const path = `/v1/subscriptions/${own.id}/attempts?${query}`;
+    expect((await harness.client.call('GET', path)).status).toBe(400);
+  });
+});
+
+describe('the names of events', () => {
+  const idOf = (id: string, tenant?: string, topic = 'orders') =>
+    messageId(topic, { id, source: '/s', tenant });
+  const named = (offset: number, type = 'paid', id = `e${offset}`) => ({
+    ...single(offset),
+    names: namesOf({ type, id }, idOf(id)),
+  });
+  const webhook = (more: Partial<SubscriptionState> = {}) =>
+    harness.subscribe({ kind: 'webhook', ...more } as Partial<SubscriptionState>);
+
+  it('select attempts, in pages of any size', async () => {
+    const hook = webhook();
+    const long = 'x'.repeat(300);
+    // An id that is another event's type makes Postgres return a pack without a match.
+    const ranges = Array.from({ length: 40 }, (_, offset) =>
+      named(offset, offset % 7 === 0 ? 'sent' : 'paid', ['sent', long, '"\n', '\0'][offset % 10]),
+    );
+    await harness.send([
+      ...[0, 1, 2, 3].flatMap((rest) =>
+        groupsOf(
+          hook,
+          ranges.filter(({ offset }) => offset < 20 && offset % 4 === rest),
+        ),
+      ),
+      ...ranges.slice(20).flatMap((range) => groupsOf(hook, [range])),
+      // As before packs had names.
+      ...groupsOf(hook, [single(40)], { status: 'failed', messageId: idOf('e7') }),
+    ]);
+    await waitForAttempts(harness.client, hook.id, 41);
+    const expected = {
+      'type=sent&limit=1': [0, 7, 14, 21, 28, 35],
+      'type=sent&eventId=sent': [0],
+      [`eventId=${long}&limit=3`]: [1, 11, 21, 31],
+      'eventId=%22%0A': [2, 12, 22, 32],
+      [`messageId=${idOf('e7')}`]: [7, 40],
+      [`messageId=${idOf('e7')}&status=delivered`]: [7],
+      [`type=sent&since=${iso(1_014)}&until=${iso(1_028)}`]: [14, 21],
+      'eventId=e': [],
+    };
+    for (const [query, offsets] of Object.entries(expected)) {
+      const found = await attemptsOf(harness.client, hook.id, query);
+      expect([query, found.map(({ offset }) => offset)]).toEqual([query, offsets]);
+    }
+  });
+
+  it('are searched in a limited part of the log, and further with the cursor', async () => {
+    const hook = webhook();
+    await harness.send([...groupsOf(hook, [named(0)]), ...groupsOf(hook, [named(1)])]);
+    await waitForAttempts(harness.client, hook.id, 2);
+    await harness.query(`
+      INSERT INTO attempts SELECT (json_populate_record(a, json_build_object('id', -copy))).*
+      FROM attempts a, generate_series(1, 5000) AS copy
+      WHERE subscription_uid = '${hook.uid}' AND first_offset = 1`);
+    const first = await harness.client.must(
+      'GET',
+      `/v1/subscriptions/${hook.id}/attempts?eventId=e0`,
+    );
+    expect(first).toMatchObject({ data: [], nextCursor: expect.any(String) });
+    expect(await attemptsOf(harness.client, hook.id, 'eventId=e0')).toMatchObject([{ offset: 0 }]);
+  });
+
+  it("are listed for a tenant's present webhooks, within the limits of the key", async () => {
+    const tenant = uniqueName('tenant');
+    const hooks = [webhook({ tenant }), webhook({ tenant }), webhook({ tenant }), webhook()];
+    await harness.send(
+      hooks.flatMap((hook, index) => groupsOf(hook, [named(index), named(index + 4)])),
+    );
+    await waitForAttempts(harness.client, hooks[3]!.id, 2);
+    harness.apply(subscriptionsState, hooks[2]!.uid, null);
+    const ask = (rights: object, query = '') =>
+      harness.client
+        .as(harness.createKey(rights).key)
+        .call<Page<Attempt>>('GET', `/v1/activity/attempts?${query}`);
+    const ids = async (rights: object, query = '') =>
+      (await ask(rights, query)).body.data.map(({ eventId }) => eventId);
+    expect(await ids({ tenant })).toEqual(['e5', 'e4', 'e1', 'e0']);
+    const { body: first } = await ask({}, `tenant=${tenant}&limit=1`);
+    expect(first.data).toMatchObject([
+      { subscription: hooks[1]!.id, type: 'paid', messageId: idOf('e5') },
+    ]);
+    expect(await ids({ tenant }, `cursor=${first.nextCursor}`)).toEqual(['e4', 'e1', 'e0']);
+    expect(await ids({ tenant }, 'eventId=e1')).toEqual(['e1']);
+    expect(await ids({ tenant, subscriptions: [hooks[0]!.id] })).toEqual(['e4', 'e0']);
+    expect(await ids({ tenant: 'nobody' })).toEqual([]);
+    expect((await ask({ tenant: 'red' }, `tenant=${tenant}`)).status).toBe(403);
+    expect((await ask({})).status).toBe(400);
+  });
+
+  it('come from the topic for packs without them, unless another event has taken the offset', async () => {
+    const { name: topic, uid: topicUid, kafkaTopicId: topicId } = await harness.createTopic();
+    const records = ['blue', 'red', 'blue'].map((tenant, offset) => {
+      const attributes = {
+        specversion: '1.0',
+        id: `e${offset}`,
+        source: '/s',
+        type: 'paid',
+        tenant,
+      };
+      const headers = Object.entries(attributes).map(([name, value]) => ({
+        name: `ce_${name}`,
+        value: Buffer.from(value),
+      }));
+      return { key: null, value: null, headers, partitionBy: Buffer.from('a'), partition: 0 };
+    });
+    await harness.log.publisher.publish(topic, records);
+    const hook = webhook({ topic, topicUid });
+    await harness.send([
+      ...groupsOf(hook, [single(0), single(1), single(9)], { topicId }),
+      ...groupsOf(hook, [single(2)], { topicId, messageId: idOf('lost') }),
+    ]);
+    const listed = await eventually(
+      () => attemptsOf(harness.client, hook.id),
+      ([first]) => first?.type === 'paid',
+    );
+    expect(listed.map(({ eventId, messageId: id }) => [eventId, id])).toEqual([
+      ['e0', idOf('e0', 'blue', topic)],
+      [null, null],
+      [null, idOf('lost')],
+      [null, null],
+    ]);
+    for (const offset of [1, 2, 9]) {
+      const path = `/v1/subscriptions/${hook.id}/deliveries/0/${offset}`;
+      const lost = {
+        expired: true,
+        type: null,
+        event: null,
+        request: null,
+        attempts: [{ offset }],
+      };
+      expect(await harness.client.must('GET', path)).toMatchObject(lost);
+    }
+  });
 });
 
 describe('the attempts of an event', () => {

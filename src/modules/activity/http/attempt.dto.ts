@@ -1,10 +1,24 @@
 import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
+import { RequestInvalid } from '#common/http/request-errors.js';
 import * as s from '#common/json/schema.js';
 import { attemptStatuses, type AttemptStatus } from '#kafka/contracts/activity.contracts.js';
-import { attemptSchema } from '../domain/attempts/attempt.js';
+import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { rebuiltRequestSchema } from '#kafka/contracts/webhooks.contracts.js';
+import { attemptSchema, MAX_ATTEMPTS_OF_EVENT } from '../domain/attempts/attempt.js';
 
-/** The query of `GET /v1/subscriptions/{id}/attempts`. */
+const LONGEST_NAME = 4_096;
+const LAST_PARTITION = 2 ** 31 - 1;
+
+/** The position of an event in a path. @throws RequestInvalid */
+export function chosenEvent(partition: number, offset: number): ChosenEvent {
+  const areWhole = [partition, offset].every((each) => Number.isSafeInteger(each) && each >= 0);
+  if (areWhole && partition <= LAST_PARTITION) return { partition, offset };
+  throw new RequestInvalid('Partition and offset must be whole numbers, 0 or greater.');
+}
+
+/** The parameters of all lists of attempts. */
 export class AttemptsQuery extends PageQuery {
   @OptionalField(s.choice(attemptStatuses, '`failed` includes `dead-lettered`.'))
   readonly status?: AttemptStatus;
@@ -15,7 +29,25 @@ export class AttemptsQuery extends PageQuery {
   @OptionalText(64, { format: 'date-time', description: 'Only attempts before this time.' })
   readonly until?: string;
 
-  @QueryInteger({ minimum: 0, maximum: 2 ** 31 - 1, description: 'With `offset`: one event.' })
+  @OptionalText(LONGEST_NAME, "Searches a webhook's attempts for events of this type.")
+  readonly type?: string;
+
+  @OptionalText(LONGEST_NAME, 'Searches them for events with this id.')
+  readonly eventId?: string;
+
+  @OptionalText(64, 'Searches them for this message id, the header `webhook-id`.')
+  readonly messageId?: string;
+}
+
+/** The query of `GET /v1/activity/attempts`. */
+export class TenantAttemptsQuery extends AttemptsQuery {
+  @OptionalText(256, "Default: the key's own tenant.")
+  readonly tenant?: string;
+}
+
+/** The query of `GET /v1/subscriptions/{id}/attempts`. */
+export class SubscriptionAttemptsQuery extends AttemptsQuery {
+  @QueryInteger({ minimum: 0, maximum: LAST_PARTITION, description: 'With `offset`: one event.' })
   readonly partition?: number;
 
   @QueryInteger({
@@ -26,10 +58,52 @@ export class AttemptsQuery extends PageQuery {
   readonly offset?: number;
 }
 
+const subscription = s.string("The subscription's id.");
+const { type, eventId, messageId, partition, offset } = attemptSchema.properties;
+
 /** A page of attempts, newest first. */
-export const attemptPageSchema = s.page(attemptSchema, {
+export const attemptPageSchema = s.named('AttemptPageView', {
+  data: s.array(s.named('ListedAttemptView', { subscription, ...attemptSchema.properties })),
+  nextCursor: s.nullable(
+    s.string(),
+    'Null: the list is complete. A search may return a cursor with a short or empty page.',
+  ),
   completeSince: s.nullable(
     s.time(),
     'Attempts before this time may be missing. Null: the attempt log is switched off.',
   ),
 });
+
+/** One event on its way to one webhook. */
+export const deliverySchema = s.named('DeliveryView', {
+  subscription,
+  type,
+  eventId,
+  messageId,
+  partition,
+  offset,
+  expired: s.boolean('Whether the topic no longer has the event.'),
+  request: s.nullable(
+    rebuiltRequestSchema,
+    'Null: the event has expired, or the module `webhooks` has not replied.',
+  ),
+  attempts: s.array(attemptSchema, `The newest ${MAX_ATTEMPTS_OF_EVENT}, oldest first.`),
+  event: s.nullable(s.anyObject(), 'CloudEvents 1.0, JSON format. Null: it has expired.'),
+});
+
+/** An attempt for examples in /openapi.json. */
+export const attemptExample = {
+  at: sample.at,
+  type: sample.event.type,
+  eventId: sample.event.id,
+  messageId: sample.messageId,
+  partition: sample.position.partition,
+  offset: sample.position.offset,
+  status: 'failed',
+  trigger: 'schedule',
+  number: 1,
+  durationMs: 15_000,
+  responseStatus: null,
+  error: { code: 'WEBHOOKS.TIMEOUT_HEADERS', message: 'No response came in time.' },
+  file: null,
+};

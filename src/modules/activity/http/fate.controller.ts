@@ -14,24 +14,11 @@ import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { FindEvent, type FindResult } from '../use-cases/fate/find-event.js';
 import { GetFate, type Fate } from '../use-cases/fate/get-fate.js';
+import { attemptExample, chosenEvent } from './attempt.dto.js';
 import { FateQuery, fateSchema, FindEventQuery, foundSchema } from './fate.dto.js';
 
 const type = JSON.stringify(sample.event.type);
 const clause = { field: 'type', test: 'exact', negated: false, expected: type, found: type };
-const error = { code: 'WEBHOOKS.TIMEOUT_HEADERS', message: 'No response came in time.' };
-const attempt = {
-  at: sample.at,
-  partition: sample.position.partition,
-  offset: sample.position.offset,
-  status: 'failed',
-  trigger: 'schedule',
-  number: 1,
-  durationMs: 15_000,
-  responseStatus: null,
-  error,
-  messageId: sample.messageId,
-  file: null,
-};
 
 /** Finds an event, and shows what became of it. */
 @ApiTags('activity')
@@ -70,10 +57,10 @@ export class FateController {
           filter: { revision: 1, isCurrent: true, clauses: [clause], moreClauses: 0 },
         },
         state: 'retrying',
-        error,
+        error: attemptExample.error,
         next: { step: 'attempt', at: sample.later },
         deliveredAt: null,
-        attempts: [attempt],
+        attempts: [attemptExample],
         hasEarlierAttempts: false,
       }),
     },
@@ -87,10 +74,9 @@ export class FateController {
     @Param('offset') offset: number,
     @Query() query: FateQuery,
   ): Promise<Fate> {
-    if (![partition, offset].every((each) => Number.isSafeInteger(each) && each >= 0))
-      throw new RequestInvalid('Partition and offset must be whole numbers, 0 or greater.');
+    const chosen = chosenEvent(partition, offset);
     return this.quotas.scan(holderOf(principal), gone, () =>
-      this.getFate.execute(principal, topic, { partition, offset }, query),
+      this.getFate.execute(principal, topic, chosen, query),
     );
   }
 

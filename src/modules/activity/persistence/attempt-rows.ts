@@ -22,7 +22,21 @@ function rowOf(group: AttemptGroup) {
     lastAt = Math.max(lastAt, at);
   }
   const width = WIDTHS.find((each) => last - first < each);
-  return { uid, topicId, partition, status, facts, ranges, first, last, firstAt, lastAt, width };
+  const names = group.names === undefined ? null : JSON.stringify(group.names);
+  return {
+    uid,
+    topicId,
+    partition,
+    status,
+    facts,
+    ranges,
+    names,
+    first,
+    last,
+    firstAt,
+    lastAt,
+    width,
+  };
 }
 
 /** Adds rows to the newest period. Lock `attempt_log` first. @throws RangeError for a damaged pack */
@@ -37,14 +51,14 @@ export async function insertAttempts(
        UPDATE attempt_periods SET written_at = now()
        WHERE number = (SELECT max(number) FROM attempt_periods) RETURNING number)
      INSERT INTO attempts (period, subscription_uid, topic_id, partition, status, facts, ranges,
-       first_offset, last_offset, first_at, last_at, width)
+       first_offset, last_offset, first_at, last_at, width, names)
      SELECT (SELECT number FROM newest), unnest($1::uuid[]), unnest($2::text[]), unnest($3::int[]),
        unnest($4::text[]), unnest($5::text[]), decode(unnest($6::text[]), 'base64'),
        unnest($7::bigint[]), unnest($8::bigint[]), unnest($9::bigint[]), unnest($10::bigint[]),
-       unnest($11::int[])`,
+       unnest($11::int[]), unnest($12::text[])`,
     [
       ...columnsOf(rows, 'uid', 'topicId', 'partition', 'status', 'facts', 'ranges'),
-      ...columnsOf(rows, 'first', 'last', 'firstAt', 'lastAt', 'width'),
+      ...columnsOf(rows, 'first', 'last', 'firstAt', 'lastAt', 'width', 'names'),
     ],
   );
 }

@@ -11,6 +11,7 @@ import {
   attemptOf,
   LAST_KEY,
   newestAttempts,
+  type AttemptKey,
   type AttemptPack,
   type Selection,
 } from '../domain/attempts/attempt-pack.js';
@@ -23,13 +24,26 @@ import {
 import { WIDTHS } from './attempt-rows.js';
 
 interface Row extends Omit<AttemptPack, 'facts'> {
+  readonly topicId: string;
   readonly partition: number;
   readonly status: AttemptStatus;
   readonly facts: string;
 }
 
-const COLUMNS = `a.id::float8, a.subscription_uid AS "subscriptionUid", a.partition, a.status,
-  a.last_at::float8 AS "lastAt", a.facts, a.ranges`;
+/** The result of a bounded scan. */
+export interface ScannedPacks {
+  readonly packs: readonly AttemptPack[];
+  /** Attempts before this key may be in other packs; undefined: the scan has reached the end. */
+  readonly stoppedAt?: AttemptKey | undefined;
+}
+
+/** One search looks through so many packs at most. */
+const SEARCHED_PACKS = 5_000;
+/** To find the newest packs of several subscriptions, it sorts so many of each status at most. */
+const SORTED_PACKS = 25_000;
+
+const COLUMNS = `a.id::float8, a.subscription_uid AS "subscriptionUid", a.topic_id AS "topicId",
+  a.partition, a.status, a.last_at::float8 AS "lastAt", a.facts, a.ranges, a.names`;
 
 /** `OFFSET 0` keeps the planner from walking through all rows of the subscriptions instead. */
 const AROUND_EVENT = `
@@ -44,22 +58,39 @@ const AROUND_EVENT = `
     WHERE subscription_uid = ANY($5::uuid[])) a
   WHERE width > 1 OR age <= $6`;
 
-/** The packs that lie wholly before a key, and those that reach across it. */
-const BEFORE_KEY = `
-  SELECT ${COLUMNS} FROM unnest($2::text[]) AS wanted, LATERAL (
-    (SELECT * FROM attempts
-     WHERE subscription_uid = $1 AND status = wanted
-       AND (last_at, id) < ($3::bigint, $4::bigint) AND last_at >= $5
-     ORDER BY last_at DESC, id DESC LIMIT $6)
-    UNION ALL
-    (SELECT * FROM attempts
-     WHERE subscription_uid = $1 AND status = wanted
-       AND (last_at, id) >= ($3, $4) AND last_at BETWEEN $3 AND $3 + ${PACK_LIMITS.ms}
-       AND first_at <= $3 AND (first_at < $3 OR id <= $4))) a`;
+/** Whether a pack contains all texts of $7. They may still belong to different events. */
+const HAS_TEXTS = `NOT EXISTS (
+  SELECT FROM unnest($7::text[]) AS sought WHERE strpos(coalesce(a.names, a.facts), sought) = 0)`;
 
-const packOf = ({ partition, status, facts, ...pack }: Row): AttemptPack => ({
+/**
+ * Of the newest $8 packs that lie wholly before a key: the first $6 with the texts, where the last
+ * of all counts as one. And the packs that reach across the key, with the place 0. Each
+ * subscription and status is one range of an index, so other subscriptions' rows cost nothing.
+ */
+const BEFORE_KEY = `
+  (SELECT ${COLUMNS}, place::int FROM (
+     SELECT *, row_number() OVER (ORDER BY last_at DESC, id DESC) AS place FROM (
+       SELECT own.* FROM unnest($1::uuid[]) AS uid, unnest($2::text[]) AS wanted, LATERAL (
+         SELECT * FROM attempts
+         WHERE subscription_uid = uid AND status = wanted
+           AND (last_at, id) < ($3::bigint, $4::bigint) AND last_at >= $5
+         ORDER BY last_at DESC, id DESC LIMIT $8) own
+       ORDER BY last_at DESC, id DESC LIMIT $8) newest) a
+   WHERE place = $8 OR ${HAS_TEXTS}
+   ORDER BY a.last_at DESC, a.id DESC LIMIT $6)
+  UNION ALL
+  SELECT ${COLUMNS}, 0 FROM unnest($1::uuid[]) AS uid, unnest($2::text[]) AS wanted, LATERAL (
+    SELECT * FROM attempts
+    WHERE subscription_uid = uid AND status = wanted
+      AND (last_at, id) >= ($3, $4) AND last_at BETWEEN $3 AND $3 + ${PACK_LIMITS.ms}
+      AND first_at <= $3 AND (first_at < $3 OR id <= $4)
+    OFFSET 0) a
+  WHERE ${HAS_TEXTS}
+  ORDER BY place`;
+
+const packOf = ({ topicId, partition, status, facts, ...pack }: Row): AttemptPack => ({
   ...pack,
-  facts: { ...(JSON.parse(facts) as AttemptPack['facts']), partition, status },
+  facts: { ...(JSON.parse(facts) as AttemptPack['facts']), topicId, partition, status },
 });
 
 /** Reads the attempt log from Postgres. */
@@ -84,7 +115,7 @@ export class AttemptStore implements AttemptLog {
         offset: position.offset,
         limit,
       });
-      if (found.length > 0) attempts.set(uid, found.map(attemptOf).toReversed());
+      if (found.length > 0) attempts.set(uid, found.map((each) => attemptOf(each)).toReversed());
     }
     return attempts;
   }
@@ -98,24 +129,35 @@ export class AttemptStore implements AttemptLog {
   }
 
   /** Packs that contain an event's newest `limit` attempts of each subscription, and others. */
-  packsAround(
+  async packsAround(
     { topicId, partition, offset }: EventOffset,
     subscriptionUids: readonly string[],
     limit: number,
   ): Promise<readonly AttemptPack[]> {
-    return this.packs(AROUND_EVENT, [topicId, partition, offset, WIDTHS, subscriptionUids, limit]);
+    const parameters = [topicId, partition, offset, WIDTHS, subscriptionUids, limit];
+    return (await this.dataSource.query<Row[]>(AROUND_EVENT, parameters)).map(packOf);
   }
 
-  /** Packs that contain a subscription's selected attempts, and others. */
-  packsBefore(
-    subscriptionUid: string,
+  /**
+   * Packs that contain the subscriptions' selected attempts, and others. Only a search by names can
+   * stop before it has `limit` attempts.
+   */
+  async packsBefore(
+    uids: readonly string[],
     statuses: readonly AttemptStatus[],
-    { before: [at, pack], since, limit }: Selection,
-  ): Promise<readonly AttemptPack[]> {
-    return this.packs(BEFORE_KEY, [subscriptionUid, statuses, at, pack, since, limit]);
-  }
-
-  private async packs(sql: string, parameters: unknown[]): Promise<readonly AttemptPack[]> {
-    return (await this.dataSource.query<Row[]>(sql, parameters)).map(packOf);
+    { before: [at, pack], since, limit, names = {} }: Selection,
+  ): Promise<ScannedPacks> {
+    const texts = Object.values(names).map((name) => JSON.stringify(name));
+    const searched = Math.min(SEARCHED_PACKS, Math.floor(SORTED_PACKS / uids.length));
+    const scanned = texts.length === 0 ? limit : Math.max(limit, searched);
+    const parameters = [uids, statuses, at, pack, since, limit, texts, scanned];
+    const rows = await this.dataSource.query<(Row & { place: number })[]>(BEFORE_KEY, parameters);
+    const earlier = rows.filter(({ place }) => place > 0);
+    const last = earlier.at(-1);
+    const hasStopped = last !== undefined && (earlier.length === limit || last.place === scanned);
+    return {
+      packs: rows.map(packOf),
+      stoppedAt: hasStopped ? [last.lastAt, last.id, 0] : undefined,
+    };
   }
 }

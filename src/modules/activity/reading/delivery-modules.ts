@@ -9,10 +9,11 @@ import {
   type SubscriptionKind,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import { rebuildRequest, type RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 
-/** Asks the modules that deliver for the delivery status of an event. */
+/** Asks the modules that deliver about an event. */
 @Injectable()
 export class DeliveryModules {
   private readonly logger = new Logger(DeliveryModules.name);
@@ -29,6 +30,22 @@ export class DeliveryModules {
       subscriptionKinds.map((kind) => this.ask(kind, position, byKind.get(kind) ?? [])),
     );
     return Object.fromEntries(replies.flatMap(({ statuses }) => Object.entries(statuses)));
+  }
+
+  /** The request that a webhook would get for an event now; null: `webhooks` fails to rebuild it. */
+  async request(
+    subscriptionUid: string,
+    { topicId, partition, offset }: EventPosition,
+    messageId: string,
+  ): Promise<RebuiltRequest | null> {
+    try {
+      const asked = { subscriptionUid, topicId, partition, offset, messageId };
+      return await this.client.request(rebuildRequest, asked);
+    } catch (error) {
+      if (!(error instanceof MillraceError)) throw error;
+      this.logger.warn(`A delivery lacks its request: ${error.message}`);
+      return null;
+    }
   }
 
   private async ask(

@@ -1,9 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import type { CloudEvent } from '#common/events/cloud-event.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { EventNotFound, TopicNotFound } from '#common/events/topic.errors.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
-import { LogUnavailable, LogUnreadable } from '#kafka/client/log.errors.js';
+import { LogTopicGone, LogUnavailable, LogUnreadable } from '#kafka/client/log.errors.js';
 import { findRecord } from '#kafka/client/read-record.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import type { EventPosition } from '#kafka/contracts/delivery-status.js';
@@ -18,7 +19,7 @@ export interface StoredEvent extends LocatedEvent {
   readonly record: LogRecord | undefined;
 }
 
-/** Reads the event whose fate a caller asks for. */
+/** Reads the event whose fate or delivery a caller asks for. */
 @Injectable()
 export class StoredEvents {
   constructor(@Inject(EVENT_LOG) private readonly log: EventLog) {}
@@ -40,6 +41,17 @@ export class StoredEvents {
     const event = record === undefined ? null : fromRecord(record);
     if (!seesTenant(principal, event?.tenant ?? null)) throw new EventNotFound();
     return { position, event, leaderEpoch: record?.leaderEpoch, record };
+  }
+
+  /** The event at a position, of any tenant; undefined: Kafka has lost it. @throws LogUnavailable */
+  async find(position: EventPosition): Promise<CloudEvent | undefined> {
+    try {
+      const record = await this.recordAt(position);
+      return record && fromRecord(record);
+    } catch (error) {
+      if (error instanceof EventNotFound || error instanceof LogTopicGone) return undefined;
+      throw error;
+    }
   }
 
   private async recordAt(position: EventPosition): Promise<LogRecord | undefined> {

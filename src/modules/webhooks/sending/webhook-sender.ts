@@ -156,17 +156,17 @@ export class WebhookSender {
   }
 
   private postOf(request: WebhookRequest | WebhookBatchRequest, attempt: Attempt): Post {
+    const { origin, path } = request.target;
+    const { headers, body } = this.contentOf(request);
+    return { attempt, origin, path, method: 'POST', headers, body };
+  }
+
+  /** What a request would carry now, with its secret values. */
+  contentOf(request: WebhookRequest | WebhookBatchRequest): Pick<Post, 'headers' | 'body'> {
     const { target } = request;
     const payload =
       'items' in request ? batchPayloadOf(request.items) : payloadOf(target.payload, request.event);
-    return {
-      attempt,
-      origin: target.origin,
-      path: target.path,
-      method: 'POST',
-      headers: this.headersOf(request, payload),
-      body: payload.body,
-    };
+    return { headers: this.headersOf(request, payload), body: payload.body };
   }
 
   private dispatch(post: Post): void {

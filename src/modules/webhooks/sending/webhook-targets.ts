@@ -14,6 +14,7 @@ import {
   type WebhookBatch,
   type WebhookSettings,
 } from '#kafka/contracts/webhook-settings.js';
+import type { RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type {
@@ -29,6 +30,7 @@ import { causeOf, resultOfOnly } from '../domain/batch-response.js';
 import { passedHeaders } from '../domain/passed-headers.js';
 import { batchFrameBytes, batchItemBytes } from '../domain/payload.js';
 import type { AttemptResult } from '../domain/response.js';
+import { showRequest } from '../domain/shown-request.js';
 import { parseSecret } from '../domain/signature.js';
 import { AttemptSpans } from './attempt-spans.js';
 import { WebhookSender } from './webhook-sender.js';
@@ -147,6 +149,20 @@ class PreparedWebhook implements DeliveryTarget {
     if (this.batches !== undefined) return this.sendBatch([deliverable], signal).then(resultOfOnly);
     if (this.spans === undefined) return this.send(deliverable, signal);
     return this.spans.around([deliverable], (parent) => this.send(deliverable, signal, parent));
+  }
+
+  /** The request that `deliver` would send, as users may see it. @throws DecryptionFailed */
+  rebuild(event: DeliverableEvent): RebuiltRequest {
+    if (this.broken !== undefined) throw this.broken;
+    const target = this.target();
+    const hidden = [...Object.keys(this.headers), ...this.recordHeaders];
+    const headers = passedHeaders(headersNamed(event, this.recordHeaders));
+    const content = this.sender.contentOf(
+      this.batches === undefined ? { target, event, headers } : { target, items: [event] },
+    );
+    // The id of a batch depends on its other events.
+    if (this.batches !== undefined) hidden.push('webhook-id');
+    return showRequest(this.subscription.settings.url, content, hidden);
   }
 
   private send(

@@ -1,6 +1,7 @@
 /** Turns the ends of requests and leases into entries of the attempt log. */
 import type { AttemptStatus, AttemptTrigger } from '#kafka/contracts/activity.contracts.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import { namesOf, type EventNames } from '#shared/attempt-log/event-names.js';
 import type { AttemptRecorder, ReportedSubscription } from '#shared/attempt-log/ports.js';
 import type { Delivery } from '../core/delivery.js';
 import type { AttemptOutcome } from './ports.js';
@@ -16,6 +17,8 @@ export interface AttemptEnd {
   /** Infinity: unknown. */
   readonly tookMs: number;
   readonly isProbe: boolean;
+  /** Whether successes keep their events' names too. A lease is too cheap to pay for that. */
+  readonly namesSuccesses?: boolean;
 }
 
 function triggerOf({ operationId, requestedRetry }: Delivery, isProbe: boolean): AttemptTrigger {
@@ -27,12 +30,21 @@ function triggerOf({ operationId, requestedRetry }: Delivery, isProbe: boolean):
 const topicIdOf = ({ topicId, ofFormerTopic }: Delivery): string =>
   ofFormerTopic ? topicId.replace(/#seek\d+$/, '') : topicId;
 
-/** The attempt of one event, or of a run of them. Create it before the result changes them. */
+function namesOfDelivery(owned: SubscriberLane, delivery: Delivery): EventNames | undefined {
+  const { record, summary } = delivery;
+  if (record === undefined)
+    return summary
+      ? namesOf({ type: summary.type, id: summary.eventId }, summary.messageId)
+      : undefined;
+  const { event, messageId } = owned.eventOf(delivery);
+  return namesOf(event, messageId);
+}
+
+/** The attempt of one event. Create it before the result changes the delivery. */
 export class AttemptEntry {
   private readonly trigger: AttemptTrigger;
   private readonly number: number;
-  private readonly messageId: string | undefined;
-  private count = 1;
+  private readonly names: EventNames | undefined;
 
   /** @param error why the attempt failed, if it did */
   constructor(
@@ -43,37 +55,23 @@ export class AttemptEntry {
   ) {
     this.trigger = triggerOf(delivery, end.isProbe);
     this.number = delivery.attempts + 1;
-    if (error === undefined) return;
-    this.messageId = (delivery.record ? end.owned.eventOf(delivery) : delivery.summary)?.messageId;
-  }
-
-  /**
-   * Adds another event of the same attempt that ended without an error.
-   * @returns false if it does not continue this run, and needs its own entry
-   */
-  extend(next: Delivery): boolean {
-    const { delivery } = this;
-    const continues =
-      this.error === undefined &&
-      next.offset === delivery.offset + this.count &&
-      next.attempts + 1 === this.number &&
-      topicIdOf(next) === topicIdOf(delivery) &&
-      triggerOf(next, this.end.isProbe) === this.trigger;
-    if (continues) this.count += 1;
-    return continues;
+    if (end.namesSuccesses || error !== undefined)
+      this.names = namesOfDelivery(end.owned, delivery);
   }
 
   /** If the event may become a dead letter, call it after that is decided. */
   record(status = this.status): void {
-    const { delivery, trigger, number, responseStatus, error, messageId } = this;
+    const { delivery, trigger, number, responseStatus, error, names } = this;
     const { recorder, subscription, owned, at, tookMs } = this.end;
     const { partition } = owned.owner.name;
     const topicId = topicIdOf(delivery);
     const durationMs = tookMs === Infinity ? -1 : Math.round(tookMs);
+    // It gives each failed event a row of its own.
+    const messageId = error && names?.messageId;
     recorder.record(
       subscription,
       { topicId, partition, status, trigger, number, responseStatus, error, messageId },
-      { offset: delivery.offset, count: this.count, at, durationMs },
+      { offset: delivery.offset, count: 1, at, durationMs, names },
     );
   }
 
@@ -92,11 +90,8 @@ export function entriesOfRequest(
   if (outcome.outcome !== 'delivered')
     return members.map((member) => new AttemptEntry(end, member, outcome.error));
   const { rejected, status } = outcome;
-  const entries: AttemptEntry[] = [];
-  members.forEach((member, index) => {
+  return members.map((member, index) => {
     const error = rejected?.indexes.has(index) ? rejected.error : undefined;
-    if (error === undefined && entries.at(-1)?.extend(member)) return;
-    entries.push(new AttemptEntry(end, member, error, status));
+    return new AttemptEntry(end, member, error, status);
   });
-  return entries;
 }

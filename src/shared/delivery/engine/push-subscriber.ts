@@ -306,7 +306,15 @@ export class PushSubscriber extends Subscriber {
     this.countAttempt(members, outcome, at);
     if (recorder === undefined) return this.applyOutcome(owned, delivery, outcome);
     const isProbe = delivery === this.probe;
-    const end = { recorder, subscription: this.state, owned, at, tookMs, isProbe };
+    const end = {
+      recorder,
+      subscription: this.state,
+      owned,
+      at,
+      tookMs,
+      isProbe,
+      namesSuccesses: true,
+    };
     const entries = entriesOfRequest(end, members, outcome);
     this.applyOutcome(owned, delivery, outcome);
     for (const entry of entries) entry.record();

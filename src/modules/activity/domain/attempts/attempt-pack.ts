@@ -1,15 +1,18 @@
 import type { AttemptFacts } from '#kafka/contracts/activity.contracts.js';
 import { unpackRanges, type AttemptRange } from '#shared/attempt-log/attempt-ranges.js';
+import type { EventNames } from '#shared/attempt-log/event-names.js';
 import type { Attempt } from './attempt.js';
 
 /** A row of the attempt log: attempts of one subscription in one partition with the same result. */
 export interface AttemptPack {
   readonly id: number;
   readonly subscriptionUid: string;
-  readonly facts: Omit<AttemptFacts, 'topicId'>;
+  readonly facts: AttemptFacts;
   /** The time of its newest attempt, in Unix milliseconds. */
   readonly lastAt: number;
   readonly ranges: Uint8Array;
+  /** JSON, which is parsed only if the pack is unpacked; null: its events have no names. */
+  readonly names: string | null;
 }
 
 /** Orders all attempts: by time, by pack, and by the position in the pack. */
@@ -24,6 +27,8 @@ export interface Selection {
   /** Unix milliseconds, inclusive. */
   readonly since: number;
   readonly offset?: number | undefined;
+  /** Only events with all of these names. */
+  readonly names?: Partial<EventNames>;
   readonly limit: number;
 }
 
@@ -39,14 +44,24 @@ export interface FoundAttempt {
 export const compareKeys = (one: AttemptKey, other: AttemptKey): number =>
   one[0] - other[0] || one[1] - other[1] || one[2] - other[2];
 
+/** A failure in a pack without names has its message id among its facts. */
+const namesIn = ({ facts }: AttemptPack, { names }: AttemptRange): Partial<EventNames> =>
+  names ?? { messageId: facts.messageId };
+
+const hasNames = (names: Partial<EventNames>, wanted: Partial<EventNames> = {}): boolean =>
+  (wanted.type ?? names.type) === names.type &&
+  (wanted.eventId ?? names.eventId) === names.eventId &&
+  (wanted.messageId ?? names.messageId) === names.messageId;
+
 function* selectedIn(pack: AttemptPack, selection: Selection): Iterable<FoundAttempt> {
   const { before, since, offset, limit } = selection;
   let position = 0;
-  for (const range of unpackRanges(pack.ranges)) {
+  const names = pack.names === null ? undefined : (JSON.parse(pack.names) as string[]);
+  for (const range of unpackRanges(pack.ranges, names)) {
     const first = position;
     position += range.count;
     const order = range.at - before[0] || pack.id - before[1];
-    if (order > 0 || range.at < since) continue;
+    if (order > 0 || range.at < since || !hasNames(namesIn(pack, range), selection.names)) continue;
     const wanted = offset === undefined ? undefined : offset - range.offset;
     const end = Math.min(range.count, order === 0 ? before[2] - first : Infinity);
     const last = Math.min(end - 1, wanted ?? Infinity);
@@ -75,17 +90,22 @@ export function newestAttempts(
   return found;
 }
 
-/** An attempt as users see it. */
-export const attemptOf = ({ pack: { facts }, range, offset }: FoundAttempt): Attempt => ({
+/** An attempt as users see it. @param names of its event, if the caller knows more than the pack */
+export const attemptOf = (
+  { pack, range, offset }: FoundAttempt,
+  names = namesIn(pack, range),
+): Attempt => ({
   at: new Date(range.at).toISOString(),
-  partition: facts.partition,
+  type: names.type ?? null,
+  eventId: names.eventId ?? null,
+  messageId: names.messageId ?? null,
+  partition: pack.facts.partition,
   offset,
-  status: facts.status,
-  trigger: facts.trigger,
-  number: facts.number ?? null,
+  status: pack.facts.status,
+  trigger: pack.facts.trigger,
+  number: pack.facts.number ?? null,
   durationMs: range.durationMs < 0 ? null : range.durationMs,
-  responseStatus: facts.responseStatus ?? null,
-  error: facts.error ?? null,
-  messageId: facts.messageId ?? null,
-  file: facts.file ?? null,
+  responseStatus: pack.facts.responseStatus ?? null,
+  error: pack.facts.error ?? null,
+  file: pack.facts.file ?? null,
 });

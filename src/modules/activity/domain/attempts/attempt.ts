@@ -5,6 +5,9 @@ import { attemptFaultSchema, positionFields } from '#kafka/contracts/delivery-sh
 /** One try to deliver one event to one subscription. AttemptView describes the fields. */
 export const attemptSchema = s.named('AttemptView', {
   at: s.time('When the attempt ended.'),
+  type: s.nullable(s.string("The event's type. Null: neither the log nor the topic tells it.")),
+  eventId: s.nullable(s.string("The event's id. Null: as for `type`.")),
+  messageId: s.nullable(s.string('Null: as for `type`.')),
   ...positionFields,
   status: s.choice(
     attemptStatuses,
@@ -22,7 +25,6 @@ export const attemptSchema = s.named('AttemptView', {
   ),
   responseStatus: s.nullable(s.integer("The receiver's HTTP status.")),
   error: s.nullable(attemptFaultSchema),
-  messageId: s.nullable(s.string('Only failures of webhooks and queues have it.')),
   file: s.nullable(s.string('The URL of the file.')),
 });
 export type Attempt = s.Infer<typeof attemptSchema>;

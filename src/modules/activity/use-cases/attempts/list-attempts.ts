@@ -1,41 +1,55 @@
 import { Injectable } from '@nestjs/common';
 
-import { decodePageCursor, mapPage, pageOf, type Page } from '#common/collections/paging.js';
-import { CursorInvalid } from '#common/http/request-errors.js';
-import { attemptStatuses, type AttemptStatus } from '#kafka/contracts/activity.contracts.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import {
-  subscriptionsState,
-  type SubscriptionState,
-} from '#kafka/contracts/subscriptions.contracts.js';
-import type { StateIndex } from '#kafka/transport/state/state-index.js';
-import type { StateTable } from '#kafka/transport/state/state-table.js';
-import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { requireSubscription, seesSubscription } from '#shared/auth/permissions.js';
+  decodePageCursor,
+  encodePageCursor,
+  pageOf,
+  type Page,
+} from '#common/collections/paging.js';
+import { CursorInvalid, RequestInvalid } from '#common/http/request-errors.js';
+import { Quotas } from '#common/quota/quotas.js';
+import { attemptStatuses, type AttemptStatus } from '#kafka/contracts/activity.contracts.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { keptName, type EventNames } from '#shared/attempt-log/event-names.js';
+import { holderOf } from '#shared/auth/holder.js';
+import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import {
   attemptOf,
   compareKeys,
   LAST_KEY,
   newestAttempts,
   type AttemptKey,
-  type AttemptPack,
+  type FoundAttempt,
   type Selection,
 } from '../../domain/attempts/attempt-pack.js';
 import type { Attempt, EventOffset } from '../../domain/attempts/attempt.js';
-import { AttemptStore } from '../../persistence/attempt.store.js';
+import { AttemptStore, type ScannedPacks } from '../../persistence/attempt.store.js';
+import { NamesInTopics } from '../../reading/names-in-topics.js';
+import { VisibleSubscriptions } from '../../reading/visible-subscriptions.js';
 
 /** Which attempts to list. Times are Unix milliseconds; `until` is exclusive. */
-export interface AttemptFilter {
-  readonly status: AttemptStatus | undefined;
+export interface AttemptFilter extends Partial<EventNames> {
+  readonly status?: AttemptStatus;
   readonly since: number | undefined;
   readonly until: number | undefined;
-  readonly event: Omit<EventOffset, 'topicId'> | undefined;
   readonly limit: number;
-  readonly cursor: string | undefined;
+  readonly cursor?: string;
 }
 
+/** A page of attempts, each with the id of its subscription. */
+export interface AttemptPage extends Page<Attempt & { readonly subscription: string }> {
+  readonly completeSince: string | null;
+}
+
+/** Who asks. `gone` aborts when the caller has left. */
+export interface Caller {
+  readonly principal: Principal;
+  readonly gone: AbortSignal;
+}
+
+/** The list of more subscriptions costs as much as a search. */
+const FEW_SUBSCRIPTIONS = 20;
 /** The list of one event reaches back by so many failures. */
 const MAX_OF_EVENT = 2_000;
 
@@ -52,47 +66,106 @@ function keyBefore({ until, cursor }: AttemptFilter): AttemptKey {
   return compareKeys(key, end) < 0 ? key : end;
 }
 
-/** Lists the attempts of a subscription, newest first. */
+function selectionOf(filter: AttemptFilter): Selection {
+  const { since = 0, limit, type, eventId, messageId } = filter;
+  const given = Object.entries({ type, eventId, messageId }).flatMap(([field, name]) =>
+    name === undefined ? [] : [[field, keptName(name)] as const],
+  );
+  const names = given.length === 0 ? undefined : Object.fromEntries(given);
+  return { before: keyBefore(filter), since, names, limit: limit + 1 };
+}
+
+/** A scan that has stopped early gives a short page, whose cursor continues the scan. */
+function pageIn({ packs, stoppedAt }: ScannedPacks, selection: Selection): Page<FoundAttempt> {
+  const certain = newestAttempts(packs, selection).filter(
+    ({ key }) => stoppedAt === undefined || compareKeys(key, stoppedAt) >= 0,
+  );
+  const { data, nextCursor } = pageOf(certain, selection.limit - 1, ({ key }) => key);
+  return { data, nextCursor: nextCursor ?? (stoppedAt ? encodePageCursor(stoppedAt) : null) };
+}
+
+/** Lists attempts, newest first. */
 @Injectable()
 export class ListAttempts {
-  private readonly byId: StateIndex<SubscriptionState>;
-
   constructor(
-    @InjectStateTable(subscriptionsState) subscriptions: StateTable<SubscriptionState>,
-    @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
+    private readonly subscriptions: VisibleSubscriptions,
     private readonly store: AttemptStore,
-  ) {
-    this.byId = subscriptions.indexBy(({ id }) => id);
-  }
+    private readonly namesInTopics: NamesInTopics,
+    private readonly quotas: Quotas,
+  ) {}
 
-  /** @throws SubscriptionForbidden, SubscriptionNotFound, CursorInvalid */
-  async execute(
-    principal: Principal,
+  /**
+   * @param event only the attempts of this one
+   * @throws SubscriptionForbidden, SubscriptionNotFound, RequestInvalid, CursorInvalid, ShareUsedUp
+   */
+  async ofSubscription(
+    caller: Caller,
     id: string,
     filter: AttemptFilter,
-  ): Promise<Page<Attempt> & { readonly completeSince: string | null }> {
-    requireSubscription(principal, id);
-    const subscription = await this.byId.lookup(id);
-    if (subscription === undefined || !seesSubscription(principal, subscription)) {
-      throw new SubscriptionNotFound(id);
-    }
-    const { since = 0, event, limit } = filter;
-    const selection = { before: keyBefore(filter), since, offset: event?.offset, limit: limit + 1 };
-    const found = newestAttempts(await this.packs(subscription, filter, selection), selection);
-    const page = pageOf(found, limit, ({ key }) => key);
-    const completeSince = (await this.store.completeSince())?.toISOString() ?? null;
-    return { ...mapPage(page, attemptOf), completeSince };
+    event: Omit<EventOffset, 'topicId'> | undefined,
+  ): Promise<AttemptPage> {
+    const subscription = await this.subscriptions.require(caller.principal, id);
+    const selection = { ...selectionOf(filter), offset: event?.offset };
+    if (selection.names !== undefined && subscription.kind !== 'webhook')
+      throw new RequestInvalid('Only webhooks can be searched by type, eventId or messageId.');
+    if (event === undefined) return this.list(caller, [subscription], filter);
+    const position = { ...event, topicId: this.subscriptions.topicIdOf(subscription) };
+    const around = await this.store.packsAround(position, [subscription.uid], MAX_OF_EVENT);
+    const statuses = statusesOf(filter.status);
+    const packs = around.filter(({ facts }) => statuses.includes(facts.status));
+    return this.show(caller, [subscription], pageIn({ packs }, selection));
   }
 
-  private async packs(
-    { uid, topicUid, kafkaTopicId }: SubscriptionState,
-    { status, event }: AttemptFilter,
-    selection: Selection,
-  ): Promise<readonly AttemptPack[]> {
-    const statuses = statusesOf(status);
-    if (event === undefined) return this.store.packsBefore(uid, statuses, selection);
-    const topicId = this.topics.get(topicUid)?.kafkaTopicId ?? kafkaTopicId;
-    const packs = await this.store.packsAround({ ...event, topicId }, [uid], MAX_OF_EVENT);
-    return packs.filter(({ facts }) => statuses.includes(facts.status));
+  /**
+   * The attempts of those webhooks of a tenant that the key may see.
+   * @param named the tenant in the request; default: the key's own
+   * @throws TenantForbidden, RequestInvalid, CursorInvalid, ShareUsedUp
+   */
+  ofTenant(caller: Caller, named: string | undefined, filter: AttemptFilter): Promise<AttemptPage> {
+    const tenant = tenantFor(caller.principal, named);
+    if (!tenant) throw new RequestInvalid('Set tenant: this key has none of its own.');
+    return this.list(caller, this.subscriptions.webhooksOf(caller.principal, tenant), filter);
+  }
+
+  private async list(
+    caller: Caller,
+    subscriptions: readonly SubscriptionState[],
+    filter: AttemptFilter,
+  ): Promise<AttemptPage> {
+    const selection = selectionOf(filter);
+    const uids = subscriptions.map(({ uid }) => uid);
+    const read = () => this.store.packsBefore(uids, statusesOf(filter.status), selection);
+    const isCheap = selection.names === undefined && uids.length <= FEW_SUBSCRIPTIONS;
+    const scanned = await (isCheap ? read() : this.scan(caller, read));
+    return this.show(caller, subscriptions, pageIn(scanned, selection));
+  }
+
+  private async show(
+    caller: Caller,
+    subscriptions: readonly SubscriptionState[],
+    { data, nextCursor }: Page<FoundAttempt>,
+  ): Promise<AttemptPage> {
+    const byUid = new Map(subscriptions.map((each) => [each.uid, each]));
+    const found = data.map((each) => ({
+      ...each,
+      subscription: byUid.get(each.pack.subscriptionUid)!,
+    }));
+    const unnamed = found.filter(({ range }) => range.names === undefined);
+    const names =
+      unnamed.length === 0
+        ? undefined
+        : await this.scan(caller, () => this.namesInTopics.of(unnamed));
+    return {
+      data: found.map((each) => ({
+        subscription: each.subscription.id,
+        ...attemptOf(each, names?.get(each)),
+      })),
+      nextCursor,
+      completeSince: (await this.store.completeSince())?.toISOString() ?? null,
+    };
+  }
+
+  private scan<Result>({ principal, gone }: Caller, work: () => Promise<Result>): Promise<Result> {
+    return this.quotas.scan(holderOf(principal), gone, work);
   }
 }

@@ -5,11 +5,17 @@ import { useSubscription } from './use-subscription';
 interface PlacedEvent {
   partition: number;
   offset: number;
-  type?: string;
+  type?: string | null;
 }
 
-/** Names an event, and links to its page if the key may open that. */
-export function EventName({ event: { partition, offset, type } }: { event: PlacedEvent }) {
+/** Names an event, and links to its page if the key may open that. @param id replaces the position */
+export function EventName({
+  event: { partition, offset, type },
+  id,
+}: {
+  event: PlacedEvent;
+  id?: string | null;
+}) {
   const { topic } = useSubscription();
   const { readsTopic } = useSession();
   const position = `partition ${partition}, offset ${offset}`;
@@ -21,7 +27,7 @@ export function EventName({ event: { partition, offset, type } }: { event: Place
       ) : (
         name
       )}
-      {type && <div className="muted small">{position}</div>}
+      {type && <div className="muted small">{id ?? position}</div>}
     </>
   );
 }

@@ -42,11 +42,7 @@ function resultOf({ error, responseStatus, file }: Attempt) {
 const columns: Column<Attempt>[] = [
   {
     header: 'Event',
-    cell: (attempt) => (
-      <span className="nowrap">
-        <EventName event={attempt} />
-      </span>
-    ),
+    cell: (attempt) => <EventName event={attempt} id={attempt.eventId} />,
   },
   { header: 'Time', cell: ({ at }) => <Time value={at} /> },
   { header: 'Status', cell: ({ status }) => <Badge tone={TONES[status]}>{status}</Badge> },
