@@ -11,6 +11,7 @@ const benchmarks = {
   queues: './queues/run.mjs',
   batches: './batches/run.mjs',
   attempts: './attempts/run.mjs',
+  deliveries: './deliveries/run.mjs',
   client: './client/run.mjs',
   console: './console/run.mjs',
   cost: './cost/run.mjs',

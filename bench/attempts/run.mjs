@@ -1,7 +1,7 @@
 /**
- * `npm run bench -- attempts [subscriptions …] [--rounds 60] [--deliveries 2000]`: what the attempt
- * log costs. Two Millraces deliver the same webhooks in turns, one with the log and one without.
- * The turns are short, because a machine's speed drifts by more than the log costs.
+ * `npm run bench -- attempts [subscriptions …] [--rounds 60] [--deliveries 2000] [--batch N]`:
+ * what the attempt log costs. Two Millraces deliver the same webhooks in turns, one with the log
+ * and one without. The turns are short, because a machine's speed drifts by more than the log costs.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -23,6 +23,7 @@ const { positionals, values } = parseArgs({
   options: {
     rounds: { type: 'string', default: '60' },
     deliveries: { type: 'string', default: '2000' },
+    batch: { type: 'string' },
   },
 });
 const rounds = Number(values.rounds);
@@ -49,8 +50,9 @@ class Side {
   async subscribe() {
     const { bench, platform, name: topic, subscriptions } = this;
     await platform.call('PUT', `/v1/topics/${topic}`, { partitions: 4 });
-    const url = await bench.open(topic, { capacity: this.events });
-    const webhook = { url, maxInFlight: Math.ceil(64 / subscriptions) };
+    const url = await bench.open(topic, { capacity: this.events, batched: 'batch' in values });
+    const batch = values.batch ? { maxEvents: Number(values.batch), maxSeconds: 0.01 } : null;
+    const webhook = { url, batch, maxInFlight: Math.ceil((batch ? 16 : 64) / subscriptions) };
     let next = 0;
     const create = async () => {
       while (next < subscriptions) {
@@ -66,7 +68,7 @@ class Side {
     const startedAt = performance.now();
     this.#expected += this.deliveries;
     await fill(this, this.events);
-    const arrived = async () => (await this.bench.requests(this.name)) >= this.#expected;
+    const arrived = async () => (await this.bench.arrivals(this.name)) >= this.#expected;
     await until('The webhooks', arrived, POLL_MS);
     return (this.deliveries * 1000) / (performance.now() - startedAt);
   }

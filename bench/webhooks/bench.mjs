@@ -81,9 +81,9 @@ export class Bench {
     return this.#receiver.call('report', { name });
   }
 
-  /** How many requests an endpoint has got. */
-  requests(name) {
-    return this.#receiver.call('requests', { name });
+  /** How many events an endpoint has taken, with repeats. */
+  arrivals(name) {
+    return this.#receiver.call('arrivals', { name });
   }
 
   progress(names) {

@@ -19,6 +19,7 @@ class Endpoint {
   /** Numbers in the order of their first taking. */
   order = [];
   requests = 0;
+  arrivals = 0;
   failed = 0;
 
   /** @param failShare share of requests that are answered with 500 */
@@ -43,6 +44,7 @@ class Endpoint {
   }
 
   #note(number, at) {
+    this.arrivals += 1;
     this.counts[number] += 1;
     if (this.counts[number] === 1) {
       this.takenAt[number] = at;
@@ -92,7 +94,7 @@ answerCalls({
   },
   /** How many different events each has taken. */
   progress: ({ names }) => names.map((name) => endpoints.get(name).endpoint.order.length),
-  requests: ({ name }) => endpoints.get(name).endpoint.requests,
+  arrivals: ({ name }) => endpoints.get(name).endpoint.arrivals,
   report: ({ name }) => {
     const { takenAt, counts, order, requests, failed } = endpoints.get(name).endpoint;
     return { takenAt, counts, order: Uint32Array.from(order), requests, failed };
