@@ -75,6 +75,8 @@ const ROUTES = [
   ),
   'GET /v1/activity/overview',
   'GET /v1/activity/series',
+  'GET /v1/activity/subscriptions',
+  'GET /v1/activity/topics',
   'GET /v1/activity/audit',
   'POST GET /v1/batch-jobs',
   'GET DELETE /v1/batch-jobs/{id}',

@@ -264,6 +264,8 @@ export const routes: Readonly<Record<string, Route>> = {
   // Their limits: see test/modules/activity/counters.test.ts.
   'GET /v1/activity/overview': { scope: manage, orRead: true, limit: 'list' },
   'GET /v1/activity/series': { scope: manage, orRead: true, limit: 'list' },
+  'GET /v1/activity/subscriptions': { scope: manage, limit: 'list' },
+  'GET /v1/activity/topics': { scope: manage, orRead: true, limit: 'list' },
   // Its limits: see test/modules/activity/audit-log.ts.
   'GET /v1/activity/audit': { scope: manage, limit: 'list' },
   // Its limits: see test/modules/activity/attempts.test.ts.

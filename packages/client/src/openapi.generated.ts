@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: c96ae19e11b36363e05172faf5b8c89489a0d3b01bc38fa3b2adcee5020286f7
+ * Source: ccf2e68840870b28ff4dc9a865e6b2a2c991ecffd2589304cb7a42c69390d23c
  */
 export interface paths {
     "/livez": {
@@ -1327,6 +1327,46 @@ export interface paths {
          * @description Searches a time range for all stored copies of an event, recent times first. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
          */
         get: operations["FateController_find"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/activity/subscriptions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List subscriptions with their figures
+         * @description Returns the subscriptions that the key may see, with their health, backlog and the deliveries of the last hour. `sort` orders the whole list; unknown figures count as lowest.
+         */
+        get: operations["ListsController_subscriptions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/activity/topics": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List topics with their figures
+         * @description Returns the topics that the key may see, with their size, their subscriptions and the events of the last hour. `sort` orders the whole list; unknown figures count as lowest.
+         */
+        get: operations["ListsController_topics"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3807,6 +3847,91 @@ export interface components {
         AuditEntryPageView: {
             data: components["schemas"]["AuditEntryView"][];
             nextCursor: string | null;
+        };
+        SubscriptionFiguresView: {
+            uid: string;
+            id: string;
+            name: string | null;
+            /** @enum {string} */
+            kind: "stream" | "queue" | "webhook" | "batch";
+            topic: string;
+            tenant: string | null;
+            /** @description The host of a webhook's endpoint, or the destination of files. */
+            target: string | null;
+            /** @description Null: its kind is `unavailable`. */
+            health: components["schemas"]["HealthView"] | null;
+            /** @description Retries, parked events and the lag. A tenant's key gets it without the lag. Null: its kind is `unavailable`. */
+            backlog: number | null;
+            /** @description Events that were delivered. */
+            delivered: number;
+            /** @description Failed attempts, once for each event. */
+            failed: number;
+            /** @description The share of failed attempts, from 0 to 1; null: no attempts. */
+            errorRate: number | null;
+            /** @description `delivered` in steps of three minutes, oldest first. The last step is still running. */
+            trend: number[];
+            /**
+             * Format: date-time
+             * @description Within a few seconds; null: never.
+             */
+            lastDeliveredAt: string | null;
+        };
+        SubscriptionFiguresPageView: {
+            data: components["schemas"]["SubscriptionFiguresView"][];
+            nextCursor: string | null;
+            /** @description The length of the whole list. */
+            total: number;
+            /**
+             * Format: date-time
+             * @description Events and attempts count from this time.
+             */
+            since: string;
+            /** @description Kinds whose module did not answer. */
+            unavailable: ("stream" | "queue" | "webhook" | "batch")[];
+        };
+        TopicFiguresView: {
+            uid: string;
+            /** @description The topic has the same name in Kafka. */
+            name: string;
+            /** @description Kafka's id of this incarnation. */
+            kafkaTopicId: string;
+            partitions: number;
+            /** @description False: the topic was adopted, and Millrace changes nothing of it in Kafka. */
+            managed: boolean;
+            checkSchemas: boolean;
+            /** @description Includes `checkSchemas`. */
+            enforceSchemas: boolean;
+            /** @description Includes `enforceSchemas`. */
+            requireSchemas: boolean;
+            /** @description Of key, headers and data together. */
+            maxEventBytes: number;
+            /** @description How long a repeated event is dropped; 0: never. */
+            deduplicationSeconds?: number;
+            /** @description How long Kafka keeps events; -1: forever. */
+            retentionSeconds?: number;
+            /** @description How many bytes Kafka keeps per partition; -1: all. */
+            retentionBytes?: number;
+            /** Format: date-time */
+            createdAt: string;
+            /** @description Events that were stored. For a tenant's key: those of its tenant. */
+            published: number;
+            /** @description `published` in steps of three minutes, oldest first. The last step is still running. */
+            trend: number[];
+            /** @description Of one replica. Null: unknown, or the key is a tenant's. */
+            sizeBytes: number | null;
+            /** @description Subscriptions that the key sees. */
+            subscriptions: number;
+        };
+        TopicFiguresPageView: {
+            data: components["schemas"]["TopicFiguresView"][];
+            nextCursor: string | null;
+            /** @description The length of the whole list. */
+            total: number;
+            /**
+             * Format: date-time
+             * @description Events and attempts count from this time.
+             */
+            since: string;
         };
         DeadLetterView: {
             id: string;
@@ -10662,6 +10787,186 @@ export interface operations {
                             skippedTopics: string[];
                         };
                     };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListsController_subscriptions: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                order?: "asc" | "desc";
+                sort?: "id" | "health" | "delivered" | "errorRate" | "backlog" | "lastDelivery";
+                /** @description Only those whose id, name, topic, tenant or URL contains this text, in any case. */
+                q?: string;
+                /** @description Only subscriptions of this topic. */
+                topic?: string;
+                /** @description Only those of this tenant. */
+                tenant?: string;
+                /** @description Only those of this kind. */
+                kind?: "stream" | "queue" | "webhook" | "batch";
+                /** @description Only those whose health has this state. */
+                health?: "healthy" | "behind" | "failing" | "stalled" | "paused" | "disabled";
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "id": "billing",
+                     *           "name": null,
+                     *           "kind": "webhook",
+                     *           "topic": "orders",
+                     *           "tenant": null,
+                     *           "target": "billing.example.com",
+                     *           "health": {
+                     *             "state": "healthy",
+                     *             "reason": null,
+                     *             "message": null,
+                     *             "since": "2026-03-02T09:30:00.000Z",
+                     *             "losesAt": null,
+                     *             "lastGap": null
+                     *           },
+                     *           "backlog": 2,
+                     *           "delivered": 120,
+                     *           "failed": 5,
+                     *           "errorRate": 0.04,
+                     *           "trend": [
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6
+                     *           ],
+                     *           "lastDeliveredAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "total": 1,
+                     *       "since": "2026-03-02T09:30:00.000Z",
+                     *       "unavailable": []
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SubscriptionFiguresPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListsController_topics: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                order?: "asc" | "desc";
+                sort?: "name" | "published" | "sizeBytes" | "subscriptions";
+                /** @description A part of the name, in any case. */
+                q?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "name": "orders",
+                     *           "kafkaTopicId": "MkU3OEVBNTcwNTJENDM2Qg",
+                     *           "partitions": 3,
+                     *           "managed": true,
+                     *           "checkSchemas": false,
+                     *           "enforceSchemas": false,
+                     *           "requireSchemas": false,
+                     *           "maxEventBytes": 1048576,
+                     *           "createdAt": "2026-03-02T09:30:00.000Z",
+                     *           "published": 120,
+                     *           "trend": [
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6,
+                     *             6
+                     *           ],
+                     *           "sizeBytes": 65536,
+                     *           "subscriptions": 1
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "total": 1,
+                     *       "since": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TopicFiguresPageView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

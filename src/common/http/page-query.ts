@@ -1,5 +1,7 @@
 import { DEFAULT_PAGE_LIMIT, MAX_PAGE_LIMIT } from '#common/collections/paging.js';
-import { OptionalText, QueryInteger } from './fields.js';
+import { orders } from '#common/collections/sorted-page.js';
+import * as s from '#common/json/schema.js';
+import { OptionalField, OptionalText, QueryInteger } from './fields.js';
 
 /** The query of every list. Lists with more parameters extend it. */
 export class PageQuery {
@@ -8,4 +10,10 @@ export class PageQuery {
 
   @OptionalText(2048, '`nextCursor` of the previous page.')
   readonly cursor?: string;
+}
+
+/** The query of a list that can be sorted. Each list adds its own `sort`. */
+export class SortedQuery extends PageQuery {
+  @OptionalField(s.choice(orders, { default: 'asc' }))
+  readonly order: 'asc' | 'desc' = 'asc';
 }

@@ -9,6 +9,7 @@ import { AuditLogController } from './http/audit-log.controller.js';
 import { ConsoleModule } from './http/console/console.module.js';
 import { CountersController } from './http/counters.controller.js';
 import { FateController } from './http/fate.controller.js';
+import { ListsController } from './http/lists.controller.js';
 import { AuditHandlers } from './kafka/audit.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
@@ -18,11 +19,13 @@ import { AttemptStore } from './persistence/attempt.store.js';
 import { AuditStore } from './persistence/audit.store.js';
 import { CounterStore } from './persistence/counter.store.js';
 import { IncidentStore } from './persistence/incident.store.js';
+import { LastDeliveryStore } from './persistence/last-delivery.store.js';
 import { CreateActivity1798228800016 } from './persistence/migrations/1798228800016-create-activity.js';
 import { NameIncidentSubjects1798243320001 } from './persistence/migrations/1798243320001-name-incident-subjects.js';
 import { AddAuditLog1798243320002 } from './persistence/migrations/1798243320002-add-audit-log.js';
 import { AddTenantActivity1798243430001 } from './persistence/migrations/1798243430001-add-tenant-activity.js';
 import { NameAttemptedEvents1798243460000 } from './persistence/migrations/1798243460000-name-attempted-events.js';
+import { AddLastDeliveries1798243510000 } from './persistence/migrations/1798243510000-add-last-deliveries.js';
 import { PeriodStore } from './persistence/period.store.js';
 import { ReportListeners } from './persistence/report-listeners.js';
 import { ReportStore } from './persistence/report.store.js';
@@ -33,6 +36,7 @@ import { NamesInTopics } from './reading/names-in-topics.js';
 import { ReadableTopics } from './reading/readable-topics.js';
 import { StoredEvents } from './reading/stored-events.js';
 import { VisibleSubscriptions } from './reading/visible-subscriptions.js';
+import { TopicSizes } from './reading/topic-sizes.js';
 import { AwaitMessages } from './use-cases/await-messages.js';
 import { ExpireAttempts } from './use-cases/attempts/expire-attempts.js';
 import { GetDelivery } from './use-cases/attempts/get-delivery.js';
@@ -42,6 +46,8 @@ import { ExpireAuditEntries } from './use-cases/audit/expire-audit-entries.js';
 import { ListAuditEntries } from './use-cases/audit/list-audit-entries.js';
 import { GetOverview } from './use-cases/counters/get-overview.js';
 import { GetSeries } from './use-cases/counters/get-series.js';
+import { ListSubscriptionFigures } from './use-cases/counters/list-subscription-figures.js';
+import { ListTopicFigures } from './use-cases/counters/list-topic-figures.js';
 import { SampleEachMinute } from './use-cases/counters/sample-each-minute.js';
 import { SampleTopics } from './use-cases/counters/sample-topics.js';
 import { SelectCounters } from './use-cases/counters/select-counters.js';
@@ -64,6 +70,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
         AddAuditLog1798243320002,
         AddTenantActivity1798243430001,
         NameAttemptedEvents1798243460000,
+        AddLastDeliveries1798243510000,
       ],
     }),
     TransportModule.forModule({ module: 'activity', sendsRequests: true }),
@@ -75,6 +82,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     CountersController,
     FateController,
     IncidentsHandlers,
+    ListsController,
     EncryptionHandlers,
     TenantActivityHandlers,
   ],
@@ -101,12 +109,16 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     CounterStore,
     GetOverview,
     GetSeries,
+    LastDeliveryStore,
+    ListSubscriptionFigures,
+    ListTopicFigures,
     SampleEachMinute,
     SampleStore,
     SampleTopics,
     SelectCounters,
     SurveyBacklogs,
     TenantActivityStore,
+    TopicSizes,
     // Fate
     DeliveryModules,
     FindEvent,

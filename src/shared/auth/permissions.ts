@@ -67,6 +67,9 @@ export function requireSubscription({ subscriptions }: Principal, id: string): v
 export const seesTenant = (principal: Principal, tenant: string | null): boolean =>
   principal.tenant === null || principal.tenant === tenant;
 
+/** Whether a key may see counts of offsets, such as lag: they include all tenants' events (ADR 185). */
+export const seesTopicFigures = ({ tenant }: Principal): boolean => tenant === null;
+
 /** Whether a key may use a subscription. If not, respond as if it did not exist. */
 export const seesSubscription = (
   principal: Principal,

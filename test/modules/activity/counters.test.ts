@@ -12,6 +12,8 @@ import { RequestTimedOut } from '#kafka/transport/transport.errors.js';
 import { ReportListeners } from '#modules/activity/persistence/report-listeners.js';
 import type { Overview } from '#modules/activity/use-cases/counters/get-overview.js';
 import type { Point } from '#modules/activity/use-cases/counters/get-series.js';
+import type { SubscriptionList } from '#modules/activity/use-cases/counters/list-subscription-figures.js';
+import type { TopicList } from '#modules/activity/use-cases/counters/list-topic-figures.js';
 import { SampleEachMinute } from '#modules/activity/use-cases/counters/sample-each-minute.js';
 import { SampleTopics } from '#modules/activity/use-cases/counters/sample-topics.js';
 import type { MillraceClient } from '../../support/client.js';
@@ -28,6 +30,10 @@ const totals = async (client: MillraceClient, query = '') => {
     points.reduce((sum, point) => sum + point[field], 0),
   );
 };
+const subscriptionList = (client: MillraceClient, query: string) =>
+  client.must<SubscriptionList>('GET', `/v1/activity/subscriptions?${query}`);
+const topicList = (client: MillraceClient, query = '') =>
+  client.must<TopicList>('GET', `/v1/activity/topics?${query}`);
 const counts = (
   { uid, topicUid, tenant }: SubscriptionState,
   delivered: number,
@@ -142,6 +148,63 @@ describe('counters', () => {
     ).toHaveLength(2);
   });
 
+  it('sort all subscriptions of a list by their figures, before they cut the page', async () => {
+    const [topic, now] = [await app.createTopic(), Date.now()];
+    const named = (id: string) => subscribe(app, topic, { id, status: 'paused' });
+    const [busy, weak, old] = [named('a-busy'), named('c-weak'), named('d-old'), named('b-idle')];
+    await report({ subscriptions: [counts(old, 500)] }, now - 13 * 3_600_000);
+    await report({ subscriptions: [counts(busy, 4)] }, now - 600_000);
+    await report({ subscriptions: [counts(weak, 1)] }, now - 1_000);
+    await report({ subscriptions: [counts(busy, 4), counts(weak, 0)] }, now);
+    // A late report of another process, and the deletion of old counters, change no last delivery.
+    await report({ subscriptions: [counts(busy, 1)] }, now - 5_000);
+    await sampleMinute();
+    const list = (query: string) => subscriptionList(app.client, `topic=${topic.name}&${query}`);
+    const ids = async (sort: string) => {
+      const first = await list(`sort=${sort}&order=desc&limit=1`);
+      const rest = await list(`sort=${sort}&order=desc&cursor=${first.nextCursor}`);
+      return [...first.data, ...rest.data].map(({ id }) => id);
+    };
+    expect(await ids('delivered')).toEqual(['a-busy', 'c-weak', 'b-idle', 'd-old']);
+    expect(await ids('errorRate')).toEqual(['c-weak', 'a-busy', 'b-idle', 'd-old']);
+    expect(await ids('lastDelivery')).toEqual(['a-busy', 'c-weak', 'd-old', 'b-idle']);
+    const { data, total } = await list('q=BUSY&health=paused');
+    const lastDeliveredAt = new Date(now).toISOString();
+    expect([total, data]).toMatchObject([1, [{ delivered: 9, errorRate: 0.25, lastDeliveredAt }]]);
+    expect(data[0]!.trend).toHaveLength(20);
+    expect(data[0]!.trend.reduce((sum, events) => sum + events)).toBe(9);
+  });
+
+  it("list no figure for a tenant that counts others' events", async () => {
+    const [topic, empty] = await Promise.all([app.createTopic(), app.createTopic()]);
+    const own = subscribe(app, topic, { tenant: 'green', status: 'paused' });
+    subscribe(app, topic, { tenant: 'black', status: 'paused' });
+    await produce(topic, 5);
+    await sampleTopics();
+    await report({ published: [{ topicUid: topic.uid, tenant: 'green', events: 2 }] });
+    const topics = [topic.name, empty.name];
+    const [operator, tenant] = [as({ topics }), as({ topics, tenant: 'green' })];
+    await eventually(
+      () => subscriptionList(operator, 'tenant=green'),
+      ({ data }) => data.length === 1 && data[0]!.backlog === 5,
+    );
+    const { data } = await eventually(
+      () => topicList(operator, 'sort=sizeBytes&order=desc'),
+      (list) => list.data[0]!.sizeBytes! > 0,
+    );
+    expect(data).toMatchObject([
+      { name: topic.name, published: 5, subscriptions: 2 },
+      { name: empty.name, published: 0, subscriptions: 0 },
+    ]);
+    await eventually(
+      () => subscriptionList(tenant, ''),
+      (list) => list.total === 1 && list.data[0]!.id === own.id && list.data[0]!.backlog === 0,
+    );
+    expect((await topicList(tenant, 'sort=published&order=desc&limit=1')).data).toMatchObject([
+      { name: topic.name, published: 2, subscriptions: 1, sizeBytes: null },
+    ]);
+  });
+
   it('have the lag of thousands of streams, and name a module that is away', async () => {
     const topic = await app.createTopic({ partitions: 2 });
     await produce(topic, 3);
@@ -170,5 +233,9 @@ describe('counters', () => {
     ]);
     expect(health).toMatchObject({ paused: 2_001, healthy: 0 });
     expect(unavailable).toContain('queue');
+    expect(await subscriptionList(limited, 'kind=queue')).toMatchObject({
+      data: [{ id: queue.id, health: null, backlog: null }],
+      unavailable: ['queue'],
+    });
   });
 });

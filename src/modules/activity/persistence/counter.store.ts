@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
+import { groupBy } from '#common/collections/group-by.js';
 import { DURATION_BOUNDS_MS } from '#kafka/contracts/activity.contracts.js';
 import {
   incrementsOf,
@@ -10,6 +11,7 @@ import {
   type Flow,
   type Selection,
 } from '../domain/counters/counts.js';
+import type { Step } from '../domain/counters/lists.js';
 import { addCounts } from './add-counts.js';
 import { ReportListeners } from './report-listeners.js';
 
@@ -58,6 +60,19 @@ export class CounterStore {
       [subjects, tenantKey(tenant), fromMinute],
     );
     return new Map(rows.map((row) => [row.subject, row]));
+  }
+
+  /** The sums of each subject that has counts, by the number of the step in which they lie. */
+  async bySteps(
+    { subjects, tenant }: Selection,
+    fromMinute: number,
+    stepMinutes: number,
+  ): Promise<ReadonlyMap<string, readonly Step[]>> {
+    const rows = await this.dataSource.query<(Step & { subject: string })[]>(
+      `SELECT subject, (minute - $3) / $4 AS step, ${FLOW} FROM ${SELECTED} GROUP BY 1, 2`,
+      [subjects, tenantKey(tenant), fromMinute, stepMinutes],
+    );
+    return groupBy(rows, ({ subject }) => subject);
   }
 
   /** The failed attempts by subject, of all tenants. */

@@ -1,18 +1,7 @@
+import type { Sorting } from '#common/collections/sorted-page.js';
 import type { TopicPartition } from '#kafka/client/event-log.js';
 import type { GroupPartition, GroupSummary } from './groups.js';
-import type { Sorting } from './sorted-page.js';
 import { partitionStates, type Partition, type Topic } from './topics.js';
-
-/** The values of a list's parameter `sort`. */
-export type ColumnOf<List extends { columns: object }> = keyof List['columns'] & string;
-
-/** Whether a name contains the text of a search, in any case. */
-export const contains = (name: string, text = ''): boolean =>
-  name.toLowerCase().includes(text.toLowerCase());
-
-/** Whether a value passes an optional filter. */
-export const passes = <T>(value: T, wanted?: T): boolean =>
-  wanted === undefined || value === wanted;
 
 /** Within a state, the catalog's topics come before the many internal ones. */
 const worstFirst = ({ state, owner }: Pick<Topic, 'state' | 'owner'>) =>

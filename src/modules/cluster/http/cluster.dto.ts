@@ -1,11 +1,10 @@
 import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
-import { PageQuery } from '#common/http/page-query.js';
+import { SortedQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { brokerStates, clusterParts, omissionReasons } from '#kafka/client/inspect/cluster-info.js';
 import { groupOwners } from '../domain/groups.js';
 import { groupList, partitionList, positionList, topicList } from '../domain/lists.js';
 import { quorumRoles } from '../domain/nodes.js';
-import { orders } from '../domain/sorted-page.js';
 import { partitionStates, topicOwners } from '../domain/topics.js';
 
 const observed = {
@@ -150,11 +149,6 @@ export const groupPartitionsSchema = pageOf({
 });
 
 const MAX_NAME_LENGTH = 255;
-
-class SortedQuery extends PageQuery {
-  @OptionalField(s.choice(orders, { default: 'asc' }))
-  readonly order: 'asc' | 'desc' = 'asc';
-}
 
 class SearchQuery extends SortedQuery {
   @OptionalText(MAX_NAME_LENGTH, 'A part of the name, in any case.')

@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 
+import { sortedPage, type ColumnOf, type PageRequest } from '#common/collections/sorted-page.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { GroupNotFound } from '../domain/cluster.errors.js';
 import { membersOf } from '../domain/groups.js';
-import { positionList, type ColumnOf } from '../domain/lists.js';
-import { sortedPage, type PageRequest } from '../domain/sorted-page.js';
+import { positionList } from '../domain/lists.js';
 import { ClusterReadings } from '../readings/cluster-readings.js';
 
 /** Describes one group. */

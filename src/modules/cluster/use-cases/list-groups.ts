@@ -1,7 +1,13 @@
 import { Injectable } from '@nestjs/common';
 
-import { contains, groupList, passes, type ColumnOf } from '../domain/lists.js';
-import { sortedPage, type PageRequest } from '../domain/sorted-page.js';
+import {
+  contains,
+  passes,
+  sortedPage,
+  type ColumnOf,
+  type PageRequest,
+} from '#common/collections/sorted-page.js';
+import { groupList } from '../domain/lists.js';
 import { ClusterReadings } from '../readings/cluster-readings.js';
 
 interface GroupFilter {

@@ -1,7 +1,13 @@
 import { Injectable } from '@nestjs/common';
 
-import { contains, partitionList, passes, topicList, type ColumnOf } from '../domain/lists.js';
-import { sortedPage, type PageRequest } from '../domain/sorted-page.js';
+import {
+  contains,
+  passes,
+  sortedPage,
+  type ColumnOf,
+  type PageRequest,
+} from '#common/collections/sorted-page.js';
+import { partitionList, topicList } from '../domain/lists.js';
 import { ClusterReadings, observedOf } from '../readings/cluster-readings.js';
 
 interface TopicFilter {

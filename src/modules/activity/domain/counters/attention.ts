@@ -45,7 +45,8 @@ export function topOf<Entry>(
   return { total: found.length, data: found.sort((a, b) => weigh(b) - weigh(a)).slice(0, LISTED) };
 }
 
-const severity = { healthy: 0, paused: 1, behind: 2, disabled: 3, failing: 4, stalled: 5 };
+/** How much each state of health needs attention. */
+export const severity = { healthy: 0, paused: 1, behind: 2, disabled: 3, failing: 4, stalled: 5 };
 
 /** The state outweighs any backlog. */
 const healthWeight = ({ health: { state }, lag, waiting }: Concern): number =>

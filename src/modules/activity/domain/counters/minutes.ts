@@ -6,6 +6,12 @@ export const KEPT_MINUTES = 720;
 /** The time that the overview adds up. */
 export const OVERVIEW_MINUTES = 15;
 
+/** The time that the figures in lists add up. */
+export const LIST_MINUTES = 60;
+
+/** The length of one step of a trend. */
+export const TREND_STEP_MINUTES = 3;
+
 /** The number of whole minutes from 1970 to a time in Unix milliseconds. */
 export const minuteOf = (ms: number): number => Math.floor(ms / MINUTE_MS);
 

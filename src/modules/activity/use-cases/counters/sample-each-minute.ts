@@ -19,6 +19,7 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { Increments } from '../../domain/counters/counts.js';
 import { KEPT_MINUTES, MINUTE_MS, minuteOf } from '../../domain/counters/minutes.js';
 import { CounterStore } from '../../persistence/counter.store.js';
+import { LastDeliveryStore } from '../../persistence/last-delivery.store.js';
 import { SampleStore } from '../../persistence/sample.store.js';
 import { SampleTopics } from './sample-topics.js';
 import { SurveyBacklogs } from './survey-backlogs.js';
@@ -47,6 +48,7 @@ export class SampleEachMinute implements OnApplicationBootstrap, OnModuleDestroy
     private readonly survey: SurveyBacklogs,
     private readonly samples: SampleStore,
     private readonly counters: CounterStore,
+    private readonly lastDeliveries: LastDeliveryStore,
   ) {
     // An adopted topic counts from its first sample.
     topics.onChange((_, topic, previous) => {
@@ -70,6 +72,8 @@ export class SampleEachMinute implements OnApplicationBootstrap, OnModuleDestroy
     if ((await this.samples.lagMinutes(minute)).has(minute) || stopped?.aborted) return;
     await this.sampleLag(minute);
     await this.counters.prune(minute - KEPT_MINUTES);
+    const existing = [...this.table.values()].map(({ uid }) => uid);
+    await this.lastDeliveries.prune(existing, (minute - KEPT_MINUTES) * MINUTE_MS);
   }
 
   private async sampleLag(minute: number): Promise<void> {

@@ -1,10 +1,4 @@
-import {
-  decodePageCursor,
-  mapPage,
-  pageOf,
-  type Page,
-  type SortKey,
-} from '#common/collections/paging.js';
+import { decodePageCursor, mapPage, pageOf, type Page, type SortKey } from './paging.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
 
 /** The directions of a sorted list. */
@@ -25,6 +19,17 @@ export interface Sorting<Row, Column extends string> {
   /** Orders rows with equal values, always ascending. */
   readonly identity: (row: Row) => readonly [name: string, partition: number];
 }
+
+/** The values of a list's parameter `sort`. */
+export type ColumnOf<List extends { columns: object }> = keyof List['columns'] & string;
+
+/** Whether a name contains the text of a search, in any case. */
+export const contains = (name: string, text = ''): boolean =>
+  name.toLowerCase().includes(text.toLowerCase());
+
+/** Whether a value passes an optional filter. */
+export const passes = <T>(value: T, wanted?: T): boolean =>
+  wanted === undefined || value === wanted;
 
 /** A key is the sorting's name, the value, and the identity. */
 const KEY_LENGTH = 4;

@@ -1,0 +1,83 @@
+import { contains, type Sorting } from '#common/collections/sorted-page.js';
+import type { Health } from '#kafka/contracts/health.contracts.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { severity } from './attention.js';
+import { addFlows, NO_FLOW, type Flow } from './counts.js';
+import { LIST_MINUTES, TREND_STEP_MINUTES } from './minutes.js';
+
+/** The counts of one step of a trend. The first step has the number 0. */
+export interface Step extends Flow {
+  readonly step: number;
+}
+
+/** The sum of steps, and one figure for each step, oldest first. */
+export function trendOf(
+  steps: readonly Step[] = [],
+  figure: keyof Flow,
+): Flow & { readonly trend: readonly number[] } {
+  const trend = Array.from({ length: LIST_MINUTES / TREND_STEP_MINUTES }, () => 0);
+  // The clock of a reporting process may be ahead.
+  for (const each of steps) trend[Math.min(each.step, trend.length - 1)]! += each[figure];
+  return { ...steps.reduce<Flow>(addFlows, NO_FLOW), trend };
+}
+
+/** The share of attempts that failed; null without attempts. */
+export const errorRateOf = ({ delivered, failed }: Flow): number | null =>
+  delivered + failed === 0 ? null : failed / (delivered + failed);
+
+function urlOf(subscription: SubscriptionState): string | null {
+  if (subscription.kind === 'webhook') return subscription.settings.url;
+  return subscription.kind === 'batch' ? subscription.settings.files.url : null;
+}
+
+/** Where events go. Of an endpoint it has only the host, because the path may be secret. */
+export const targetOf = (subscription: SubscriptionState): string | null =>
+  subscription.kind === 'webhook' ? new URL(subscription.settings.url).host : urlOf(subscription);
+
+/** Whether the id, name, topic, tenant or URL contains a text, in any case. */
+export function isFoundBy(subscription: SubscriptionState, text: string): boolean {
+  const { id, name, topic, tenant } = subscription;
+  return contains([id, name, topic, tenant, urlOf(subscription)].join('\n'), text);
+}
+
+/** A subscription with what its list is sorted by. Null: unknown. */
+export interface SubscriptionRow {
+  readonly subscription: SubscriptionState;
+  readonly health: Health | null;
+  readonly backlog: number | null;
+  readonly flow: Flow;
+  /** In Unix milliseconds; null: never. */
+  readonly deliveredAt: number | null;
+}
+
+/** How subscriptions can be sorted. */
+export const subscriptionList = {
+  identity: ({ subscription }) => [subscription.id, 0],
+  columns: {
+    id: (row) => row.subscription.id,
+    health: (row) => row.health && severity[row.health.state],
+    delivered: (row) => row.flow.delivered,
+    errorRate: (row) => errorRateOf(row.flow),
+    backlog: (row) => row.backlog,
+    lastDelivery: (row) => row.deliveredAt,
+  },
+} satisfies Sorting<SubscriptionRow, string>;
+
+/** A topic with what its list is sorted by. */
+export interface TopicRow {
+  readonly name: string;
+  readonly published: number;
+  readonly sizeBytes: number | null;
+  readonly subscriptions: number;
+}
+
+/** How topics can be sorted. */
+export const topicList = {
+  identity: ({ name }) => [name, 0],
+  columns: {
+    name: (row) => row.name,
+    published: (row) => row.published,
+    sizeBytes: (row) => row.sizeBytes,
+    subscriptions: (row) => row.subscriptions,
+  },
+} satisfies Sorting<TopicRow, string>;

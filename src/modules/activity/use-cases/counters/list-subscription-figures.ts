@@ -1,0 +1,173 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import type { Page } from '#common/collections/paging.js';
+import {
+  passes,
+  sortedPage,
+  type ColumnOf,
+  type PageRequest,
+} from '#common/collections/sorted-page.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { Health, HealthState } from '#kafka/contracts/health.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionKind,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { seesSubscription, seesTopicFigures } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { healthOf } from '#shared/subscriptions/domain/health.js';
+import { NO_FLOW } from '../../domain/counters/counts.js';
+import {
+  errorRateOf,
+  isFoundBy,
+  subscriptionList,
+  targetOf,
+  trendOf,
+  type SubscriptionRow,
+} from '../../domain/counters/lists.js';
+import {
+  LIST_MINUTES,
+  minuteOf,
+  startOf,
+  TREND_STEP_MINUTES,
+} from '../../domain/counters/minutes.js';
+import { CounterStore } from '../../persistence/counter.store.js';
+import { LastDeliveryStore } from '../../persistence/last-delivery.store.js';
+import { SurveyBacklogs, type Survey } from './survey-backlogs.js';
+
+type Column = ColumnOf<typeof subscriptionList>;
+
+/** Selects a page of subscriptions. All conditions must hold. */
+export interface SubscriptionListRequest extends PageRequest<Column> {
+  readonly q?: string;
+  readonly topic?: string;
+  readonly tenant?: string;
+  readonly kind?: SubscriptionKind;
+  readonly health?: HealthState;
+}
+
+/** A subscription with its figures. */
+export interface SubscriptionFigures extends Pick<
+  SubscriptionState,
+  'uid' | 'id' | 'kind' | 'topic' | 'tenant'
+> {
+  readonly name: string | null;
+  readonly target: string | null;
+  readonly health: Health | null;
+  readonly backlog: number | null;
+  readonly delivered: number;
+  readonly failed: number;
+  readonly errorRate: number | null;
+  readonly trend: readonly number[];
+  readonly lastDeliveredAt: string | null;
+}
+
+/** A page of subscriptions, and the kinds whose module did not answer. */
+export interface SubscriptionList extends Page<SubscriptionFigures> {
+  readonly total: number;
+  readonly since: string;
+  readonly unavailable: readonly SubscriptionKind[];
+}
+
+const uidsOf = (rows: readonly SubscriptionRow[]) =>
+  rows.map(({ subscription }) => subscription.uid);
+
+function rowOf(subscription: SubscriptionState, survey: Survey, withLag: boolean): SubscriptionRow {
+  const { lag = 0, waiting = 0, health } = survey.backlogs.get(subscription.uid) ?? {};
+  const isKnown = !survey.unavailable.includes(subscription.kind);
+  return {
+    subscription,
+    health: isKnown || subscription.status !== 'active' ? healthOf(subscription, health) : null,
+    backlog: isKnown ? waiting + (withLag ? lag : 0) : null,
+    flow: NO_FLOW,
+    deliveredAt: null,
+  };
+}
+
+/** Lists the subscriptions that a key sees with the figures of the last hour (ADR 192). */
+@Injectable()
+export class ListSubscriptionFigures {
+  constructor(
+    @Inject(CLOCK) private readonly clock: Clock,
+    @InjectStateTable(subscriptionsState) private readonly table: StateTable<SubscriptionState>,
+    private readonly survey: SurveyBacklogs,
+    private readonly counters: CounterStore,
+    private readonly lastDeliveries: LastDeliveryStore,
+  ) {}
+
+  /** @throws CursorInvalid, DatabaseUnavailable */
+  async execute(principal: Principal, request: SubscriptionListRequest): Promise<SubscriptionList> {
+    // So that the list shows what its caller has just created or deleted.
+    await this.table.caughtUp();
+    const subscriptions = [...this.table.values()].filter(
+      (each) =>
+        seesSubscription(principal, each) &&
+        passes(each.topic, request.topic) &&
+        passes(each.tenant, request.tenant) &&
+        passes(each.kind, request.kind) &&
+        (request.q === undefined || isFoundBy(each, request.q)),
+    );
+    const from = minuteOf(this.clock.now().getTime()) - LIST_MINUTES + 1;
+    const survey = await this.survey.execute(subscriptions, 'recent');
+    const rows = subscriptions
+      .map((each) => rowOf(each, survey, seesTopicFigures(principal)))
+      .filter(({ health }) => passes(health?.state, request.health));
+    const page = sortedPage(
+      await this.withColumn(rows, request.sort, from),
+      subscriptionList,
+      request,
+    );
+    const data = await this.figuresOf(page.data, from);
+    return { ...page, data, since: startOf(from), unavailable: survey.unavailable };
+  }
+
+  /** Reads for all rows only what their order needs. */
+  private async withColumn(
+    rows: readonly SubscriptionRow[],
+    column: Column,
+    from: number,
+  ): Promise<readonly SubscriptionRow[]> {
+    if (column === 'lastDelivery') {
+      const times = await this.lastDeliveries.find(uidsOf(rows));
+      return rows.map((row) => ({ ...row, deliveredAt: times.get(row.subscription.uid) ?? null }));
+    }
+    if (column !== 'delivered' && column !== 'errorRate') return rows;
+    const flows = await this.counters.bySubject({ tenant: null, subjects: uidsOf(rows) }, from);
+    return rows.map((row) => ({ ...row, flow: flows.get(row.subscription.uid) ?? NO_FLOW }));
+  }
+
+  private async figuresOf(
+    rows: readonly SubscriptionRow[],
+    from: number,
+  ): Promise<readonly SubscriptionFigures[]> {
+    const subjects = uidsOf(rows);
+    const [steps, times] = await Promise.all([
+      this.counters.bySteps({ tenant: null, subjects }, from, TREND_STEP_MINUTES),
+      this.lastDeliveries.find(subjects),
+    ]);
+    return rows.map(({ subscription, health, backlog }) => {
+      const { uid, id, name = null, kind, topic, tenant } = subscription;
+      const flow = trendOf(steps.get(uid), 'delivered');
+      const at = times.get(uid);
+      return {
+        uid,
+        id,
+        name,
+        kind,
+        topic,
+        tenant,
+        target: targetOf(subscription),
+        health,
+        backlog,
+        delivered: flow.delivered,
+        failed: flow.failed,
+        errorRate: errorRateOf(flow),
+        trend: flow.trend,
+        lastDeliveredAt: at === undefined ? null : new Date(at).toISOString(),
+      };
+    });
+  }
+}
