@@ -68,6 +68,10 @@ tests:
         values: '1x30'
       - series: 'millrace_subscription_health{subscription="gone",health="disabled"}'
         values: '1x30'
+      - series: 'millrace_webhook_proxy_failing{instance="a"}'
+        values: '1x30'
+      - series: 'millrace_webhook_proxy_failing{instance="b"}'
+        values: '0x15 1 0x14'
     promql_expr_test:
       - eval_time: 18m
         expr: count by (alertname, subscription) (ALERTS{alertstate="firing"})
@@ -76,6 +80,7 @@ tests:
           - { value: 1, labels: '{alertname="MillraceSubscriptionStalled",subscription="jobs"}' }
           - { value: 1, labels: '{alertname="MillraceSubscriptionBehind",subscription="slow"}' }
           - { value: 1, labels: '{alertname="MillraceSubscriptionDisabled",subscription="gone"}' }
+          - { value: 1, labels: '{alertname="MillraceWebhookProxyFailing"}' }
 
   - name: a restart of the only process ends no alert, and a repair does
     interval: 1m

@@ -68,7 +68,19 @@ groups:
           summary: 'The {{ $labels.kind }} subscription {{ $labels.subscription }} is disabled: {{ $labels.reason }}.'
           description: >-
             It delivers nothing until somebody acts. For `gone`, its endpoint answered 410: correct
-            the address and resume it, or delete it. For `topic-deleted`, delete it.
+            the address and enable it, or delete it. For `failing`, its endpoint has failed for too
+            long: repair it and enable it. For `topic-deleted`, delete it.
+
+      - alert: MillraceWebhookProxyFailing
+        expr: millrace_webhook_proxy_failing == 1
+        for: 2m
+        keep_firing_for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} cannot use the egress proxy of webhooks.'
+          description: >-
+            The proxy is unreachable or refuses the credentials, so no webhook is delivered. The log
+            has the reason. Millrace continues without a restart.
 
       # The oldest event has used up half of its retention, or has ten minutes left.
       - alert: MillraceEventsExpireSoon

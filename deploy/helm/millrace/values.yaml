@@ -24,6 +24,8 @@ secrets:
   MILLRACE_ADMIN_KEY: { name: millrace, key: admin-key }
   # One key, or two during a rotation (docs/encryption-key.md).
   MILLRACE_ENCRYPTION_KEY: { name: millrace, key: encryption-key }
+  # An egress proxy (docs/webhooks.md). Without a password, its URL can be among the settings.
+  # MILLRACE_WEBHOOK_PROXY_URL: { name: millrace, key: webhook-proxy-url }
 
 # For each Deployment of Millrace.
 replicas: 2

@@ -29,6 +29,29 @@ function serving(...bodies: string[]) {
 }
 
 describe('millrace subscriptions', () => {
+  it("reads a webhook's credentials from variables and files", async () => {
+    const file = join(folder, 'client.pem');
+    writeFileSync(file, 'pem');
+    const bodies: unknown[] = [];
+    const fetch: Host['fetch'] = async (_, { body }) => {
+      if (body) bodies.push(JSON.parse(body as string));
+      return Response.json({ id: 's' });
+    };
+    const options = `--client-secret-env S --key-file ${file} --settings {"oauth2":{"scope":"a"}}`;
+    await millrace(
+      `subscriptions create s --topic t --kind webhook --endpoint https://a.example ${options}`,
+      { fetch, env: { S: 'hush' } },
+    );
+    expect(bodies).toMatchObject([
+      {
+        webhook: {
+          oauth2: { scope: 'a', clientSecret: 'hush' },
+          clientCertificate: { key: 'pem' },
+        },
+      },
+    ]);
+  });
+
   it('shows a recent loss, also of a healthy subscription', async () => {
     const lostAt = (id: string, at: Date) => ({
       id,
@@ -162,6 +185,7 @@ describe('millrace', () => {
     ['sources set-secrets s --secret-file -', 'is empty'],
     ['subscriptions create s --topic t --kind webhook', 'needs --endpoint'],
     ['subscriptions create s --topic t --kind stream --ordering key', 'not take --ordering'],
+    ['subscriptions create s --topic t --kind queue --key-file k', 'not take --key-file'],
   ])('explains wrong usage: %s', async (line, text) => {
     expect(await millrace(line, serving())).toEqual({
       code: 2,

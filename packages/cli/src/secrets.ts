@@ -47,12 +47,12 @@ export interface SecretOptions {
 }
 
 /** The messages name neither variable nor file: the caller may have given the secret by mistake. */
-function secretIn(env: NodeJS.ProcessEnv, name: string): string {
+export function secretIn(env: NodeJS.ProcessEnv, name: string, option = '--secret-env'): string {
   const secret = env[name]?.trim();
   if (secret) return secret;
   throw new Failure(
     'usage',
-    'A variable of --secret-env is empty or not exported. Give its name, without $.',
+    `A variable of ${option} is empty or not exported. Give its name, without $.`,
   );
 }
 

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: ccf2e68840870b28ff4dc9a865e6b2a2c991ecffd2589304cb7a42c69390d23c
+ * Source: aae89a425ec87c4c3971824f44f8c460bf34ea544d859c14cf38c6eb00d0241a
  */
 export interface paths {
     "/livez": {
@@ -2287,6 +2287,48 @@ export interface components {
              */
             maxSeconds?: number | null;
         };
+        WebhookOAuth2Body: {
+            /**
+             * Format: uri
+             * @description The token endpoint.
+             */
+            tokenUrl?: string | null;
+            clientId?: string | null;
+            /**
+             * @description Where the token request has the id and the secret: in HTTP Basic authentication, or in its body.
+             * @default basic
+             * @enum {string|null}
+             */
+            authentication?: "basic" | "body" | null;
+            /** @description Scopes, separated by spaces. */
+            scope?: string | null;
+            /** @description Further parameters of the token request, such as `audience`. */
+            parameters?: {
+                [key: string]: string;
+            } | null;
+            /**
+             * @description Whether the token request uses `clientCertificate` too, with its `ca` (RFC 8705).
+             * @default false
+             */
+            useClientCertificate?: boolean | null;
+            /** @description Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+            clientSecret?: string | null;
+        };
+        WebhookClientCertificateBody: {
+            /** @description PEM: the certificate, followed by its intermediate certificates. */
+            certificate?: string | null;
+            /** @description PEM: the only authorities that may issue the receiver's certificate. Null: the usual ones. */
+            ca?: string | null;
+            /** @description Read from the certificate. A request may repeat it, without effect. */
+            subject?: string | null;
+            /**
+             * Format: date-time
+             * @description Read from the certificate. A request may repeat it, without effect.
+             */
+            expiresAt?: string | null;
+            /** @description PEM: the private key, without a passphrase. Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+            key?: string | null;
+        };
         WebhookBody: {
             /**
              * @default none
@@ -2322,6 +2364,10 @@ export interface components {
             headers?: {
                 [key: string]: string;
             } | null;
+            /** @description Gets a bearer token for the requests. Null: none. */
+            oauth2?: components["schemas"]["WebhookOAuth2Body"] | null;
+            /** @description For mutual TLS. Null: none. */
+            clientCertificate?: components["schemas"]["WebhookClientCertificateBody"] | null;
             /**
              * @description Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.
              * @example whsec_…
@@ -2525,6 +2571,10 @@ export interface components {
             headers?: {
                 [key: string]: string;
             } | null;
+            /** @description Gets a bearer token for the requests. Null: none. */
+            oauth2?: components["schemas"]["WebhookOAuth2Body"] | null;
+            /** @description For mutual TLS. Null: none. */
+            clientCertificate?: components["schemas"]["WebhookClientCertificateBody"] | null;
             /**
              * @description Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.
              * @example whsec_…
@@ -3317,6 +3367,44 @@ export interface components {
             /** @description How long the first event waits for others. */
             maxSeconds: number;
         };
+        WebhookOAuth2View: {
+            /**
+             * Format: uri
+             * @description The token endpoint.
+             */
+            tokenUrl: string;
+            clientId: string;
+            /**
+             * @description Where the token request has the id and the secret: in HTTP Basic authentication, or in its body.
+             * @enum {string}
+             */
+            authentication: "basic" | "body";
+            /** @description Scopes, separated by spaces. */
+            scope: string | null;
+            /** @description Further parameters of the token request, such as `audience`. */
+            parameters: {
+                [key: string]: string;
+            };
+            /** @description Whether the token request uses `clientCertificate` too, with its `ca` (RFC 8705). */
+            useClientCertificate: boolean;
+            /** @description Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+            clientSecret: string;
+        };
+        WebhookClientCertificateView: {
+            /** @description PEM: the certificate, followed by its intermediate certificates. */
+            certificate: string;
+            /** @description PEM: the only authorities that may issue the receiver's certificate. Null: the usual ones. */
+            ca: string | null;
+            /** @description Read from the certificate. A request may repeat it, without effect. */
+            subject: string;
+            /**
+             * Format: date-time
+             * @description Read from the certificate. A request may repeat it, without effect.
+             */
+            expiresAt: string;
+            /** @description PEM: the private key, without a passphrase. Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+            key: string;
+        };
         WebhookView: {
             url: string;
             /** @enum {string} */
@@ -3337,6 +3425,10 @@ export interface components {
             headers: {
                 [key: string]: string;
             };
+            /** @description Gets a bearer token for the requests. Null: none. */
+            oauth2: components["schemas"]["WebhookOAuth2View"] | null;
+            /** @description For mutual TLS. Null: none. */
+            clientCertificate: components["schemas"]["WebhookClientCertificateView"] | null;
         };
         S3View: {
             /** @description Null: Amazon's endpoint of the region. */
@@ -3381,7 +3473,7 @@ export interface components {
              * @description Null: it is healthy.
              * @enum {string|null}
              */
-            reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+            reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
             /** @description The reason in words. */
             message: string | null;
             /**
@@ -7189,7 +7281,9 @@ export interface operations {
                      *             "payload": "standard",
                      *             "traceHeaders": null,
                      *             "batch": null,
-                     *             "headers": {}
+                     *             "headers": {},
+                     *             "oauth2": null,
+                     *             "clientCertificate": null
                      *           },
                      *           "tenant": null,
                      *           "startOffsets": {
@@ -7307,7 +7401,9 @@ export interface operations {
                      *         "payload": "standard",
                      *         "traceHeaders": null,
                      *         "batch": null,
-                     *         "headers": {}
+                     *         "headers": {},
+                     *         "oauth2": null,
+                     *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
                      *       "startOffsets": {
@@ -7368,7 +7464,9 @@ export interface operations {
                      *         "payload": "standard",
                      *         "traceHeaders": null,
                      *         "batch": null,
-                     *         "headers": {}
+                     *         "headers": {},
+                     *         "oauth2": null,
+                     *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
                      *       "startOffsets": {
@@ -7452,7 +7550,9 @@ export interface operations {
                      *         "payload": "standard",
                      *         "traceHeaders": null,
                      *         "batch": null,
-                     *         "headers": {}
+                     *         "headers": {},
+                     *         "oauth2": null,
+                     *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
                      *       "startOffsets": {
@@ -7568,7 +7668,9 @@ export interface operations {
                      *         "payload": "standard",
                      *         "traceHeaders": null,
                      *         "batch": null,
-                     *         "headers": {}
+                     *         "headers": {},
+                     *         "oauth2": null,
+                     *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
                      *       "startOffsets": {
@@ -7630,7 +7732,9 @@ export interface operations {
                      *         "payload": "standard",
                      *         "traceHeaders": null,
                      *         "batch": null,
-                     *         "headers": {}
+                     *         "headers": {},
+                     *         "oauth2": null,
+                     *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
                      *       "startOffsets": {
@@ -7765,7 +7869,9 @@ export interface operations {
                      *         "payload": "standard",
                      *         "traceHeaders": null,
                      *         "batch": null,
-                     *         "headers": {}
+                     *         "headers": {},
+                     *         "oauth2": null,
+                     *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
                      *       "startOffsets": {
@@ -7849,7 +7955,9 @@ export interface operations {
                      *         "payload": "standard",
                      *         "traceHeaders": null,
                      *         "batch": null,
-                     *         "headers": {}
+                     *         "headers": {},
+                     *         "oauth2": null,
+                     *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
                      *       "startOffsets": {
@@ -7933,7 +8041,9 @@ export interface operations {
                      *         "payload": "standard",
                      *         "traceHeaders": null,
                      *         "batch": null,
-                     *         "headers": {}
+                     *         "headers": {},
+                     *         "oauth2": null,
+                     *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
                      *       "startOffsets": {
@@ -8017,7 +8127,9 @@ export interface operations {
                      *         "payload": "standard",
                      *         "traceHeaders": null,
                      *         "batch": null,
-                     *         "headers": {}
+                     *         "headers": {},
+                     *         "oauth2": null,
+                     *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
                      *       "startOffsets": {

@@ -17,7 +17,7 @@ describe('settings', () => {
       kafka: { ssl: false, prefix: 'millrace.', embeddedPort: 9092 },
       attempts: { enabled: true, retentionSeconds: 604_800, maxBytes: 2_000_000_000 },
       audit: { retentionSeconds: 31_536_000, maxEntries: 250_000 },
-      webhooks: { allowCidrs: [] },
+      webhooks: { allowCidrs: [], proxy: undefined, disableAfterSeconds: 432_000 },
       files: { dir: undefined, allowCidrs: [] },
     });
     expect(settings.storage.dataDir).toBe(`${process.cwd()}/.millrace`);
@@ -123,6 +123,10 @@ describe('settings', () => {
     ['MILLRACE_ENCRYPTION_KEY', { MILLRACE_ENCRYPTION_KEY: `${'1'.repeat(64)},${'1'.repeat(64)}` }],
     ['MILLRACE_WEBHOOK_ALLOW_CIDRS', { MILLRACE_WEBHOOK_ALLOW_CIDRS: '10.0.0.0/8,10.0.0.0/33' }],
     ['MILLRACE_WEBHOOK_ALLOW_CIDRS', { MILLRACE_WEBHOOK_ALLOW_CIDRS: '10.0.0.0' }],
+    ['MILLRACE_WEBHOOK_PROXY_URL', { MILLRACE_WEBHOOK_PROXY_URL: 'proxy:3128' }],
+    ['MILLRACE_WEBHOOK_PROXY_URL', { MILLRACE_WEBHOOK_PROXY_URL: 'socks5://proxy:1080/' }],
+    ['MILLRACE_WEBHOOK_PROXY_URL', { MILLRACE_WEBHOOK_PROXY_URL: 'http://me:12#34@proxy' }],
+    ['MILLRACE_WEBHOOK_DISABLE_AFTER_SECONDS', { MILLRACE_WEBHOOK_DISABLE_AFTER_SECONDS: '5' }],
     ['MILLRACE_ATTEMPTS_BYTES', { MILLRACE_ATTEMPTS_BYTES: '2GB' }],
     ['MILLRACE_ATTEMPTS_SECONDS', { MILLRACE_ATTEMPTS_SECONDS: '7' }],
     ['MILLRACE_AUDIT_SECONDS', { MILLRACE_AUDIT_SECONDS: '365' }],
@@ -151,7 +155,12 @@ describe('settings', () => {
 
   it('never reveal a secret in an error message', () => {
     const secret = 'hunter2-hunter2';
-    for (const variable of ['MILLRACE_ADMIN_KEY', 'MILLRACE_ENCRYPTION_KEY', 'DATABASE_URL']) {
+    for (const variable of [
+      'MILLRACE_ADMIN_KEY',
+      'MILLRACE_ENCRYPTION_KEY',
+      'DATABASE_URL',
+      'MILLRACE_WEBHOOK_PROXY_URL',
+    ]) {
       expect(() => load({ [variable]: secret })).toThrow(
         expect.objectContaining({ message: expect.not.stringContaining(secret) }),
       );

@@ -1,33 +1,46 @@
-import { buildConnector } from 'undici';
+import { createSecureContext } from 'node:tls';
+import { callbackify } from 'node:util';
+import { buildConnector, errors } from 'undici';
+
+import { waitAtMost } from '#common/async/wait.js';
 import type { AddressGuard } from './address-guard.js';
-import { AddressForbidden, guardedLookup } from './guarded-lookup.js';
+import { addressTimeoutMs, connectTimeoutMs } from './connect-limits.js';
+import type { EgressProxy } from './egress-proxy.js';
+import { AddressForbidden, guardedLookup, permittedAddresses } from './guarded-lookup.js';
 
-/** The longest time for opening a connection, including DNS and TLS. */
-const connectTimeoutMs = 5_000;
+/** The TLS towards the target, in PEM. */
+export interface TargetTls {
+  /** Trusted certificates, in place of those that Node trusts. */
+  readonly ca?: string | undefined;
+  /** A client certificate, and its private key. */
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+}
 
-/**
- * How long one of several addresses is tried before the next one. Node then gives up the former
- * one, and its default of 250 ms is too short for a connection to the other side of the world.
- */
-const addressTimeoutMs = 1_500;
-
-/** Trusted certificates in PEM, in addition to the system's. */
-interface Trust {
-  readonly ca?: string;
+/** How a connector reaches its targets. */
+export interface ConnectorOptions extends TargetTls {
+  /** With a proxy, no connection is direct. */
+  readonly proxy?: EgressProxy | undefined;
 }
 
 /**
  * Lets undici connect only to addresses that the guard permits. It checks a literal address here,
  * and the addresses of a name when they are resolved for the connection. TLS still verifies the
  * certificate for the URL's host. Reused connections were checked when they were opened.
+ * @throws OpenSSL's error if it cannot use the certificate or the key
  */
-export function guardedConnector(guard: AddressGuard, trust: Trust = {}): buildConnector.connector {
-  const connect = buildConnector({
-    ...trust,
+export function guardedConnector(
+  guard: AddressGuard,
+  { proxy, ...tls }: ConnectorOptions = {},
+): buildConnector.connector {
+  const direct = buildConnector({
+    // Otherwise Node parses the PEM for each connection.
+    ...((tls.ca ?? tls.cert) !== undefined && { secureContext: createSecureContext(tls) }),
     lookup: guardedLookup(guard),
     timeout: connectTimeoutMs,
     autoSelectFamilyAttemptTimeout: addressTimeoutMs,
   });
+  const connect = proxy === undefined ? direct : tunnelled(guard, proxy, direct);
   return (target, callback) => {
     if (guard.classifyHost(target.hostname) === 'forbidden') {
       // Not at once: undici expects errors only after the call has returned.
@@ -39,6 +52,26 @@ export function guardedConnector(guard: AddressGuard, trust: Trust = {}): buildC
       // A TLS alert does not end the connection. Undici would report only the later end.
       socket?.once('error', (error) => socket.destroy(error));
       callback(...made);
+    });
+  };
+}
+
+/** Connects through a tunnel to a checked address. @param secure starts TLS inside the tunnel */
+function tunnelled(
+  guard: AddressGuard,
+  proxy: EgressProxy,
+  secure: buildConnector.connector,
+): buildConnector.connector {
+  const open = callbackify(async ({ hostname, protocol, port }: buildConnector.Options) => {
+    const addresses = await waitAtMost(connectTimeoutMs, permittedAddresses(guard, hostname));
+    if (addresses === undefined) throw new errors.ConnectTimeoutError();
+    return proxy.open(addresses, Number(port || (protocol === 'https:' ? 443 : 80)));
+  });
+  return (target, callback) => {
+    open(target, (error, httpSocket) => {
+      if (error !== null) callback(error, null);
+      else if (target.protocol === 'https:') secure({ ...target, httpSocket }, callback);
+      else callback(null, httpSocket);
     });
   };
 }

@@ -15,17 +15,20 @@ export class AddressForbidden extends Error {
 
 type Permitted = readonly [CheckedAddress, ...CheckedAddress[]];
 
+/** The permitted addresses of a host. @throws AddressForbidden, or the resolver's error */
+export async function permittedAddresses(guard: AddressGuard, host: string): Promise<Permitted> {
+  const [first, ...rest] = (await guard.resolve(host)).filter(({ permitted }) => permitted);
+  if (first === undefined) throw new AddressForbidden(host);
+  return [first, ...rest];
+}
+
 /**
  * A `lookup` for `net.connect` and `tls.connect` that returns only permitted addresses, so that
  * Node connects to the checked address. Fails with AddressForbidden or the resolver's error. Node
  * does not call it for literal addresses: check these with `AddressGuard.classifyHost`.
  */
 export function guardedLookup(guard: AddressGuard): LookupFunction {
-  const resolve = callbackify(async (host: string): Promise<Permitted> => {
-    const [first, ...rest] = (await guard.resolve(host)).filter(({ permitted }) => permitted);
-    if (first === undefined) throw new AddressForbidden(host);
-    return [first, ...rest];
-  });
+  const resolve = callbackify((host: string) => permittedAddresses(guard, host));
   return (host, options, callback) => {
     resolve(host, (error, permitted) => {
       if (error !== null) callback(error, []);

@@ -15,7 +15,7 @@ export const healthReasons = [
   ...(['slow', 'retrying', 'short-retention'] as const),
   ...(['endpoint', 'destination'] as const),
   ...stallReasons,
-  ...(['requested', 'gone', 'topic-deleted'] as const),
+  ...(['requested', 'gone', 'failing', 'topic-deleted'] as const),
 ] as const;
 export type HealthReason = (typeof healthReasons)[number];
 

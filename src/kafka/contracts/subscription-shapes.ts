@@ -6,6 +6,7 @@ import { healthSchema, healthStates } from './health.contracts.js';
 import { queueSettingsSchema } from './queue-settings.js';
 import * as sample from './samples.js';
 import { subscriptionKinds, subscriptionStatuses } from './subscriptions.contracts.js';
+import { clientCertificateSchema, oauth2Schema } from './webhook-credentials.js';
 import {
   webhookBatchSchema,
   webhookDefinitionSchema,
@@ -55,6 +56,8 @@ const kindFields = {
       retry: group(s.settings(webhookRetrySchema.properties)),
       batch: group(s.settings(webhookBatchSchema.properties), 'Null: one by one.'),
       headers: s.optional(webhookInputFields.headers),
+      oauth2: group(s.settings(oauth2Schema.properties), 'Null: no bearer token.'),
+      clientCertificate: group(s.settings(clientCertificateSchema.properties), 'Null: none.'),
       secret: s.optional(webhookInputFields.secret),
     },
     'For kind `webhook`.',
@@ -163,6 +166,8 @@ export const subscriptionExample: SubscriptionView = {
     traceHeaders: null,
     batch: null,
     headers: {},
+    oauth2: null,
+    clientCertificate: null,
   },
   batch: null,
   status: 'active',

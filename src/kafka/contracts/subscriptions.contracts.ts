@@ -111,6 +111,7 @@ export const lifecycleSchema = s.object({
   kind: s.choice(subscriptionKinds),
   tenant: s.nullable(s.string()),
   status: s.choice(subscriptionStatuses),
+  reason: s.optional(s.nullable(s.string('Why it has this status.'))),
   at: s.time(),
 });
 export type SubscriptionLifecycle = s.Infer<typeof lifecycleSchema>;

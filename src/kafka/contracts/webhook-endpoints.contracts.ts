@@ -2,11 +2,19 @@ import * as s from '#common/json/schema.js';
 import { defineEvent } from './contract.js';
 import * as sample from './samples.js';
 
-/** An endpoint said that it is gone (410). It gets no events until it is enabled again. */
+const endpointDisabledSchema = s.object({
+  subscriptionUid: s.string(),
+  reason: s.choice(['gone', 'failing']),
+  at: s.time(),
+});
+export type EndpointDisabled = s.Infer<typeof endpointDisabledSchema>;
+
+/** An endpoint is gone or has failed for too long. It gets no events until it is enabled again. */
 export const webhookEndpointDisabled = defineEvent({
   name: 'webhooks.endpoint.disabled.v1',
   owner: 'webhooks',
-  description: 'An endpoint returned 410, so its subscription must be disabled.',
-  schema: s.object({ subscriptionUid: s.string(), reason: s.choice(['gone']), at: s.time() }),
+  description:
+    'An endpoint returned 410 or has failed for too long, so its subscription must be disabled.',
+  schema: endpointDisabledSchema,
   example: { subscriptionUid: sample.uid, reason: 'gone', at: sample.at },
 });

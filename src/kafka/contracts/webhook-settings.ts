@@ -1,5 +1,6 @@
 /** The delivery settings in a webhook subscription's definition. This is no contract. */
 import * as s from '#common/json/schema.js';
+import { credentialFields, storedCredentialFields } from './webhook-credentials.js';
 
 /** `key`: the next event of a key waits until the earlier one is delivered or a dead letter. */
 export const webhookOrderings = ['none', 'key'] as const;
@@ -13,7 +14,7 @@ export const webhookPayloads = [
 ] as const;
 export type WebhookPayload = (typeof webhookPayloads)[number];
 
-/** Stands for the value of an extra header wherever a reader could see it. */
+/** Stands for a secret, such as the value of an extra header, wherever a reader could see it. */
 export const HIDDEN_VALUE = '[hidden]';
 
 /** Limits of a webhook's settings, the same for REST and Kafka. */
@@ -103,6 +104,7 @@ export const webhookSettingsSchema = s.object({
     s.string(),
     'Extra request headers as a JSON object, encrypted like the secrets; null: none.',
   ),
+  ...storedCredentialFields,
   secrets: s.array(secretSchema, { minItems: 1, description: 'Newest first.' }),
 });
 export type WebhookSettings = s.Infer<typeof webhookSettingsSchema>;
@@ -114,6 +116,7 @@ export const webhookDefinitionSchema = s.named('WebhookView', {
     s.string(),
     'Extra request headers by lower-case name. Each value is `[hidden]`.',
   ),
+  ...credentialFields,
 });
 
 /** The fields of a webhook that only requests have. */

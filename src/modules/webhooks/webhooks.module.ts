@@ -1,10 +1,11 @@
-import { Module } from '@nestjs/common';
+import { Logger, Module } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { keysConfig } from '#common/config/keys.config.js';
 import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { AddressGuard } from '#common/net/address-guard.js';
+import { EgressProxy } from '#common/net/egress-proxy.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { webhookDeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
@@ -34,17 +35,25 @@ import { SendTest } from './use-cases/send-test.js';
       controllers: [WebhooksHandlers],
       providers: [
         {
+          provide: EgressProxy,
+          inject: [webhooksConfig.KEY, CLOCK],
+          useFactory: ({ proxy }: ConfigType<typeof webhooksConfig>, clock: Clock) =>
+            proxy ? new EgressProxy(proxy, new Logger('Delivery webhooks'), clock) : null,
+        },
+        {
           provide: WebhookSender,
-          inject: [webhooksConfig.KEY, CLOCK, Quotas],
+          inject: [webhooksConfig.KEY, CLOCK, Quotas, EgressProxy],
           useFactory: (
             { allowCidrs }: ConfigType<typeof webhooksConfig>,
             clock: Clock,
             quotas: Quotas,
+            proxy: EgressProxy | null,
           ) =>
             new WebhookSender(
               new AddressGuard(allowCidrs),
               clock,
               quotas.of('webhook_requests').capacity,
+              proxy ?? undefined,
             ),
         },
         {

@@ -14,7 +14,10 @@ import {
   type HealthReport,
 } from '#kafka/contracts/health.contracts.js';
 import { incidentReported, type ReportedIncident } from '#kafka/contracts/incidents.contracts.js';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import {
+  subscriptionDisabled,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
 import { healthIncidents } from '#modules/activity/domain/notifications/notification.js';
@@ -116,6 +119,27 @@ describe('notifications', () => {
       },
     });
     expect(JSON.stringify(first)).not.toContain('token=hush');
+  });
+
+  it.each([
+    ['blue', 'of tenant blue '],
+    ['<!channel>', ''],
+  ])('name the tenant %s of an endpoint that has failed for too long', async (tenant, named) => {
+    const down = subscribe(app, orders, { kind: 'webhook', tenant });
+    const { uid, id, topic, kind } = down;
+    const change = { status: 'disabled', reason: 'failing', at: time(1) } as const;
+    await app.app.get<UnitOfWork>(unitOfWorkOf('streams')).run(async (tx) => {
+      tx.publishEvent(subscriptionDisabled, uid, { uid, id, topic, kind, tenant, ...change });
+    });
+    const [first] = await eventually(
+      () => about(down),
+      ({ length }) => length > 0,
+    );
+    expect(first!.event.data).toMatchObject({
+      text: `Webhook ${id} (topic ${topic}) ${named}is disabled. Its endpoint has failed for too long.`,
+      tenant,
+      health: { state: 'disabled', reason: 'failing' },
+    });
   });
 
   it("tell of sources, and once a minute of each tenant's failed scheduled events", async () => {

@@ -1,5 +1,6 @@
 import { subscriptionUpdated } from '#kafka/contracts/subscriptions.contracts.js';
 import { WebhookEncryption } from '#modules/subscriptions/kinds/webhook-encryption.js';
+import { certificate, privateKey } from '../../support/certificate.js';
 import { uniqueName } from '../../support/client.js';
 import { PlainKafka } from '../transport/support/plain-kafka.js';
 import { SubscriptionsApp } from './subscriptions-app.js';
@@ -69,6 +70,36 @@ describe('the definition of a webhook', () => {
     expect((await put(id, { ...moved, headers })).status).toBe(200);
   });
 
+  it('keeps its credentials encrypted, also when it is read and put back', async () => {
+    const oauth2 = { tokenUrl: `${url}/token`, clientId: 'id', clientSecret: 'hush hush' };
+    const clientCertificate = { certificate, key: privateKey };
+    const { id, webhook } = await created({ oauth2, clientCertificate });
+    expect(webhook).toMatchObject({
+      oauth2: { ...oauth2, clientSecret: '[hidden]' },
+      clientCertificate: { subject: 'CN=hooks.test', key: '[hidden]' },
+    });
+    const put = await call('PUT', id, { topic, kind: 'webhook', webhook });
+    expect([put.body['webhook'], put.headers.get('etag')]).toEqual([
+      webhook,
+      expect.stringMatching(/-1"$/),
+    ]);
+    await app.client.must('POST', `/v1/subscriptions/${id}/secret/rotate`, { json: {} });
+    const [row] = await app.dataSource.query('SELECT * FROM subscriptions WHERE id = $1', [id]);
+    expect(JSON.stringify(row)).not.toMatch(/hush hush|PRIVATE KEY/);
+    expect(app.app.get(WebhookEncryption).definitionOf(row.uid, row.settings)).toMatchObject({
+      oauth2,
+      clientCertificate: { key: `${privateKey}\n` },
+    });
+    const moved = await call('PATCH', id, { webhook: { oauth2: { tokenUrl: `${url}/mine` } } });
+    expect([moved.status, moved.body['field']]).toEqual([400, 'oauth2.clientSecret']);
+    const inside = { oauth2: { ...oauth2, tokenUrl: 'http://169.254.169.254/token' } };
+    for (const { body } of [
+      await create({ url, ...inside }),
+      await call('PATCH', id, { webhook: inside }),
+    ])
+      expect(body['code']).toBe('WEBHOOKS.ADDRESS_FORBIDDEN');
+  });
+
   it('of a tenant has a generated id, and only a PUT for that tenant replaces it', async () => {
     const definition = { name: 'production', topic, kind: 'webhook', webhook: { url } };
     const [blue, red] = [app.as({ tenant: 'blue' }), app.as({ tenant: 'red' })];
@@ -102,6 +133,8 @@ describe('the definition of a webhook', () => {
       },
       payload: 'standard',
       traceHeaders: null,
+      oauth2: null,
+      clientCertificate: null,
       headers: { authorization: '[hidden]' },
     });
     expect((await call('GET', id)).body['webhook']).toEqual(webhook);
@@ -121,6 +154,8 @@ describe('the definition of a webhook', () => {
       batch: null,
       headers: { 'x-a': 'b' },
       traceHeaders: false,
+      oauth2: null,
+      clientCertificate: null,
     };
     expect((await created(said)).webhook).toEqual({ ...said, headers: { 'x-a': '[hidden]' } });
   });

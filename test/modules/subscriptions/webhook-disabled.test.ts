@@ -6,6 +6,7 @@ import {
   subscriptionDisabled,
   subscriptionResumed,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import { healthySince } from '#shared/subscriptions/domain/health.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
@@ -108,6 +109,23 @@ describe('a webhook whose endpoint says that it is gone', () => {
     await listener.event(subscriptionResumed, (event) => event.uid === uid);
     await app.webhooks.disable(uid);
     await disabled(id);
+  });
+
+  it('or has failed for too long, says so, unless it was resumed after that failure', async () => {
+    const report = (subscriptionUid: string, at: string) =>
+      app.webhooks.announce(webhookEndpointDisabled, { subscriptionUid, reason: 'failing', at });
+    const [late, resumed] = [await create(), await create()];
+    await report(late.uid, new Date().toISOString());
+    const event = await listener.event(subscriptionDisabled, ({ uid }) => uid === late.uid);
+    expect(event.reason).toBe('failing');
+    expect(await app.client.must('GET', `/v1/subscriptions/${late.id}`)).toMatchObject({
+      reason: 'failing',
+      health: { state: 'disabled', reason: 'failing' },
+    });
+    await report(resumed.uid, new Date(0).toISOString());
+    await app.webhooks.disable(resumed.uid);
+    const first = await listener.event(subscriptionDisabled, ({ uid }) => uid === resumed.uid);
+    expect(first.reason).toBe('gone');
   });
 
   it('can already be deleted', async () => {

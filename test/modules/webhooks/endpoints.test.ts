@@ -1,7 +1,10 @@
 import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 
+import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { webhookHealthReported, type HealthAlert } from '#kafka/contracts/health.contracts.js';
+import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
+import { EndpointStore } from '#shared/delivery/persistence/endpoint.store.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
 import { failing, LabelledReceiver } from '../../support/labelled-receiver.js';
@@ -16,9 +19,13 @@ describe('a failing endpoint', () => {
   beforeAll(async () => {
     bed = await testBed();
     const health = { checkEveryMs: 100, failsAfterMs: 100, behindAfterMs: Infinity };
-    apps = [await WebhooksApp.start(bed, { health }), await WebhooksApp.start(bed, { health })];
+    const options = { health, webhooks: { disableAfterSeconds: 1 } };
+    apps = [await WebhooksApp.start(bed, options), await WebhooksApp.start(bed, options)];
     const kafka = { brokers: [bed.broker], prefix: bed.prefix };
-    listener = await ForeignProgram.start({ kafka, adminKey: '' }, [webhookHealthReported]);
+    listener = await ForeignProgram.start({ kafka, adminKey: '' }, [
+      webhookHealthReported,
+      webhookEndpointDisabled,
+    ]);
     receiver = await LabelledReceiver.listen();
   });
   afterAll(async () => {
@@ -56,5 +63,46 @@ describe('a failing endpoint', () => {
     );
     expect(logged).toEqual([expect.stringContaining('is failing: HTTP 500.')]);
     expect(logged[0]).not.toContain('hidden');
+  });
+
+  it('is reported for disabling when it has failed for too long', async () => {
+    const topic = await apps[0]!.createKafkaTopic(1);
+    const retry = { scheduleSeconds: Array.from({ length: 32 }, () => 2), jitter: 0 };
+    const state = webhookState(topic, 'http://127.0.0.1:1/', { retry });
+    for (const each of apps) each.know(state.uid, state);
+    await apps[0]!.publish(topic.name, ['e1']);
+    const event = await listener.event(
+      webhookEndpointDisabled,
+      ({ subscriptionUid }) => subscriptionUid === state.uid,
+    );
+    expect(event.reason).toBe('failing');
+    for (const each of apps) each.know(state.uid, null);
+  });
+});
+
+describe('an endpoint behind an egress proxy that is down', () => {
+  let app: WebhooksApp;
+
+  beforeAll(async () => {
+    const webhooks = { proxy: { origin: 'http://127.0.0.1:1' } };
+    app = await WebhooksApp.start(await testBed(), { webhooks });
+  });
+  afterAll(async () => {
+    await app.stop();
+    await app.bed.database.drop();
+  });
+
+  it('fails, but not towards being disabled, and the metrics show the proxy', async () => {
+    const counted = jest.spyOn(app.get(EndpointStore), 'countFailures');
+    const topic = await app.createKafkaTopic(1);
+    const state = webhookState(topic, 'http://127.0.0.1:1/');
+    app.know(state.uid, state);
+    await app.publish(topic.name, ['a1']);
+    const [failure] = await eventually(
+      () => counted.mock.calls.flat(2),
+      ({ length }) => length > 0,
+    );
+    expect(failure).toMatchObject({ isExcused: true, error: { code: 'WEBHOOKS.PROXY_FAILED' } });
+    expect(await app.get(MetricsRegistry).metrics()).toContain('millrace_webhook_proxy_failing 1');
   });
 });

@@ -3,6 +3,7 @@ import { Test } from '@nestjs/testing';
 import { randomBytes } from 'node:crypto';
 
 import { logConfig } from '#common/config/log.config.js';
+import type { WebhooksSettings } from '#common/config/webhooks.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { newUid } from '#common/entities/ids.js';
 import { toRecord } from '#common/events/codec/to-record.js';
@@ -79,6 +80,7 @@ export function webhookState(
 export interface WebhooksAppOptions {
   readonly limits?: Partial<DeliveryLimits>;
   readonly allowCidrs?: readonly string[];
+  readonly webhooks?: Partial<WebhooksSettings>;
   readonly health?: Partial<HealthLimits>;
 }
 
@@ -89,9 +91,9 @@ export interface WebhooksAppOptions {
 export class WebhooksApp extends ModuleApp {
   static async start(
     bed: TestBed,
-    { limits = {}, allowCidrs = ['127.0.0.0/8'], health = {} }: WebhooksAppOptions = {},
+    { limits = {}, allowCidrs = ['127.0.0.0/8'], webhooks, health = {} }: WebhooksAppOptions = {},
   ): Promise<WebhooksApp> {
-    const settings = settingsOf(bed, ['webhooks'], { webhooks: { allowCidrs } });
+    const settings = settingsOf(bed, ['webhooks'], { webhooks: { allowCidrs, ...webhooks } });
     const root = await AppModule.compose(settings);
     const testing = await Test.createTestingModule({ imports: [root] })
       .overrideProvider(DELIVERY_LIMITS)

@@ -72,6 +72,14 @@ subscriptions:
       'm.yaml:2: sources.s.provider must be one of stripe,',
     ],
     ['schedules:\n  s: { topic: t, event: {} }', 'm.yaml:2: schedules.s needs the field "cron".'],
+    [
+      hook('{ oauth2: { clientSecret: abc } }'),
+      'm.yaml:5: subscriptions.s.webhook.oauth2.clientSecret is a secret.',
+    ],
+    [
+      hook('{ clientCertificate: { key: abc } }'),
+      'm.yaml:5: subscriptions.s.webhook.clientCertificate.key is a secret.',
+    ],
     [hook('{ secret: whsec_abc }'), 'm.yaml:5: subscriptions.s.webhook.secret is a secret.'],
     [
       hook('{ secret: "${S}" }'),

@@ -87,6 +87,8 @@ describe('the plan', () => {
 
   it.each([
     [{ webhook: { url: 'u', headers: { a: 'b' } } }],
+    [{ webhook: { url: 'u', oauth2: { clientSecret: 'b' } } }],
+    [{ webhook: { url: 'u', clientCertificate: { key: 'b' } } }],
     [{ batch: { files: { s3: { secretAccessKey: 'b' } } } }],
   ])('sends hidden values again: %j', (more) => {
     const present = {

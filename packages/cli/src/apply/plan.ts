@@ -196,7 +196,8 @@ function planSchemas(name: string, { schemas = {} }: TopicDefinition, state: Sta
 }
 
 const hasHiddenValues = ({ webhook, batch }: SubscriptionDefinition): boolean =>
-  Object.keys(webhook?.headers ?? {}).length > 0 || Boolean(batch?.files?.s3?.secretAccessKey);
+  Object.keys(webhook?.headers ?? {}).length > 0 ||
+  Boolean(webhook?.oauth2 ?? webhook?.clientCertificate ?? batch?.files?.s3?.secretAccessKey);
 
 const retentionChangeOf = (change: Change): Difference | undefined =>
   change.kind === 'topic'

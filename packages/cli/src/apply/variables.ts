@@ -3,7 +3,7 @@ import { isMapping, type Fault, type Path } from './definitions.js';
 /** `$${` stands for `${`. Any other `${` must begin a variable. */
 const REFERENCE = /\$\$\{|\$\{(?:([A-Za-z_]\w*)\})?/g;
 const SECRET_FIELD =
-  /^(webhook\.secret|batch\.files\.s3\.(secretAccessKey|sessionToken)|secrets\.\d+)$/;
+  /^(webhook\.(secret|oauth2\.clientSecret|clientCertificate\.key)|batch\.files\.s3\.(secretAccessKey|sessionToken)|secrets\.\d+)$/;
 /** A topic's JSON Schemas stay as they are written. */
 const FILLED_SECTIONS = new Set(['subscriptions', 'schedules', 'sources', 'tenants']);
 /** A shorter value is no secret, and hiding it would garble every message. */

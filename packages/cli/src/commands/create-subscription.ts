@@ -14,6 +14,13 @@ import {
   type FilterOptions,
   type Position,
 } from '../values.js';
+import {
+  credentialOptions,
+  credentialsOf,
+  withCredentialOptions,
+  type CredentialOptions,
+  type Credentials,
+} from './webhook-credentials.js';
 
 const MISSING = 'SUBSCRIPTIONS.NOT_FOUND';
 
@@ -21,14 +28,14 @@ const MISSING = 'SUBSCRIPTIONS.NOT_FOUND';
 const OPTIONS_OF = {
   stream: [],
   queue: ['ordering', 'settings'],
-  webhook: ['endpoint', 'ordering', 'settings'],
+  webhook: ['endpoint', 'ordering', 'settings', ...credentialOptions],
   batch: ['files', 'format', 'settings'],
 } as const;
 
 /** The fields of a request that all kinds have. */
 type Definition = Pick<Options, 'topic' | 'kind'> & { readonly name?: string | null };
 
-interface Options extends FilterOptions {
+interface Options extends FilterOptions, CredentialOptions {
   readonly name?: string;
   readonly topic: string;
   readonly kind: keyof typeof OPTIONS_OF;
@@ -38,12 +45,12 @@ interface Options extends FilterOptions {
   readonly endpoint?: string;
   readonly files?: string;
   readonly format?: string;
-  readonly settings?: { readonly files?: object };
+  readonly settings?: Credentials & { readonly files?: object };
 }
 
 /** Adds `millrace subscriptions create`. */
 export function addCreateSubscription(subscriptions: Command, session: () => Session): void {
-  subscriptions
+  const command = subscriptions
     .command('create <id>')
     .summary('create a subscription, or replace its definition')
     .description(
@@ -67,7 +74,8 @@ export function addCreateSubscription(subscriptions: Command, session: () => Ses
       '--ordering <ordering>',
       'queue, webhook: "key" delivers the events of a key one by one',
     )
-    .option('--endpoint <url>', "webhook: the receiver's address", httpUrl)
+    .option('--endpoint <url>', "webhook: the receiver's address", httpUrl);
+  withCredentialOptions(command)
     .option('--files <url>', 'batch: the destination, such as file:lake or s3://bucket/prefix')
     .option('--format <format>', 'batch: the format of the files, parquet (default) or ndjson')
     .option('--settings <json>', 'other fields of the queue, webhook or batch', jsonObject)
@@ -83,19 +91,23 @@ export function addCreateSubscription(subscriptions: Command, session: () => Ses
     .action((id, options) => create(session(), id, options));
 }
 
-function settingsOf(options: Options): object {
+function settingsOf(options: Options, env: NodeJS.ProcessEnv): object {
   const { kind, ordering, endpoint, files, format, settings } = options;
   const own: readonly string[] = OPTIONS_OF[kind];
   for (const name of Object.values(OPTIONS_OF).flat())
     if (options[name] !== undefined && !own.includes(name))
-      throw new Failure('usage', `A ${kind} does not take --${name}.`);
+      throw new Failure(
+        'usage',
+        `A ${kind} does not take --${name.replace(/[A-Z]/g, '-$&').toLowerCase()}.`,
+      );
   for (const name of ['endpoint', 'files'] as const)
     if (options[name] === undefined && own.includes(name))
       throw new Failure('usage', `A ${kind} needs --${name}.`);
   if (kind === 'stream') return {};
   if (kind === 'batch')
     return { batch: { ...settings, files: { url: files, format, ...settings?.files } } };
-  return { [kind]: { url: endpoint, ordering, ...settings } };
+  const credentials = kind === 'webhook' ? credentialsOf(options, settings, env) : {};
+  return { [kind]: { url: endpoint, ordering, ...settings, ...credentials } };
 }
 
 const put = (session: Session, id: string, body: Definition) =>
@@ -136,7 +148,8 @@ async function save(session: Session, id: string, definition: Definition) {
 async function create(session: Session, id: string, options: Options) {
   const { name, topic, kind, start, tenant } = options;
   const definition = { name, topic, kind, start, tenant, filter: filterOf(options) };
-  const { saved, existed } = await save(session, id, { ...definition, ...settingsOf(options) });
+  const settings = settingsOf(options, session.host.env);
+  const { saved, existed } = await save(session, id, { ...definition, ...settings });
   await session.show(saved, `The ${kind} ${saved.id} on ${topic} is ${saved.status}.`);
   if (existed)
     session.note('It existed already. Settings that you left out have their defaults now.');

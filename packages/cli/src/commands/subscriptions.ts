@@ -41,7 +41,7 @@ export function addSubscriptions(program: Command, session: () => Session): void
   add('retry-now', 'try the failed events at once', retryNow);
   add('pause', 'stop delivering; events wait in the topic', changeStatus('pause'));
   add('resume', 'continue where it was paused', changeStatus('resume'));
-  add('enable', 'continue a webhook whose receiver answered 410', changeStatus('enable'));
+  add('enable', 'continue a webhook that Millrace has disabled', changeStatus('enable'));
   add('flush', 'write the open batches to files now', flush);
   add('delete', 'delete it, with its positions and dead letters', remove);
 }
@@ -79,7 +79,11 @@ async function show(session: Session, id: string) {
   const { state, message, since, losesAt, lastGap } = found.health;
   const health = { health: state, reason: message, since, losesAt, lastGap };
   const { partitions, ...numbers } = stats as { partitions?: object[] };
-  const settings = found.queue ?? found.batch ?? found.webhook;
+  const { subject, expiresAt } = found.webhook?.clientCertificate ?? {};
+  // Only `--json` has the PEM, which would fill the screen.
+  const clientCertificate = expiresAt ? { subject, expiresAt } : null;
+  const webhook = found.webhook && { ...found.webhook, clientCertificate };
+  const settings = found.queue ?? found.batch ?? webhook;
   const text = facts(
     { id, name: found.name, topic, kind, ...health, tenant, filter, settings, ...numbers },
     partitions,

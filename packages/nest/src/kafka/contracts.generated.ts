@@ -459,6 +459,46 @@ export interface components {
                             readonly headers?: {
                                 readonly [key: string]: string;
                             } | null;
+                            /** @description Null: no bearer token. */
+                            readonly oauth2?: {
+                                /**
+                                 * Format: uri
+                                 * @description The token endpoint.
+                                 */
+                                readonly tokenUrl?: string | null;
+                                readonly clientId?: string | null;
+                                /**
+                                 * @description Where the token request has the id and the secret: in HTTP Basic authentication, or in its body.
+                                 * @enum {string|null}
+                                 */
+                                readonly authentication?: "basic" | "body" | null;
+                                /** @description Scopes, separated by spaces. */
+                                readonly scope?: string | null;
+                                /** @description Further parameters of the token request, such as `audience`. */
+                                readonly parameters?: {
+                                    readonly [key: string]: string;
+                                } | null;
+                                /** @description Whether the token request uses `clientCertificate` too, with its `ca` (RFC 8705). */
+                                readonly useClientCertificate?: boolean | null;
+                                /** @description Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                                readonly clientSecret?: string | null;
+                            } | null;
+                            /** @description Null: none. */
+                            readonly clientCertificate?: {
+                                /** @description PEM: the certificate, followed by its intermediate certificates. */
+                                readonly certificate?: string | null;
+                                /** @description PEM: the only authorities that may issue the receiver's certificate. Null: the usual ones. */
+                                readonly ca?: string | null;
+                                /** @description Read from the certificate. A request may repeat it, without effect. */
+                                readonly subject?: string | null;
+                                /**
+                                 * Format: date-time
+                                 * @description Read from the certificate. A request may repeat it, without effect.
+                                 */
+                                readonly expiresAt?: string | null;
+                                /** @description PEM: the private key, without a passphrase. Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                                readonly key?: string | null;
+                            } | null;
                             /**
                              * @description Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.
                              * @example whsec_…
@@ -600,6 +640,52 @@ export interface components {
                         readonly headers: {
                             readonly [key: string]: string;
                         };
+                        /**
+                         * WebhookOAuth2View
+                         * @description Gets a bearer token for the requests. Null: none.
+                         */
+                        readonly oauth2: {
+                            /**
+                             * Format: uri
+                             * @description The token endpoint.
+                             */
+                            readonly tokenUrl: string;
+                            readonly clientId: string;
+                            /**
+                             * @description Where the token request has the id and the secret: in HTTP Basic authentication, or in its body.
+                             * @enum {string}
+                             */
+                            readonly authentication: "basic" | "body";
+                            /** @description Scopes, separated by spaces. */
+                            readonly scope: string | null;
+                            /** @description Further parameters of the token request, such as `audience`. */
+                            readonly parameters: {
+                                readonly [key: string]: string;
+                            };
+                            /** @description Whether the token request uses `clientCertificate` too, with its `ca` (RFC 8705). */
+                            readonly useClientCertificate: boolean;
+                            /** @description Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                            readonly clientSecret: string;
+                        } | null;
+                        /**
+                         * WebhookClientCertificateView
+                         * @description For mutual TLS. Null: none.
+                         */
+                        readonly clientCertificate: {
+                            /** @description PEM: the certificate, followed by its intermediate certificates. */
+                            readonly certificate: string;
+                            /** @description PEM: the only authorities that may issue the receiver's certificate. Null: the usual ones. */
+                            readonly ca: string | null;
+                            /** @description Read from the certificate. A request may repeat it, without effect. */
+                            readonly subject: string;
+                            /**
+                             * Format: date-time
+                             * @description Read from the certificate. A request may repeat it, without effect.
+                             */
+                            readonly expiresAt: string;
+                            /** @description PEM: the private key, without a passphrase. Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                            readonly key: string;
+                        } | null;
                     } | null;
                     /**
                      * BatchView
@@ -658,7 +744,7 @@ export interface components {
                          * @description Null: it is healthy.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                        readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -830,6 +916,52 @@ export interface components {
                             readonly headers: {
                                 readonly [key: string]: string;
                             };
+                            /**
+                             * WebhookOAuth2View
+                             * @description Gets a bearer token for the requests. Null: none.
+                             */
+                            readonly oauth2: {
+                                /**
+                                 * Format: uri
+                                 * @description The token endpoint.
+                                 */
+                                readonly tokenUrl: string;
+                                readonly clientId: string;
+                                /**
+                                 * @description Where the token request has the id and the secret: in HTTP Basic authentication, or in its body.
+                                 * @enum {string}
+                                 */
+                                readonly authentication: "basic" | "body";
+                                /** @description Scopes, separated by spaces. */
+                                readonly scope: string | null;
+                                /** @description Further parameters of the token request, such as `audience`. */
+                                readonly parameters: {
+                                    readonly [key: string]: string;
+                                };
+                                /** @description Whether the token request uses `clientCertificate` too, with its `ca` (RFC 8705). */
+                                readonly useClientCertificate: boolean;
+                                /** @description Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                                readonly clientSecret: string;
+                            } | null;
+                            /**
+                             * WebhookClientCertificateView
+                             * @description For mutual TLS. Null: none.
+                             */
+                            readonly clientCertificate: {
+                                /** @description PEM: the certificate, followed by its intermediate certificates. */
+                                readonly certificate: string;
+                                /** @description PEM: the only authorities that may issue the receiver's certificate. Null: the usual ones. */
+                                readonly ca: string | null;
+                                /** @description Read from the certificate. A request may repeat it, without effect. */
+                                readonly subject: string;
+                                /**
+                                 * Format: date-time
+                                 * @description Read from the certificate. A request may repeat it, without effect.
+                                 */
+                                readonly expiresAt: string;
+                                /** @description PEM: the private key, without a passphrase. Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                                readonly key: string;
+                            } | null;
                         } | null;
                         /**
                          * BatchView
@@ -888,7 +1020,7 @@ export interface components {
                              * @description Null: it is healthy.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                            readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -1020,6 +1152,46 @@ export interface components {
                             /** @description Extra request headers, stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
                             readonly headers?: {
                                 readonly [key: string]: string;
+                            } | null;
+                            /** @description Null: no bearer token. */
+                            readonly oauth2?: {
+                                /**
+                                 * Format: uri
+                                 * @description The token endpoint.
+                                 */
+                                readonly tokenUrl?: string | null;
+                                readonly clientId?: string | null;
+                                /**
+                                 * @description Where the token request has the id and the secret: in HTTP Basic authentication, or in its body.
+                                 * @enum {string|null}
+                                 */
+                                readonly authentication?: "basic" | "body" | null;
+                                /** @description Scopes, separated by spaces. */
+                                readonly scope?: string | null;
+                                /** @description Further parameters of the token request, such as `audience`. */
+                                readonly parameters?: {
+                                    readonly [key: string]: string;
+                                } | null;
+                                /** @description Whether the token request uses `clientCertificate` too, with its `ca` (RFC 8705). */
+                                readonly useClientCertificate?: boolean | null;
+                                /** @description Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                                readonly clientSecret?: string | null;
+                            } | null;
+                            /** @description Null: none. */
+                            readonly clientCertificate?: {
+                                /** @description PEM: the certificate, followed by its intermediate certificates. */
+                                readonly certificate?: string | null;
+                                /** @description PEM: the only authorities that may issue the receiver's certificate. Null: the usual ones. */
+                                readonly ca?: string | null;
+                                /** @description Read from the certificate. A request may repeat it, without effect. */
+                                readonly subject?: string | null;
+                                /**
+                                 * Format: date-time
+                                 * @description Read from the certificate. A request may repeat it, without effect.
+                                 */
+                                readonly expiresAt?: string | null;
+                                /** @description PEM: the private key, without a passphrase. Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                                readonly key?: string | null;
                             } | null;
                             /**
                              * @description Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.
@@ -1190,6 +1362,46 @@ export interface components {
                             readonly headers?: {
                                 readonly [key: string]: string;
                             } | null;
+                            /** @description Null: no bearer token. */
+                            readonly oauth2?: {
+                                /**
+                                 * Format: uri
+                                 * @description The token endpoint.
+                                 */
+                                readonly tokenUrl?: string | null;
+                                readonly clientId?: string | null;
+                                /**
+                                 * @description Where the token request has the id and the secret: in HTTP Basic authentication, or in its body.
+                                 * @enum {string|null}
+                                 */
+                                readonly authentication?: "basic" | "body" | null;
+                                /** @description Scopes, separated by spaces. */
+                                readonly scope?: string | null;
+                                /** @description Further parameters of the token request, such as `audience`. */
+                                readonly parameters?: {
+                                    readonly [key: string]: string;
+                                } | null;
+                                /** @description Whether the token request uses `clientCertificate` too, with its `ca` (RFC 8705). */
+                                readonly useClientCertificate?: boolean | null;
+                                /** @description Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                                readonly clientSecret?: string | null;
+                            } | null;
+                            /** @description Null: none. */
+                            readonly clientCertificate?: {
+                                /** @description PEM: the certificate, followed by its intermediate certificates. */
+                                readonly certificate?: string | null;
+                                /** @description PEM: the only authorities that may issue the receiver's certificate. Null: the usual ones. */
+                                readonly ca?: string | null;
+                                /** @description Read from the certificate. A request may repeat it, without effect. */
+                                readonly subject?: string | null;
+                                /**
+                                 * Format: date-time
+                                 * @description Read from the certificate. A request may repeat it, without effect.
+                                 */
+                                readonly expiresAt?: string | null;
+                                /** @description PEM: the private key, without a passphrase. Stored encrypted and never shown again. The value `[hidden]` keeps the stored one. */
+                                readonly key?: string | null;
+                            } | null;
                             /**
                              * @description Only at creation. Default: a generated secret. Rotate it to change it. Responses do not contain it.
                              * @example whsec_…
@@ -1358,7 +1570,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1418,7 +1630,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1462,7 +1674,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1501,6 +1713,8 @@ export interface components {
                 readonly tenant: string | null;
                 /** @enum {string} */
                 readonly status: "active" | "paused" | "disabled" | "broken";
+                /** @description Why it has this status. */
+                readonly reason?: string | null;
                 /** Format: date-time */
                 readonly at: string;
             };
@@ -1514,6 +1728,8 @@ export interface components {
                 readonly tenant: string | null;
                 /** @enum {string} */
                 readonly status: "active" | "paused" | "disabled" | "broken";
+                /** @description Why it has this status. */
+                readonly reason?: string | null;
                 /** Format: date-time */
                 readonly at: string;
             };
@@ -1527,6 +1743,8 @@ export interface components {
                 readonly tenant: string | null;
                 /** @enum {string} */
                 readonly status: "active" | "paused" | "disabled" | "broken";
+                /** @description Why it has this status. */
+                readonly reason?: string | null;
                 /** Format: date-time */
                 readonly at: string;
             };
@@ -1540,6 +1758,8 @@ export interface components {
                 readonly tenant: string | null;
                 /** @enum {string} */
                 readonly status: "active" | "paused" | "disabled" | "broken";
+                /** @description Why it has this status. */
+                readonly reason?: string | null;
                 /** Format: date-time */
                 readonly at: string;
             };
@@ -1553,6 +1773,8 @@ export interface components {
                 readonly tenant: string | null;
                 /** @enum {string} */
                 readonly status: "active" | "paused" | "disabled" | "broken";
+                /** @description Why it has this status. */
+                readonly reason?: string | null;
                 /** Format: date-time */
                 readonly at: string;
             };
@@ -1566,6 +1788,8 @@ export interface components {
                 readonly tenant: string | null;
                 /** @enum {string} */
                 readonly status: "active" | "paused" | "disabled" | "broken";
+                /** @description Why it has this status. */
+                readonly reason?: string | null;
                 /** Format: date-time */
                 readonly at: string;
             };
@@ -1579,6 +1803,8 @@ export interface components {
                 readonly tenant: string | null;
                 /** @enum {string} */
                 readonly status: "active" | "paused" | "disabled" | "broken";
+                /** @description Why it has this status. */
+                readonly reason?: string | null;
                 /** Format: date-time */
                 readonly at: string;
             };
@@ -1592,11 +1818,11 @@ export interface components {
                  */
                 readonly at: string;
             };
-            /** @description An endpoint returned 410, so its subscription must be disabled. */
+            /** @description An endpoint returned 410 or has failed for too long, so its subscription must be disabled. */
             readonly "webhooks.endpoint.disabled.v1": {
                 readonly subscriptionUid: string;
                 /** @enum {string} */
-                readonly reason: "gone";
+                readonly reason: "gone" | "failing";
                 /** Format: date-time */
                 readonly at: string;
             };
@@ -1615,7 +1841,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**

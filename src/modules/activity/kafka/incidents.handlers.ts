@@ -75,7 +75,7 @@ export class IncidentsHandlers {
     return this.raise(context, deadLetterIncident(added));
   }
 
-  /** Unlike the event of `webhooks`, this one comes once, however many attempts got a 410. */
+  /** Unlike the event of `webhooks`, this one comes once, however many attempts failed. */
   @HandlesEvent(subscriptionDisabled, 'activity')
   onDisabled(
     @Payload() change: SubscriptionLifecycle,

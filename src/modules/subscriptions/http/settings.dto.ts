@@ -5,6 +5,11 @@ import * as s from '#common/json/schema.js';
 import { batchFields } from '#kafka/contracts/batch-settings.js';
 import { queueSettingsSchema } from '#kafka/contracts/queue-settings.js';
 import {
+  clientCertificateSchema,
+  credentialFields,
+  oauth2Schema,
+} from '#kafka/contracts/webhook-credentials.js';
+import {
   webhookBatchSchema,
   webhookFields,
   webhookInputFields,
@@ -13,6 +18,7 @@ import {
 import { FilesBody } from '#shared/file-settings/http/files.dto.js';
 import { batchDefaults } from '../domain/batch-definition.js';
 import { queueDefaults } from '../domain/queue-definition.js';
+import { oauth2Defaults } from '../domain/webhook/oauth2-client.js';
 import { webhookBatchDefaults } from '../domain/webhook/webhook-batch.js';
 import { webhookDefaults } from '../domain/webhook/webhook-definition.js';
 
@@ -28,6 +34,15 @@ export class WebhookBatchBody extends settingsBodyOf(
   { maxEvents: s.number(), maxBytes: s.number(), maxSeconds: s.number() },
 ) {}
 
+/** An OAuth 2.0 client. The domain reports missing fields. */
+export class WebhookOAuth2Body extends settingsBodyOf(oauth2Schema.properties, oauth2Defaults) {}
+
+/** A certificate for mutual TLS. The domain reports missing fields. */
+export class WebhookClientCertificateBody extends settingsBodyOf(
+  clientCertificateSchema.properties,
+  {},
+) {}
+
 /** How to send events; null: the default. */
 class WebhookOptions extends settingsBodyOf(webhookFields, webhookDefaults) {
   @OptionalObject(RetryBody)
@@ -41,6 +56,12 @@ class WebhookOptions extends settingsBodyOf(webhookFields, webhookDefaults) {
 
   @OptionalField(webhookInputFields.headers)
   readonly headers?: Record<string, unknown> | null;
+
+  @OptionalObject(WebhookOAuth2Body, credentialFields.oauth2.description)
+  readonly oauth2?: WebhookOAuth2Body | null;
+
+  @OptionalObject(WebhookClientCertificateBody, credentialFields.clientCertificate.description)
+  readonly clientCertificate?: WebhookClientCertificateBody | null;
 
   @OptionalField(webhookInputFields.secret)
   readonly secret?: string;

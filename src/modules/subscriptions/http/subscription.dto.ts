@@ -156,7 +156,7 @@ export const subscriptionView = (
     since: subscription.since.toISOString(),
     createdAt: subscription.createdAt.toISOString(),
     health: healthOf(
-      { status: subscription.status, since: subscription.since.toISOString() },
+      { ...subscription, since: subscription.since.toISOString() },
       subscription.health,
     ),
   });

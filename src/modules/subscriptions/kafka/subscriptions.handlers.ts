@@ -17,7 +17,10 @@ import {
 } from '#kafka/contracts/health.contracts.js';
 import { countSubscriptions } from '#kafka/contracts/subscriptions.contracts.js';
 import { tallySubscriptions } from '#kafka/contracts/tenants.contracts.js';
-import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
+import {
+  webhookEndpointDisabled,
+  type EndpointDisabled,
+} from '#kafka/contracts/webhook-endpoints.contracts.js';
 import { HandlesEvent, HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
@@ -45,11 +48,10 @@ export class SubscriptionsHandlers {
 
   @HandlesEvent(webhookEndpointDisabled, 'subscriptions')
   async onEndpointDisabled(
-    @Payload() endpoint: { readonly subscriptionUid: string; readonly reason: string },
+    @Payload() endpoint: EndpointDisabled,
     @Ctx() context: MessageContext,
   ): Promise<void> {
-    const { subscriptionUid, reason } = endpoint;
-    await this.disableSubscription.execute(context.transaction, subscriptionUid, reason);
+    await this.disableSubscription.execute(context.transaction, endpoint);
   }
 
   @HandlesEvent(streamHealthReported, 'subscriptions')

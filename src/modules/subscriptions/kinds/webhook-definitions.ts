@@ -1,7 +1,8 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { isDeepStrictEqual } from 'node:util';
 
 import { AddressGuard, isForbiddenHost } from '#common/net/address-guard.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
 import type { SettingsChange } from '../domain/subscription-input.js';
 import { newSecret, requireSecret } from '../domain/webhook/signing-secrets.js';
@@ -10,7 +11,7 @@ import {
   type WebhookDefinition,
   type WebhookInput,
 } from '../domain/webhook/webhook-definition.js';
-import { hideValues, restoreValues } from '../domain/webhook/webhook-headers.js';
+import { hideSecrets, restoreSecrets } from '../domain/webhook/webhook-secrets.js';
 import { hostOf } from '../domain/webhook/webhook-url.js';
 import {
   WebhookAddressForbidden,
@@ -18,42 +19,30 @@ import {
 } from '../domain/webhook/webhook.errors.js';
 import { WebhookEncryption } from './webhook-encryption.js';
 
-/** The definition that a caller can know: it has the names of the headers, but not their values. */
-const visible = (definition: WebhookDefinition): WebhookDefinition => ({
-  ...definition,
-  headers: hideValues(definition.headers),
-});
-
-/** @throws the errors of `designWebhook` and `restoreValues` */
-function design(input: WebhookInput | null, present?: WebhookDefinition): WebhookDefinition {
-  const wanted = designWebhook(input);
-  // A caller who does not know the values must not send them to another endpoint.
-  const stored = wanted.url === present?.url ? present.headers : {};
-  return { ...wanted, headers: restoreValues(wanted.headers, stored) };
-}
-
 /** Creates and changes a webhook's stored settings: checks them, and encrypts the secret ones. */
 @Injectable()
 export class WebhookDefinitions {
   constructor(
     private readonly guard: AddressGuard,
     private readonly encryption: WebhookEncryption,
+    @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
   /**
    * The settings of a new subscription.
-   * @throws WebhookSecretInvalid, WebhookAddressForbidden, and the errors of `designWebhook`
+   * @throws WebhookSecretInvalid, WebhookAddressForbidden, and the errors of `design`
    */
   async create(uid: string, input: WebhookInput | null): Promise<WebhookSettings> {
-    const definition = design(input);
+    const definition = this.design(input);
     const secret = input?.secret === undefined ? newSecret() : requireSecret(input.secret);
     await this.requireAddress(definition.url);
+    if (definition.oauth2) await this.requireAddress(definition.oauth2.tokenUrl);
     return this.encryption.encrypt(uid, definition, [{ secret, expiresAt: null }]);
   }
 
   /**
    * The new settings, or the present object if nothing changes.
-   * @throws WebhookSecretImmutable, and the errors of `designWebhook`
+   * @throws WebhookSecretImmutable, and the errors of `design`
    */
   revise(
     uid: string,
@@ -61,8 +50,8 @@ export class WebhookDefinitions {
     change: SettingsChange['webhook'],
   ): WebhookSettings {
     const definition = this.encryption.definitionOf(uid, present);
-    const input = change(visible(definition));
-    const wanted = design(input, definition);
+    const input = change(hideSecrets(definition));
+    const wanted = this.design(input, definition);
     const secrets = this.encryption.secretsOf(uid, present);
     if (input?.secret !== undefined && input.secret !== secrets[0]?.secret)
       throw new WebhookSecretImmutable();
@@ -71,14 +60,21 @@ export class WebhookDefinitions {
       : this.encryption.encrypt(uid, wanted, secrets);
   }
 
-  /** Checks the address if it has changed. @throws WebhookAddressForbidden */
+  /** Checks the addresses that have changed. @throws WebhookAddressForbidden */
   async requirePermitted(wanted: WebhookSettings, present: WebhookSettings): Promise<void> {
     if (wanted.url !== present.url) await this.requireAddress(wanted.url);
+    if (wanted.oauth2 && wanted.oauth2.tokenUrl !== present.oauth2?.tokenUrl)
+      await this.requireAddress(wanted.oauth2.tokenUrl);
   }
 
   /** The definition for a response. */
   show(uid: string, settings: WebhookSettings): WebhookDefinition {
-    return visible(this.encryption.readableDefinitionOf(uid, settings));
+    return hideSecrets(this.encryption.readableDefinitionOf(uid, settings));
+  }
+
+  /** @throws the errors of `designWebhook` and `restoreSecrets` */
+  private design(input: WebhookInput | null, present?: WebhookDefinition): WebhookDefinition {
+    return restoreSecrets(designWebhook(input), present, this.clock.now());
   }
 
   /**

@@ -1,5 +1,8 @@
 import { Cipher } from '#common/encryption/cipher.js';
+import { certificate, privateKey } from '../../../../test/support/certificate.js';
 import { designWebhook } from '../domain/webhook/webhook-definition.js';
+import { hideSecrets } from '../domain/webhook/webhook-secrets.js';
+import { ReencryptSubscriptions } from '../use-cases/reencrypt-subscriptions.js';
 import { WebhookEncryption } from './webhook-encryption.js';
 
 describe("a webhook's stored settings", () => {
@@ -13,6 +16,22 @@ describe("a webhook's stored settings", () => {
         definition,
       );
     }
+  });
+
+  it('keep their credentials through a rotation of the key', () => {
+    const definition = designWebhook({
+      url: 'https://example.com/hook',
+      oauth2: { tokenUrl: 'https://example.com/token', clientId: 'id', clientSecret: 'hush' },
+      clientCertificate: { certificate, key: privateKey },
+    });
+    const settings = encryption.encrypt('uid', definition, []);
+    const [newKey, unused] = [Buffer.alloc(32, 2), undefined as never];
+    const both = new Cipher(newKey, Buffer.alloc(32, 1));
+    const rotation = new ReencryptSubscriptions(both, unused, unused, unused);
+    const { value } = rotation.reencrypted({ uid: 'uid', kind: 'webhook', settings });
+    const later = new WebhookEncryption(new Cipher(newKey));
+    expect(later.definitionOf('uid', value.settings)).toEqual(definition);
+    expect(later.readableDefinitionOf('uid', settings)).toEqual(hideSecrets(definition));
   });
 
   it('stay readable without their headers after the key was abandoned', () => {

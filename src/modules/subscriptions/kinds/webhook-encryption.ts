@@ -1,9 +1,28 @@
 import { Injectable } from '@nestjs/common';
 
 import { Cipher, DecryptionFailed } from '#common/encryption/cipher.js';
-import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
+import {
+  decryptCredentials,
+  type ClientCertificate,
+  type OAuth2Client,
+} from '#kafka/contracts/webhook-credentials.js';
+import { HIDDEN_VALUE, type WebhookSettings } from '#kafka/contracts/webhook-settings.js';
 import type { SigningSecret } from '../domain/webhook/signing-secrets.js';
 import type { WebhookDefinition } from '../domain/webhook/webhook-definition.js';
+
+function definitionOf(
+  settings: WebhookSettings,
+  decrypt: (text: string) => string,
+): WebhookDefinition {
+  const { encryptedHeaders, secrets: _, ...open } = settings;
+  const headers = encryptedHeaders === null ? '{}' : decrypt(encryptedHeaders);
+  return {
+    ...open,
+    traceHeaders: open.traceHeaders ?? null,
+    headers: JSON.parse(headers) as WebhookDefinition['headers'],
+    ...decryptCredentials(settings, decrypt),
+  };
+}
 
 /**
  * Converts between a webhook's stored settings, whose secrets and headers are encrypted for the
@@ -16,13 +35,15 @@ export class WebhookEncryption {
   /** @param secrets newest first */
   encrypt(
     uid: string,
-    { headers, ...open }: WebhookDefinition,
+    { headers, oauth2, clientCertificate, ...open }: WebhookDefinition,
     secrets: readonly SigningSecret[],
   ): WebhookSettings {
     const named = Object.keys(headers).length > 0;
     return {
       ...open,
       encryptedHeaders: named ? this.cipher.encrypt(JSON.stringify(headers), uid) : null,
+      ...(oauth2 && { oauth2: this.encryptClient(uid, oauth2) }),
+      ...(clientCertificate && { clientCertificate: this.encryptKey(uid, clientCertificate) }),
       secrets: secrets.map(({ secret, expiresAt }) => ({
         encrypted: this.cipher.encrypt(secret, uid),
         expiresAt,
@@ -32,17 +53,11 @@ export class WebhookEncryption {
 
   /** @throws DecryptionFailed */
   definitionOf(uid: string, settings: WebhookSettings): WebhookDefinition {
-    const { encryptedHeaders, secrets: _, ...open } = settings;
-    const headers = encryptedHeaders === null ? '{}' : this.cipher.decrypt(encryptedHeaders, uid);
-    return {
-      ...open,
-      traceHeaders: open.traceHeaders ?? null,
-      headers: JSON.parse(headers) as WebhookDefinition['headers'],
-    };
+    return definitionOf(settings, (text) => this.cipher.decrypt(text, uid));
   }
 
   /**
-   * Leaves out headers that an abandoned key has encrypted. Otherwise one such webhook would fail
+   * Leaves out values that an abandoned key has encrypted. Otherwise one such webhook would fail
    * the list in which the operator must find it. Its attempts and changes still report the error.
    */
   readableDefinitionOf(uid: string, settings: WebhookSettings): WebhookDefinition {
@@ -50,7 +65,7 @@ export class WebhookEncryption {
       return this.definitionOf(uid, settings);
     } catch (error) {
       if (!(error instanceof DecryptionFailed)) throw error;
-      return this.definitionOf(uid, { ...settings, encryptedHeaders: null });
+      return definitionOf({ ...settings, encryptedHeaders: null }, () => HIDDEN_VALUE);
     }
   }
 
@@ -60,5 +75,13 @@ export class WebhookEncryption {
       secret: this.cipher.decrypt(encrypted, uid),
       expiresAt,
     }));
+  }
+
+  private encryptClient(uid: string, { clientSecret, ...open }: OAuth2Client) {
+    return { ...open, encryptedSecret: this.cipher.encrypt(clientSecret, uid) };
+  }
+
+  private encryptKey(uid: string, { key, ...open }: ClientCertificate) {
+    return { ...open, encryptedKey: this.cipher.encrypt(key, uid) };
   }
 }

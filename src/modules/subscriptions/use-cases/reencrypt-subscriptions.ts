@@ -19,10 +19,17 @@ function withTexts<Of extends Encrypted>(given: Of, replace: (text: string) => s
   const subscription: Encrypted = given;
   switch (subscription.kind) {
     case 'webhook': {
-      const { encryptedHeaders, secrets } = subscription.settings;
+      const { encryptedHeaders, secrets, oauth2, clientCertificate } = subscription.settings;
       const settings = {
         ...subscription.settings,
         encryptedHeaders: encryptedHeaders && replace(encryptedHeaders),
+        ...(oauth2 && { oauth2: { ...oauth2, encryptedSecret: replace(oauth2.encryptedSecret) } }),
+        ...(clientCertificate && {
+          clientCertificate: {
+            ...clientCertificate,
+            encryptedKey: replace(clientCertificate.encryptedKey),
+          },
+        }),
         secrets: secrets.map((each) => ({ ...each, encrypted: replace(each.encrypted) })),
       };
       return { ...given, settings };

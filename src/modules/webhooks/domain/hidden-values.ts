@@ -15,8 +15,11 @@ export const confidentialTexts = (headers: Readonly<Record<string, string>>): re
     ({ length }) => length >= SHORTEST,
   );
 
-/** Searches only the given text. A search in its own replacements could make it grow without bound. */
-function hide(text: string, secrets: readonly string[]): string {
+/**
+ * Replaces the secrets in a text. It searches only the given text: a search in its own replacements
+ * could make it grow without bound.
+ */
+export function hide(text: string, secrets: readonly string[]): string {
   if (secrets.length === 0) return text;
   const hidden = new Uint8Array(text.length);
   for (const secret of secrets) {

@@ -31,7 +31,7 @@ export type AttemptResult =
 export const responseShownBytes = 1_024;
 
 /** Makes a receiver's text safe to store and show: valid Unicode without control characters. */
-const asPlainText = (text: string): string =>
+export const asPlainText = (text: string): string =>
   // oxlint-disable-next-line no-control-regex -- these are what is replaced
   text.replace(/[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\p{Surrogate}]/gu, '\ufffd');
 

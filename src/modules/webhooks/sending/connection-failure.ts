@@ -1,6 +1,7 @@
 import { errors } from 'undici';
 import { errorCode } from '#common/errors/error-code.js';
 import { certificateAdvice } from '#common/net/certificate-advice.js';
+import { ProxyFailed } from '#common/net/egress-proxy.js';
 import { AddressForbidden } from '#common/net/guarded-lookup.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import { connectionLostText } from '../domain/batch-response.js';
@@ -15,6 +16,8 @@ export interface ConnectionFailure {
 /** Codes of OpenSSL and Node for errors of certificates and the protocol. */
 const tlsCode =
   /CERT|CRL|^ERR_(?:TLS|SSL)_|^UNABLE_TO_|^(?:EPROTO|HOSTNAME_MISMATCH|INVALID_CA|INVALID_PURPOSE|PATH_LENGTH_EXCEEDED)$/;
+
+const TRUST_SETTINGS = 'clientCertificate.ca or, without that, NODE_EXTRA_CA_CERTS';
 
 const nameCode = /^(?:ENOTFOUND|EAI_.*|ENODATA|ESERVFAIL)$/;
 
@@ -52,12 +55,14 @@ const refused = ({ host }: AddressForbidden): ConnectionFailure => ({
   },
 });
 
-/** Millrace has no client certificate, so a receiver that rejects it expected one. */
+/** An alert comes from the receiver, so one about a certificate means the client's. */
 const describeTls = (cause: string): string => {
   if (/ALERT_(?:CERTIFICATE_REQUIRED|BAD_CERTIFICATE)$/.test(cause))
-    return 'The receiver wants a client certificate, and Millrace has none';
+    return 'The receiver wants a client certificate that it trusts';
+  if (/ALERT_(?:UNKNOWN_CA|CERTIFICATE_\w+|UNSUPPORTED_CERTIFICATE)$/.test(cause))
+    return 'The receiver does not accept the client certificate';
   if (cause.endsWith('ALERT_HANDSHAKE_FAILURE'))
-    return 'The receiver rejected TLS; perhaps it wants a client certificate, and Millrace has none';
+    return 'The receiver rejected TLS; perhaps it wants a client certificate that it trusts';
   if (cause === 'UNABLE_TO_VERIFY_LEAF_SIGNATURE')
     return 'No trusted authority issued the certificate; perhaps the receiver does not send the intermediate certificates';
   return 'TLS with the receiver failed';
@@ -69,6 +74,8 @@ const describeTls = (cause: string): string => {
  */
 export function connectionFailure(error: Error): ConnectionFailure {
   if (error instanceof AddressForbidden) return refused(error);
+  if (error instanceof ProxyFailed)
+    return failed('WEBHOOKS.PROXY_FAILED', `${error.message} The receiver is not at fault.`);
   const cause = errorCode(error) ?? error.name;
   if (isTimeout(error))
     return failed('WEBHOOKS.TIMEOUT_CONNECT', 'Connecting to the receiver took too long.');
@@ -77,7 +84,7 @@ export function connectionFailure(error: Error): ConnectionFailure {
   if (tlsCode.test(cause))
     return failed(
       'WEBHOOKS.TLS_FAILED',
-      `${describeTls(cause)} (${cause}).${certificateAdvice(cause)}`,
+      `${describeTls(cause)} (${cause}).${certificateAdvice(cause, TRUST_SETTINGS)}`,
     );
   if (isInvalidResponse(error))
     return failed('WEBHOOKS.ANSWER_INVALID', `The response is not valid HTTP (${cause}).`);

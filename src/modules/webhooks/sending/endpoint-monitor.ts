@@ -2,23 +2,40 @@ import {
   Inject,
   Injectable,
   Logger,
+  type BeforeApplicationShutdown,
   type OnApplicationBootstrap,
-  type OnModuleDestroy,
 } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import { PeriodicTask } from '#common/async/periodic-task.js';
+import { waitAtMost } from '#common/async/wait.js';
+import { webhooksConfig } from '#common/config/webhooks.config.js';
+import { EgressProxy } from '#common/net/egress-proxy.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
+import {
+  webhookEndpointDisabled,
+  type EndpointDisabled,
+} from '#kafka/contracts/webhook-endpoints.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { EndpointStore } from '#shared/delivery/persistence/endpoint.store.js';
-import { EndpointWatch } from '#shared/delivery/status/endpoint-watch.js';
+import { EndpointWatch, type EndpointChanges } from '#shared/delivery/status/endpoint-watch.js';
+import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 
 const CHECK_EVERY_MS = 1_000;
+/** How long a stop waits for Postgres. */
+const LAST_CHECK_MS = 1_000;
 
-/** Stores since when endpoints fail, for their subscriptions' health, and reports those that are gone. */
+/** The operator must repair the proxy, and what other areas report, such as a wrong encryption key. */
+const isOperatorsFault = ({ code }: AttemptFault): boolean =>
+  code === 'WEBHOOKS.PROXY_FAILED' || !code.startsWith('WEBHOOKS.');
+
+/**
+ * Stores since when endpoints fail, for their subscriptions' health. Reports those that are gone or
+ * have failed for too long (ADR 187).
+ */
 @Injectable()
-export class EndpointMonitor implements OnApplicationBootstrap, OnModuleDestroy {
+export class EndpointMonitor implements OnApplicationBootstrap, BeforeApplicationShutdown {
   private readonly logger = new Logger('Delivery webhooks');
   private readonly seen = new EndpointWatch();
   private readonly task = new PeriodicTask({
@@ -31,8 +48,11 @@ export class EndpointMonitor implements OnApplicationBootstrap, OnModuleDestroy 
 
   constructor(
     private readonly endpoints: EndpointStore,
+    private readonly directory: SubscriptionDirectory<'webhook'>,
     @InjectUnitOfWork('webhooks') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
+    @Inject(webhooksConfig.KEY) private readonly settings: ConfigType<typeof webhooksConfig>,
+    @Inject(EgressProxy) private readonly proxy: EgressProxy | null,
   ) {}
 
   succeeded(subscriptionUid: string): void {
@@ -44,19 +64,18 @@ export class EndpointMonitor implements OnApplicationBootstrap, OnModuleDestroy 
   }
 
   /** The module that owns the subscription then disables it. @throws DatabaseUnavailable */
-  async gone(subscriptionUid: string): Promise<void> {
-    const gone = { subscriptionUid, reason: 'gone', at: this.clock.now().toISOString() } as const;
-    await this.unitOfWork.runWithoutWaiting(async (tx) => {
-      tx.publishEvent(webhookEndpointDisabled, subscriptionUid, gone);
-    });
+  gone(subscriptionUid: string): Promise<void> {
+    return this.report([{ subscriptionUid, reason: 'gone', at: this.clock.now().toISOString() }]);
   }
 
   onApplicationBootstrap(): void {
     this.task.start();
   }
 
-  async onModuleDestroy(): Promise<void> {
-    await this.task.stop();
+  /** Delivery has stopped by now. Its last success may be the one that saves an endpoint. */
+  async beforeApplicationShutdown(): Promise<void> {
+    const lastCheck = this.task.stop().then(() => this.task.run());
+    await waitAtMost(LAST_CHECK_MS, lastCheck);
   }
 
   /** After a failure, the next run saves the unsaved changes. */
@@ -64,10 +83,42 @@ export class EndpointMonitor implements OnApplicationBootstrap, OnModuleDestroy 
     const changes = this.seen.take();
     try {
       await this.endpoints.write(changes);
+      await this.reportOverdue(changes);
     } catch (error) {
       this.seen.giveBack(changes);
       throw error;
     }
     this.seen.watch(await this.endpoints.failing());
+  }
+
+  /** Only a failure can disable an endpoint, so one that gets no events stays enabled. */
+  private async reportOverdue(changes: ReadonlyMap<string, EndpointChanges>): Promise<void> {
+    const limit = this.settings.disableAfterSeconds || Infinity;
+    // A proxy that hangs, or has lost its own network, looks like endpoints that do not answer.
+    // After a long outage, their time must not be used up when it works again.
+    const isLongOutage = (this.proxy?.msWithoutTunnel ?? 0) / 1_000 > limit / 2;
+    const needsAnswer = this.proxy?.hasBeenWorking === false;
+    const failures = [...changes].flatMap(([uid, { failure }]) => {
+      const state = this.directory.find(uid);
+      if (failure === null || state?.status !== 'active') return [];
+      const { since: activeSince, settings } = state;
+      const isExcused = isLongOutage || isOperatorsFault(failure.error);
+      return [{ uid, ...failure, url: settings.url, activeSince, isExcused }];
+    });
+    const secondsOf = await this.endpoints.countFailures(failures);
+    await this.report(
+      failures
+        .filter(({ uid }) => (secondsOf.get(uid) ?? 0) >= limit)
+        .filter(({ error }) => !needsAnswer || error.status !== undefined)
+        .map(({ uid, at }) => ({ subscriptionUid: uid, reason: 'failing', at: at.toISOString() })),
+    );
+  }
+
+  private async report(endpoints: readonly EndpointDisabled[]): Promise<void> {
+    if (endpoints.length === 0) return;
+    await this.unitOfWork.runWithoutWaiting(async (tx) => {
+      for (const each of endpoints)
+        tx.publishEvent(webhookEndpointDisabled, each.subscriptionUid, each);
+    });
   }
 }

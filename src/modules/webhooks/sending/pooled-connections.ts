@@ -59,10 +59,14 @@ class PooledConnection extends Client implements SharedConnection {
  */
 export class PooledConnections {
   private readonly agent: Agent;
+  private closing: Promise<void> | undefined;
 
-  /** @param maxKept connections beyond this number close after their request, so few are idle */
-  constructor(connect: buildConnector.connector, clock: Clock = systemClock, maxKept = Infinity) {
-    const keep = { free: maxKept };
+  /** @param keep how many more connections may stay open; others close after their request */
+  constructor(
+    connect: buildConnector.connector,
+    clock: Clock = systemClock,
+    keep = { free: Infinity },
+  ) {
     this.agent = new Agent({
       connect,
       factory: (origin, options) =>
@@ -86,6 +90,6 @@ export class PooledConnections {
 
   /** Waits for running requests, then closes all connections. */
   close(): Promise<void> {
-    return this.agent.close();
+    return (this.closing ??= this.agent.close());
   }
 }

@@ -1,5 +1,6 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
+import { EgressProxy } from '#common/net/egress-proxy.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { DeliveryReporter } from '#shared/delivery/delivery-module.options.js';
 import type { DeliveryEngine } from '#shared/delivery/engine/delivery-engine.js';
@@ -13,6 +14,7 @@ export class WebhookReporter implements DeliveryReporter {
   constructor(
     private readonly registry: MetricsRegistry,
     private readonly endpoints: EndpointMonitor,
+    @Inject(EgressProxy) private readonly proxy: EgressProxy | null,
   ) {}
 
   /** Exports the engine's state as metrics. */
@@ -34,6 +36,12 @@ export class WebhookReporter implements DeliveryReporter {
       'millrace_webhook_events_beyond_floor',
       'Events read for webhooks that the stored floors have not passed.',
       () => engine.owned.beyondFloor,
+    );
+    showGauge(
+      this.registry,
+      'millrace_webhook_proxy_failing',
+      '1 if the egress proxy was unreachable or refused this process, the last time it was asked.',
+      () => Number(this.proxy?.isFailing ?? false),
     );
   }
 

@@ -2,8 +2,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { ShuttingDown } from '#common/http/request-errors.js';
 import type { AddressGuard } from '#common/net/address-guard.js';
+import type { EgressProxy } from '#common/net/egress-proxy.js';
 import { ExpiringSet } from '#common/net/expiring-set.js';
-import { guardedConnector } from '#common/net/guarded-connector.js';
+import { guardedConnector, type TargetTls } from '#common/net/guarded-connector.js';
 import { systemClock, type Clock } from '#common/time/clock.js';
 import { withoutInjectedTracing } from '#common/tracing/injected-sdk.js';
 import { withoutTexts } from '../domain/hidden-values.js';
@@ -18,10 +19,10 @@ import {
 import type { AttemptResult } from '../domain/response.js';
 import { sign } from '../domain/signature.js';
 import { Attempt, type AttemptListener, type Post } from './attempt.js';
-import { PooledConnections } from './pooled-connections.js';
+import { Connections } from './connections.js';
+import { OAuth2Attempts } from './oauth2-attempts.js';
 import { singleConnectionOrigins, singleConnectionsMs } from './send-limits.js';
-import { SingleConnections } from './single-connections.js';
-import type { WebhookTarget } from './webhook-target.js';
+import type { ClientTls, WebhookTarget } from './webhook-target.js';
 
 /**
  * The attempts that one signal aborts. When one ends, the last one takes its slot in the array. A
@@ -69,6 +70,17 @@ export interface WebhookBatchRequest {
   readonly items: readonly OutgoingEvent[];
 }
 
+/** It is retried, because a new certificate also serves the events that wait. */
+const expired = ({ expiresAt }: ClientTls): AttemptResult => ({
+  outcome: 'failed',
+  error: {
+    code: 'WEBHOOKS.CERTIFICATE_EXPIRED',
+    message: `The client certificate expired at ${new Date(expiresAt).toISOString()}. Give the webhook a new one.`,
+  },
+  slowDown: false,
+  durationMs: 0,
+});
+
 /**
  * Sends signed webhooks (Standard Webhooks 1.0) over pooled connections. Each running attempt has
  * its own connection, which the next one to that origin takes over. So no attempt waits for another
@@ -78,22 +90,26 @@ export interface WebhookBatchRequest {
  * to its origin do so for an hour.
  */
 export class WebhookSender {
-  private readonly pooled: PooledConnections;
-  private readonly single: SingleConnections;
+  private readonly connections: Connections;
+  private readonly oauth2: OAuth2Attempts;
   /** Origins that need a connection per request. */
   private readonly singleOrigins: ExpiringSet;
   private closing: Promise<void> | undefined;
   private readonly abortable = new WeakMap<AbortSignal, AttemptsUnderWay>();
 
-  /** @param maxIdle the most connections that stay open between requests */
+  /**
+   * @param maxIdle the most connections that stay open between requests
+   * @param proxy carries every connection
+   */
   constructor(
     guard: AddressGuard,
     private readonly clock: Clock = systemClock,
     maxIdle = Infinity,
+    proxy?: EgressProxy,
   ) {
-    const connect = guardedConnector(guard);
-    this.pooled = new PooledConnections(connect, clock, maxIdle);
-    this.single = new SingleConnections(connect);
+    const connectorFor = (pem?: TargetTls) => guardedConnector(guard, { ...pem, proxy });
+    this.connections = new Connections(connectorFor, clock, maxIdle);
+    this.oauth2 = new OAuth2Attempts((tls) => this.connections.of(tls).connect, clock);
     this.singleOrigins = new ExpiringSet(singleConnectionsMs, clock, singleConnectionOrigins);
   }
 
@@ -113,6 +129,26 @@ export class WebhookSender {
     if (target.refusal !== undefined)
       return Promise.resolve({ outcome: 'refused', error: target.refusal, durationMs: 0 });
     if (signal?.aborted === true) return Promise.reject(signal.reason as Error);
+    const { tls, oauth2 } = target;
+    if (tls !== undefined && tls.expiresAt < this.clock.now().getTime())
+      return Promise.resolve(expired(tls));
+    if (oauth2 === undefined) return this.attempt(request, signal);
+    // The target with the token has no `oauth2`, and is checked again after the wait for the token.
+    const send = (authorized: WebhookTarget) =>
+      this.send({ ...request, target: authorized }, signal);
+    return this.oauth2.attempt(target, oauth2, send, signal);
+  }
+
+  /** Accepts no more attempts, waits for running ones and closes all connections. */
+  close(): Promise<void> {
+    return (this.closing ??= this.closeConnections());
+  }
+
+  private attempt(
+    request: WebhookRequest | WebhookBatchRequest,
+    signal: AbortSignal | undefined,
+  ): Promise<AttemptResult> {
+    const { target } = request;
     return new Promise((resolve, reject) => {
       const underWay = signal && this.underWay(signal);
       const listener: AttemptListener = {
@@ -123,27 +159,21 @@ export class WebhookSender {
         },
         abandoned: reject,
         // Signed again, because the timestamp must be the time of sending.
-        repeat: () => withoutInjectedTracing(() => this.single.send(this.postOf(request, attempt))),
+        repeat: () => this.transmit(this.postOf(request, attempt), target.tls, 'single'),
         preferSingle: () => this.singleOrigins.add(target.origin),
       };
       const batchEvents = 'items' in request ? request.items.length : 0;
       const attempt = new Attempt(target.timeoutMs, this.clock, listener, batchEvents);
       underWay?.add(attempt);
-      this.dispatch(this.postOf(request, attempt));
+      this.dispatch(this.postOf(request, attempt), target.tls);
     });
-  }
-
-  /** Accepts no more attempts, waits for running ones and closes all connections. */
-  close(): Promise<void> {
-    return (this.closing ??= this.closeConnections());
   }
 
   private async closeConnections(): Promise<void> {
     // Wait for the attempts that were started in this turn of the event loop.
     await nextTurn();
-    await this.pooled.close();
-    // An attempt may have moved from a pooled connection to its own one.
-    await this.single.close();
+    await this.oauth2.close();
+    await this.connections.close();
   }
 
   private underWay(signal: AbortSignal): AttemptsUnderWay {
@@ -169,13 +199,23 @@ export class WebhookSender {
     return { headers: this.headersOf(request, payload), body: payload.body };
   }
 
-  private dispatch(post: Post): void {
-    const connections = this.singleOrigins.has(post.origin) ? this.single : this.pooled;
+  private dispatch(post: Post, tls: ClientTls | undefined): void {
+    const kind = this.singleOrigins.has(post.origin) ? 'single' : 'pooled';
     // A connection becomes free only after the turn of the event loop in which its response ended.
     // Sending at once would open a second connection.
     setImmediate(() => {
-      if (!post.attempt.ended) withoutInjectedTracing(() => connections.send(post));
+      if (!post.attempt.ended) this.transmit(post, tls, kind);
     });
+  }
+
+  private transmit(post: Post, tls: ClientTls | undefined, kind: 'pooled' | 'single'): void {
+    try {
+      const connections = this.connections.of(tls)[kind];
+      withoutInjectedTracing(() => connections.send(post));
+    } catch (error) {
+      // This process may have a stricter OpenSSL than the one that has accepted the certificate.
+      post.attempt.onResponseError(undefined, error as Error);
+    }
   }
 
   private headersOf(request: WebhookRequest | WebhookBatchRequest, payload: Payload): string[] {

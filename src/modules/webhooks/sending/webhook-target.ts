@@ -1,14 +1,17 @@
-import type { KeyObject } from 'node:crypto';
+import { createHash, type KeyObject } from 'node:crypto';
 
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type { ClientCertificate, OAuth2Client } from '#kafka/contracts/webhook-credentials.js';
 import type { WebhookPayload } from '#kafka/contracts/webhook-settings.js';
 import { confidentialTexts } from '../domain/hidden-values.js';
+import { formsOf } from '../domain/token-grant.js';
 
 /** The sender's name in requests (RFC 9110, section 10.1.5), with the version from package.json. */
 const userAgent = 'Millrace/0.1.0';
 
 /** Where and how to send a subscription's webhooks. */
 export interface WebhookTargetSettings {
+  readonly subscriptionUid: string;
   readonly url: string;
   readonly payload: WebhookPayload;
   /** Headers that the subscription defines. */
@@ -19,6 +22,18 @@ export interface WebhookTargetSettings {
   readonly secrets: readonly [KeyObject, ...KeyObject[]];
   /** For the whole attempt, from the connection to the end of the response. */
   readonly timeoutSeconds: number;
+  /** Targets with the same object share their access token. */
+  readonly oauth2?: OAuth2Client | null;
+  readonly clientCertificate?: ClientCertificate | null;
+}
+
+/** A client certificate prepared for connections. */
+export interface ClientTls {
+  /** Differs for each subscription, and for each of its certificates and authorities. */
+  readonly id: string;
+  readonly pem: { readonly cert: string; readonly key: string; readonly ca?: string };
+  /** Unix milliseconds. */
+  readonly expiresAt: number;
 }
 
 /** Settings prepared for sending, kept while the subscription's version is valid. */
@@ -29,11 +44,13 @@ export interface WebhookTarget {
   readonly payload: WebhookPayload;
   /** Headers of every request, names and values in turn. */
   readonly headers: readonly string[];
-  /** Texts of those headers that no result may contain. */
+  /** Texts of those headers, and other secrets, that no result may contain. */
   readonly confidential: readonly string[];
   readonly traceHeaders: boolean;
   readonly secrets: readonly KeyObject[];
   readonly timeoutMs: number;
+  readonly oauth2: OAuth2Client | undefined;
+  readonly tls: ClientTls | undefined;
   /** Set if nothing can be sent there, with the reason. */
   readonly refusal?: AttemptFault;
 }
@@ -44,7 +61,26 @@ const UNUSABLE: AttemptFault = {
 };
 
 /** Some firewalls reject a request without `accept`. A compressed response could not be shown. */
-const defaultHeaders = { 'user-agent': userAgent, accept: '*/*', 'accept-encoding': 'identity' };
+export const defaultHeaders = {
+  'user-agent': userAgent,
+  accept: '*/*',
+  'accept-encoding': 'identity',
+};
+
+function tlsOf({
+  subscriptionUid,
+  clientCertificate,
+}: WebhookTargetSettings): ClientTls | undefined {
+  if (!clientCertificate) return undefined;
+  const { certificate: cert, key, ca, expiresAt } = clientCertificate;
+  return {
+    id: createHash('sha256')
+      .update(JSON.stringify([subscriptionUid, cert, ca]))
+      .digest('base64'),
+    pem: { cert, key, ca: ca ?? undefined },
+    expiresAt: Date.parse(expiresAt),
+  };
+}
 
 /**
  * Prepares once per version of a subscription what all its events need. The subscription's owner
@@ -55,8 +91,12 @@ export function prepareTarget(settings: WebhookTargetSettings): WebhookTarget {
   const { payload, traceHeaders, secrets } = settings;
   const timeoutMs = settings.timeoutSeconds * 1_000;
   const headers = Object.entries({ ...defaultHeaders, ...settings.headers }).flat();
-  const confidential = confidentialTexts(settings.headers);
-  const target = { payload, headers, confidential, traceHeaders, secrets, timeoutMs };
+  const oauth2 = settings.oauth2 ?? undefined;
+  const confidential = confidentialTexts(settings.headers).concat(
+    oauth2 ? formsOf(oauth2.clientSecret) : [],
+  );
+  const tls = tlsOf(settings);
+  const target = { payload, headers, confidential, traceHeaders, secrets, timeoutMs, oauth2, tls };
   const url = URL.canParse(settings.url) ? new URL(settings.url) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol)) {
     return { ...target, origin: '', path: '', refusal: UNUSABLE };

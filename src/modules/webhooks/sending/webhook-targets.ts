@@ -10,6 +10,11 @@ import type {
   SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import {
+  decryptCredentials,
+  type WebhookCredentials,
+} from '#kafka/contracts/webhook-credentials.js';
+import {
+  HIDDEN_VALUE,
   webhookLimits,
   type WebhookBatch,
   type WebhookSettings,
@@ -109,6 +114,7 @@ class PreparedWebhook implements DeliveryTarget {
   readonly batches: BatchTarget | undefined;
   private readonly secrets: readonly DecryptedSecret[] = [];
   private readonly headers: Readonly<Record<string, string>> = {};
+  private readonly credentials: WebhookCredentials | undefined;
   private readonly recordHeaders: readonly string[];
   private readonly broken: MillraceError | undefined;
   private prepared: { readonly target: WebhookTarget; readonly until: number } | undefined;
@@ -129,6 +135,7 @@ class PreparedWebhook implements DeliveryTarget {
         key: parseSecret(cipher.decrypt(encrypted, uid)),
         until: expiresAt === null ? Infinity : Date.parse(expiresAt),
       }));
+      this.credentials = decryptCredentials(settings, (text) => cipher.decrypt(text, uid));
       if (settings.encryptedHeaders !== null) {
         this.headers = JSON.parse(cipher.decrypt(settings.encryptedHeaders, uid)) as Record<
           string,
@@ -141,7 +148,8 @@ class PreparedWebhook implements DeliveryTarget {
       this.broken = error;
     }
     // Headers of the subscription take precedence over those of the record.
-    this.recordHeaders = recordHeaders.filter((name) => !Object.hasOwn(this.headers, name));
+    const own = [...Object.keys(this.headers), ...(settings.oauth2 ? ['authorization'] : [])];
+    this.recordHeaders = recordHeaders.filter((name) => !own.includes(name));
   }
 
   /** Makes one attempt, whatever the subscription's status. */
@@ -160,6 +168,8 @@ class PreparedWebhook implements DeliveryTarget {
     const content = this.sender.contentOf(
       this.batches === undefined ? { target, event, headers } : { target, items: [event] },
     );
+    // A token is only added for an attempt.
+    if (target.oauth2 !== undefined) content.headers.push('authorization', HIDDEN_VALUE);
     // The id of a batch depends on its other events.
     if (this.batches !== undefined) hidden.push('webhook-id');
     return showRequest(this.subscription.settings.url, content, hidden);
@@ -209,9 +219,11 @@ class PreparedWebhook implements DeliveryTarget {
     const valid = this.secrets.filter(({ until }) => until > now);
     const [newest, ...others] = valid.length > 0 ? valid : this.secrets;
     if (newest === undefined) throw new TypeError('A webhook has at least one secret.');
-    const { settings, tenant } = this.subscription;
+    const { uid, settings, tenant } = this.subscription;
     const { url, payload, timeoutSeconds } = settings;
     const target = prepareTarget({
+      subscriptionUid: uid,
+      ...this.credentials,
       url,
       payload,
       timeoutSeconds,

@@ -5,6 +5,7 @@ import { AddDelays1798243230000 } from './migrations/1798243230000-add-delays.js
 import { OrderByTenant1798243240000 } from './migrations/1798243240000-order-by-tenant.js';
 import { CountExpiredLeases1798243250000 } from './migrations/1798243250000-count-expired-leases.js';
 import { DefaultFirstEpoch1798243370000 } from './migrations/1798243370000-default-first-epoch.js';
+import { TimeFailingEndpoints1798243470000 } from './migrations/1798243470000-time-failing-endpoints.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -15,4 +16,5 @@ export const deliveryMigrations = [
   OrderByTenant1798243240000,
   CountExpiredLeases1798243250000,
   DefaultFirstEpoch1798243370000,
+  TimeFailingEndpoints1798243470000,
 ];

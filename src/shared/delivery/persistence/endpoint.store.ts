@@ -14,6 +14,17 @@ interface EndpointRow {
   readonly error: AttemptFault;
 }
 
+/** The last failure of an active subscription that one process has seen. */
+export interface CountedFailure {
+  readonly uid: string;
+  readonly at: Date;
+  readonly url: string;
+  /** When the subscription was created, resumed or enabled. */
+  readonly activeSince: string;
+  /** Whether the endpoint is not at fault. */
+  readonly isExcused: boolean;
+}
+
 /** What all processes together know about endpoints that have failed. */
 export class EndpointStore {
   constructor(private readonly dataSource: DataSource) {}
@@ -56,6 +67,20 @@ export class EndpointStore {
     });
   }
 
+  /**
+   * Counts failures that `write` has saved towards disabling their endpoints. The time starts again
+   * after a success, a resume, another URL, an excused failure, or five days without any failure.
+   * @returns by subscription, for how many seconds its endpoint had failed at that failure
+   */
+  async countFailures(failures: readonly CountedFailure[]): Promise<ReadonlyMap<string, number>> {
+    if (failures.length === 0) return new Map();
+    const [rows] = await this.dataSource.query<[{ uid: string; seconds: number }[], number]>(
+      COUNT_FAILURES,
+      columnsOf(failures, 'uid', 'at', 'url', 'activeSince', 'isExcused'),
+    );
+    return new Map(rows.map(({ uid, seconds }) => [uid, seconds]));
+  }
+
   /** The subscriptions whose endpoints fail. */
   async failing(): Promise<ReadonlySet<string>> {
     const rows = await this.dataSource.query<{ uid: string }[]>(
@@ -89,3 +114,17 @@ const STORE_FAILURES = `
       WHEN excluded.failed_at > e.succeeded_at THEN excluded.failed_at END),
     failed_at = greatest(e.failed_at, excluded.failed_at),
     error = CASE WHEN excluded.failed_at < e.failed_at THEN e.error ELSE excluded.error END`;
+
+const COUNT_FAILURES = `
+  UPDATE endpoints AS e
+  SET url_hash = w.url_hash, counted_until = greatest(e.counted_until, w.at),
+    counted_since = greatest(e.counted_since, e.failing_since, w.active_since, CASE
+      WHEN w.is_excused OR w.url_hash IS DISTINCT FROM e.url_hash
+        OR w.at - e.counted_until > interval '5 days' THEN w.at END)
+  FROM (
+    SELECT f.*, sha256(convert_to(f.url, 'UTF8')) AS url_hash
+    FROM endpoints JOIN unnest($1::uuid[], $2::timestamptz[], $3::text[], $4::timestamptz[], $5::boolean[])
+      AS f (subscription_uid, at, url, active_since, is_excused) USING (subscription_uid)
+    ORDER BY subscription_uid FOR UPDATE OF endpoints) AS w
+  WHERE e.subscription_uid = w.subscription_uid AND e.failing_since IS NOT NULL
+  RETURNING e.subscription_uid AS uid, extract(epoch FROM w.at - e.counted_since)::float8 AS seconds`;

@@ -38,12 +38,24 @@ describe('the changes of endpoints', () => {
 
   it('contain a success only of an endpoint that another process saw fail', () => {
     const watch = new EndpointWatch();
+    watch.watch(new Set());
     watch.succeeded('a', at(1));
     expect(watch.take().size).toBe(0);
     watch.watch(new Set(['a']));
     watch.succeeded('a', at(2));
     const success = { succeededAt: at(2), failingSince: null, failure: null };
     expect(watch.take().get('a')).toEqual(success);
+  });
+
+  it('contain a success right after a start, and one while a failure is being saved', () => {
+    const watch = new EndpointWatch();
+    watch.succeeded('a', at(1));
+    expect(watch.take().get('a')?.succeededAt).toEqual(at(1));
+    watch.watch(new Set());
+    watch.failed('a', at(2), error);
+    watch.take();
+    watch.succeeded('a', at(3));
+    expect(watch.take().get('a')?.succeededAt).toEqual(at(3));
   });
 
   it('are returned again, joined with newer changes, if they could not be saved', () => {

@@ -24,16 +24,18 @@ export const joinChanges = (earlier: EndpointChanges, later: EndpointChanges): E
  */
 export class EndpointWatch {
   private changes = new Map<string, EndpointChanges>();
-  private failing: ReadonlySet<string> = new Set();
+  /** Undefined: not known yet, so any endpoint may fail. */
+  private failing: Set<string> | undefined;
 
   /** Sets the endpoints that fail according to all processes. */
   watch(failing: ReadonlySet<string>): void {
-    this.failing = failing;
+    this.failing = new Set(failing);
   }
 
   succeeded(uid: string, at: Date): void {
-    const isChange = this.failing.has(uid) || this.changes.get(uid)?.failingSince != null;
-    if (isChange) this.add(uid, { succeededAt: at, failingSince: null, failure: null });
+    const mayFail = this.failing?.has(uid) ?? true;
+    if (mayFail || this.changes.get(uid)?.failingSince != null)
+      this.add(uid, { succeededAt: at, failingSince: null, failure: null });
   }
 
   failed(uid: string, at: Date, error: AttemptFault): void {
@@ -44,6 +46,8 @@ export class EndpointWatch {
   take(): ReadonlyMap<string, EndpointChanges> {
     const taken = this.changes;
     this.changes = new Map();
+    // They fail from now on, although `watch` will only tell after they are saved.
+    for (const [uid, { failingSince }] of taken) if (failingSince !== null) this.failing?.add(uid);
     return taken;
   }
 

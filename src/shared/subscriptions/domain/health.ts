@@ -8,6 +8,19 @@ export const haltedHealth = {
   broken: { state: 'disabled', reason: 'topic-deleted', message: 'Its topic was deleted.' },
 } as const;
 
+const failedTooLong = {
+  state: 'disabled',
+  reason: 'failing',
+  message: 'Its endpoint has failed for too long.',
+} as const;
+
+/** The fields of a subscription that its health depends on. */
+interface Status {
+  readonly status: SubscriptionStatus;
+  readonly reason?: string | null | undefined;
+  readonly since: string;
+}
+
 /** The health of a subscription about which there is nothing to report. */
 export const healthySince = (since: string): DeliveryHealth => ({
   state: 'healthy',
@@ -23,10 +36,11 @@ export const healthySince = (since: string): DeliveryHealth => ({
  * pause shows at once. Every interface gets a health from here. Pure.
  */
 export function healthOf(
-  { status, since }: { readonly status: SubscriptionStatus; readonly since: string },
+  { status, reason, since }: Status,
   reported: DeliveryHealth | null | undefined,
 ): Health {
   const health = reported ?? healthySince(since);
+  if (status === 'disabled' && reason === 'failing') return { ...health, ...failedTooLong, since };
   if (status !== 'active') return { ...health, ...haltedHealth[status], since };
   return health.since < since ? { ...health, since } : health;
 }

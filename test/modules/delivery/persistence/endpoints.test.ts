@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 
 import * as fc from 'fast-check';
 
-import { EndpointStore } from '#shared/delivery/persistence/endpoint.store.js';
+import { EndpointStore, type CountedFailure } from '#shared/delivery/persistence/endpoint.store.js';
 import { EndpointWatch } from '#shared/delivery/status/endpoint-watch.js';
 import { openDeliverySchema, type DeliverySchema } from './delivery-schema.js';
 
@@ -50,5 +50,30 @@ describe('endpoints that several processes send to', () => {
       }),
       { numRuns: 200 },
     );
+  });
+
+  const DAY = 86_400;
+  it.each<[string, number, Partial<CountedFailure> & { succeeds?: true; last?: number }]>([
+    ['nothing', 5, {}],
+    ['a success', 2, { succeeds: true }],
+    ['a resume', 2.5, { activeSince: at(2.5 * DAY).toISOString() }],
+    ['another URL', 2, { url: 'https://example.com/new' }],
+    ["the operator's fault", 2, { isExcused: true }],
+    ['five days of silence', 0, { last: 8.5 }],
+  ])('count the days of failure since %s: %d', async (_, days, { succeeds, last = 5, ...more }) => {
+    const uid = randomUUID();
+    /** Each failure is another process's. */
+    const fails = async (day: number, given: Partial<CountedFailure> = {}) => {
+      const watch = new EndpointWatch();
+      if (succeeds && day === 3) watch.succeeded(uid, at(2 * DAY));
+      watch.failed(uid, at(day * DAY), error);
+      await store.write(watch.take());
+      const usual = { url: 'https://example.com/', activeSince: at(0).toISOString() };
+      const failure = { uid, at: at(day * DAY), ...usual, isExcused: false, ...given };
+      return (await store.countFailures([failure])).get(uid);
+    };
+    expect(await fails(0)).toBe(0);
+    await fails(3, more);
+    expect(await fails(last, { ...more, isExcused: false })).toBe(days * DAY);
   });
 });

@@ -43,6 +43,7 @@ export const targetAt = (
   settings: Partial<WebhookTargetSettings> = {},
 ): WebhookTarget =>
   prepareTarget({
+    subscriptionUid: 'uid',
     url,
     payload: 'standard',
     traceHeaders: true,

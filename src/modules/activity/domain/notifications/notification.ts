@@ -17,7 +17,7 @@ import { healthOf } from '#shared/subscriptions/domain/health.js';
 export type SubscriptionIncident = { readonly subscriptionUid: string; readonly at: string } & (
   | ({ readonly type: HealthAlert } & Pick<HealthReport, 'health' | 'error'>)
   | { readonly type: 'dead-lettered'; readonly count: number }
-  | { readonly type: 'disabled'; readonly status: SubscriptionState['status'] }
+  | ({ readonly type: 'disabled' } & Pick<SubscriptionLifecycle, 'status' | 'reason'>)
 );
 
 /** A key that has been used will expire soon. */
@@ -58,16 +58,18 @@ export const healthIncidents = ({
 }: HealthReport): SubscriptionIncident[] =>
   alerts.map((type) => ({ ...report, type, error: type === 'failing' ? error : undefined }));
 
-/** The incident for a subscription whose endpoint or topic is gone. */
+/** The incident for a subscription that Millrace has disabled, or whose topic is gone. */
 export const disabledIncident = ({
   uid,
   at,
   status,
+  reason,
 }: SubscriptionLifecycle): SubscriptionIncident => ({
   subscriptionUid: uid,
   type: 'disabled',
   at,
   status,
+  reason,
 });
 
 /** The incident for new dead letters. */
@@ -86,6 +88,10 @@ export const deadLetterIncident = ({
 const idOf = (incident: Incident): string =>
   `${subjectUidOf(incident)}.${incident.type}.${Date.parse(incident.at)}`;
 
+/** A tenant can be any text. One that could be a chat's markup is named only in the data. */
+const ofTenant = ({ tenant }: SubscriptionState): string =>
+  tenant !== null && /^[\w.-]+$/.test(tenant) ? `of tenant ${tenant} ` : '';
+
 /** The end of the text, and the further data. A health lacks its message, which can quote a receiver. */
 function describe(
   incident: SubscriptionIncident,
@@ -98,7 +104,10 @@ function describe(
     }
     case 'disabled': {
       const { message, state, reason, since } = healthOf({ ...incident, since: incident.at }, null);
-      return [`is disabled. ${message}`, { health: { state, reason, since } }];
+      return [
+        `${ofTenant(subscription)}is disabled. ${message}`,
+        { health: { state, reason, since } },
+      ];
     }
     default: {
       // Only an active subscription fails, stalls or recovers, whatever its status is by now.

@@ -20,6 +20,8 @@ describe("a webhook's definition", () => {
       payload: 'standard',
       traceHeaders: null,
       headers: {},
+      oauth2: null,
+      clientCertificate: null,
     };
     expect(designWebhook({ url })).toEqual(complete);
     const nothing = { ordering: null, maxInFlight: null, timeoutSeconds: null, retry: null };
@@ -38,6 +40,8 @@ describe("a webhook's definition", () => {
       traceHeaders: false,
       batch: null,
       headers: { 'x-a': 'b' },
+      oauth2: null,
+      clientCertificate: null,
     } as const;
     expect(designWebhook(said)).toEqual(said);
   });

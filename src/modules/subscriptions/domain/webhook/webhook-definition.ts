@@ -3,21 +3,25 @@ import { webhookLimits, type webhookDefinitionSchema } from '#kafka/contracts/we
 import type { InputOf } from '#shared/file-settings/domain/s3-definition.js';
 import { mergePatch } from '../merge-patch.js';
 import { SettingsMissing } from '../subscription.errors.js';
+import { designClientCertificate, type ClientCertificateInput } from './client-certificate.js';
+import { designOAuth2, type OAuth2Input } from './oauth2-client.js';
 import { designWebhookBatch, type WebhookBatchInput } from './webhook-batch.js';
 import { lowerCaseNames, requireHeaders } from './webhook-headers.js';
 import { requireWebhookUrl } from './webhook-url.js';
-import { WebhookScheduleInvalid } from './webhook.errors.js';
+import { WebhookCredentialsInvalid, WebhookScheduleInvalid } from './webhook.errors.js';
 
 /** The complete delivery settings of a webhook, without its secret. */
 export type WebhookDefinition = s.Infer<typeof webhookDefinitionSchema>;
 
 /** A webhook in a request, of which only the format is checked; null and undefined: the default. */
 export interface WebhookInput extends InputOf<
-  Omit<WebhookDefinition, 'retry' | 'batch' | 'headers'>
+  Omit<WebhookDefinition, 'retry' | 'batch' | 'headers' | 'oauth2' | 'clientCertificate'>
 > {
   readonly retry?: InputOf<WebhookDefinition['retry']> | null;
   readonly batch?: WebhookBatchInput | null;
   readonly headers?: Readonly<Record<string, unknown>> | null;
+  readonly oauth2?: OAuth2Input | null;
+  readonly clientCertificate?: ClientCertificateInput | null;
   readonly secret?: string;
 }
 
@@ -45,16 +49,36 @@ function requireSchedule(pauses: readonly number[]): readonly number[] {
   return [...pauses];
 }
 
+const isHttps = (url: string): boolean => new URL(url).protocol === 'https:';
+
+/** Refuses credentials that Millrace could not use. */
+function requireNoConflict(definition: WebhookDefinition): WebhookDefinition {
+  const { url, headers, oauth2, clientCertificate } = definition;
+  if (oauth2 && Object.hasOwn(headers, 'authorization'))
+    throw new WebhookCredentialsInvalid(
+      'oauth2',
+      'sets the header authorization. Remove that from webhook.headers',
+    );
+  if (clientCertificate && !isHttps(url))
+    throw new WebhookCredentialsInvalid('clientCertificate', 'needs a url with https');
+  if (oauth2?.useClientCertificate && !(clientCertificate && isHttps(oauth2.tokenUrl)))
+    throw new WebhookCredentialsInvalid(
+      'oauth2.useClientCertificate',
+      'needs a clientCertificate, and a tokenUrl with https',
+    );
+  return definition;
+}
+
 /**
  * Completes a definition with the defaults.
  * @throws SettingsMissing, WebhookUrlInvalid, WebhookHeadersInvalid, WebhookScheduleInvalid,
- *   WebhookBatchInvalid, WebhookBatchConflict
+ *   WebhookBatchInvalid, WebhookBatchConflict, WebhookCredentialsInvalid
  */
 export function designWebhook(input: WebhookInput | null): WebhookDefinition {
   if (input === null) throw new SettingsMissing('webhook', 'webhook.url');
   const defaults = webhookDefaults;
   const ordering = input.ordering ?? defaults.ordering;
-  return {
+  return requireNoConflict({
     url: requireWebhookUrl(input.url),
     ordering,
     maxInFlight: input.maxInFlight ?? defaults.maxInFlight,
@@ -68,7 +92,11 @@ export function designWebhook(input: WebhookInput | null): WebhookDefinition {
     traceHeaders: input.traceHeaders ?? defaults.traceHeaders,
     batch: designWebhookBatch(input.batch ?? null, ordering),
     headers: requireHeaders(input.headers ?? {}),
-  };
+    oauth2: input.oauth2 ? designOAuth2(input.oauth2) : null,
+    clientCertificate: input.clientCertificate
+      ? designClientCertificate(input.clientCertificate)
+      : null,
+  });
 }
 
 /**

@@ -103,7 +103,7 @@ export function restoreValues(
     if (value !== HIDDEN_VALUE) return [name, value];
     if (Object.hasOwn(stored, name)) return [name, stored[name]!];
     throw new WebhookHeadersInvalid(
-      `Give the value of the header ${name}, or remove it. Millrace sends a stored value only to the same URL.`,
+      `Give the value of the header ${name}, or remove it. Millrace sends a stored value only to the same URL, with the same ca.`,
       name,
     );
   };

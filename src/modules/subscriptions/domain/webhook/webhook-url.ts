@@ -36,7 +36,10 @@ export function requireWebhookUrl(text: string | null | undefined): string {
   if (!/^https?:\/\/[^/]/i.test(text) || hostname === '')
     throw new WebhookUrlInvalid('must name a host after https:// or http://');
   if (username !== '' || password !== '')
-    throw new WebhookUrlInvalid('must not contain a user name or password. Use `headers` instead');
+    throw new WebhookUrlInvalid(
+      'must not contain a user name or password',
+      ' Use `headers` instead.',
+    );
   if (text.includes('#')) throw new WebhookUrlInvalid('must not have a fragment');
   if (port === '0') throw new WebhookUrlInvalid('must not have port 0');
   return text;

@@ -2,8 +2,11 @@ import { errorClass } from '#common/errors/millrace-error.js';
 
 /** The endpoint's URL is invalid or not allowed. */
 export class WebhookUrlInvalid extends errorClass('WEBHOOKS.URL_INVALID', 'invalid') {
-  constructor(rule: string) {
-    super(`A webhook's url ${rule}.`);
+  constructor(
+    readonly rule: string,
+    advice = '',
+  ) {
+    super(`A webhook's url ${rule}.${advice}`);
   }
 }
 
@@ -51,6 +54,16 @@ export class WebhookHeadersInvalid extends errorClass(
 ) {
   constructor(message: string, header?: string) {
     super(message, header === undefined ? {} : { header });
+  }
+}
+
+/** A field of `webhook.oauth2` or `webhook.clientCertificate` is missing or cannot be used. */
+export class WebhookCredentialsInvalid extends errorClass(
+  'SUBSCRIPTIONS.WEBHOOK_CREDENTIALS_INVALID',
+  'invalid',
+) {
+  constructor(field: string, rule: string) {
+    super(`webhook.${field} ${rule}.`, { field });
   }
 }
 

@@ -7,6 +7,7 @@ import { useSubscription } from '../use-subscription';
 const ADVICE: Record<string, string> = {
   requested: 'Resume it to continue.',
   gone: 'Fix the receiver or change the URL, then enable it.',
+  failing: 'Fix the receiver or change the URL, then enable it.',
   'topic-deleted': 'It cannot get events again. Delete it, and create another subscription.',
 };
 

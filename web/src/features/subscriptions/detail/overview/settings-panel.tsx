@@ -22,6 +22,10 @@ const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) =>
   'Trace context': !webhook.batch && ((webhook.traceHeaders ?? !tenant) ? 'Sent' : 'Held back'),
   // Their values may be credentials.
   Headers: Object.keys(webhook.headers).join(', ') || null,
+  'OAuth 2.0 tokens from': webhook.oauth2 && <code>{webhook.oauth2.tokenUrl}</code>,
+  'Client certificate':
+    webhook.clientCertificate &&
+    `${webhook.clientCertificate.subject}, until ${webhook.clientCertificate.expiresAt.slice(0, 10)}`,
 });
 
 const queueFacts = (queue: Schemas['QueueView']) => ({

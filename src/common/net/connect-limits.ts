@@ -1,0 +1,8 @@
+/** The longest time for opening a connection, including DNS and TLS. With a proxy, for each step. */
+export const connectTimeoutMs = 5_000;
+
+/**
+ * How long one of several addresses is tried before the next one. Node then gives up the former
+ * one, and its default of 250 ms is too short for a connection to the other side of the world.
+ */
+export const addressTimeoutMs = 1_500;

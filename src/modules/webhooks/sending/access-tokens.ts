@@ -1,0 +1,69 @@
+import type { Clock } from '#common/time/clock.js';
+import { formsOf, type TokenFailure, type TokenGrant } from '../domain/token-grant.js';
+
+/** After this share of its lifetime, the next token is requested while attempts go on. */
+const RENEW_AT = 0.75;
+/** After this share, a token could expire on its way to the receiver. */
+const USE_UNTIL = 0.9;
+/** The result of a token request, also a failure, stands for this long. */
+const REQUEST_PAUSE_MS = 1_000;
+/** A receiver that refuses every token causes one token request in this time. */
+const DISCARD_PAUSE_MS = 10_000;
+
+/** A token, with its times on the monotonic clock. */
+export interface AccessToken {
+  readonly value: string;
+  /** Texts that no result may contain. */
+  readonly confidential: readonly string[];
+  readonly renewAtMs: number;
+  readonly useUntilMs: number;
+}
+
+/** The token of one webhook. All attempts share it, and at most one token request runs. */
+export class AccessTokens {
+  private token: AccessToken | undefined;
+  private latestRequest: Promise<AccessToken | TokenFailure> | undefined;
+  /** Infinity while a request runs. */
+  private nextRequestMs = -Infinity;
+  private nextDiscardMs = -Infinity;
+
+  /** @param request asks the token endpoint; it ends in bounded time and never rejects */
+  constructor(
+    private readonly request: () => Promise<TokenGrant | TokenFailure>,
+    private readonly clock: Clock,
+  ) {}
+
+  /** The cached token, or the result of a request. A failed renewal leaves a valid token in use. */
+  current(): AccessToken | Promise<AccessToken | TokenFailure> {
+    const { token } = this;
+    const now = this.clock.monotonicMs();
+    if (token !== undefined && now < token.renewAtMs) return token;
+    if (this.latestRequest === undefined || now >= this.nextRequestMs)
+      this.latestRequest = this.renew();
+    return token !== undefined && now < token.useUntilMs ? token : this.latestRequest;
+  }
+
+  /** Drops a token that the receiver has refused, unless another one was dropped a moment ago. */
+  discard(refused: AccessToken): void {
+    const now = this.clock.monotonicMs();
+    if (refused !== this.token || now < this.nextDiscardMs) return;
+    this.token = undefined;
+    this.nextDiscardMs = now + DISCARD_PAUSE_MS;
+    if (this.nextRequestMs !== Infinity) this.latestRequest = undefined;
+  }
+
+  private async renew(): Promise<AccessToken | TokenFailure> {
+    const startedMs = this.clock.monotonicMs();
+    this.nextRequestMs = Infinity;
+    const grant = await this.request();
+    this.nextRequestMs = this.clock.monotonicMs() + REQUEST_PAUSE_MS;
+    if ('error' in grant) return grant;
+    this.token = {
+      value: grant.value,
+      confidential: formsOf(grant.value),
+      renewAtMs: startedMs + grant.lifetimeMs * RENEW_AT,
+      useUntilMs: startedMs + grant.lifetimeMs * USE_UNTIL,
+    };
+    return this.token;
+  }
+}

@@ -1,0 +1,75 @@
+import type { buildConnector } from 'undici';
+
+import type { Clock } from '#common/time/clock.js';
+import { PooledConnections } from './pooled-connections.js';
+import { connectionLifetimeMs } from './send-limits.js';
+import { SingleConnections } from './single-connections.js';
+import type { ClientTls } from './webhook-target.js';
+
+/** Connections that show the same client certificate, or none. The connector has the TLS sessions. */
+interface ConnectionGroup {
+  readonly connect: buildConnector.connector;
+  readonly pooled: PooledConnections;
+  readonly single: SingleConnections;
+}
+
+/**
+ * The connections of all webhooks. A receiver knows a client by the connection or by the TLS
+ * session that it resumes, so each webhook with a client certificate has a group of its own. All
+ * other webhooks share one.
+ */
+export class Connections {
+  private readonly shared: ConnectionGroup;
+  private readonly byCertificate = new Map<string, ConnectionGroup>();
+  /** Includes the groups that take no more requests, until their last one has ended. */
+  private readonly open = new Set<ConnectionGroup>();
+  private readonly keep: { free: number };
+
+  /** @param maxIdle the most connections that stay open between requests, in all groups together */
+  constructor(
+    private readonly connectorFor: (pem?: ClientTls['pem']) => buildConnector.connector,
+    private readonly clock: Clock,
+    maxIdle: number,
+  ) {
+    this.keep = { free: maxIdle };
+    this.shared = this.openGroup();
+  }
+
+  /** The group for a request that is sent at once. Do not keep it. */
+  of(tls: ClientTls | undefined): ConnectionGroup {
+    if (tls === undefined) return this.shared;
+    return this.byCertificate.get(tls.id) ?? this.openGroupFor(tls);
+  }
+
+  /** Waits for running requests, then closes all connections. */
+  async close(): Promise<void> {
+    // An attempt that is repeated meanwhile may open a group.
+    for (const group of this.open) await this.closeGroup(group);
+  }
+
+  /** Nothing reports that a subscription has changed or ended. So a group ends with its connections. */
+  private openGroupFor({ id, pem }: ClientTls): ConnectionGroup {
+    const group = this.openGroup(pem);
+    this.byCertificate.set(id, group);
+    setTimeout(() => {
+      this.byCertificate.delete(id);
+      void this.closeGroup(group);
+    }, connectionLifetimeMs).unref();
+    return group;
+  }
+
+  private openGroup(pem?: ClientTls['pem']): ConnectionGroup {
+    const connect = this.connectorFor(pem);
+    const pooled = new PooledConnections(connect, this.clock, this.keep);
+    const group = { connect, pooled, single: new SingleConnections(connect) };
+    this.open.add(group);
+    return group;
+  }
+
+  private async closeGroup(group: ConnectionGroup): Promise<void> {
+    await group.pooled.close();
+    // An attempt may have moved from a pooled connection to its own one.
+    await group.single.close();
+    this.open.delete(group);
+  }
+}
