@@ -80,8 +80,8 @@ describe('the start page', () => {
       await publishAll(tenant, topic, githubEvents('issues').slice(0, 2));
       await eventually(
         () => tenant.must<Overview>('GET', '/v1/activity/overview'),
-        ({ deadLetters, lag, failed, health }) =>
-          deadLetters === 2 && failed === 2 && lag === 4 && health.failing === 1,
+        ({ deadLetters, failed, health }) =>
+          deadLetters === 2 && failed === 2 && health.failing === 1,
       );
       await tenant.must('POST', `/v1/subscriptions/${stream}/pause`);
       await expire(topic, 1);
@@ -92,9 +92,10 @@ describe('the start page', () => {
       const page = await harness.open('/', { key });
       await expectHostileAsText(page);
       await expectText(panel(page, 'Not healthy'), 'It may begin to lose events');
-      await expectText(panel(page, 'Lost events'), 'Up to 1 event: expired');
+      await expectText(panel(page, 'Lost events'), 'Events: expired');
       expect(await page.getByText(foreign).count()).toBe(0);
-      await page.getByRole('figure', { name: 'Lag' }).locator('canvas').waitFor();
+      await page.getByRole('figure', { name: 'Events per minute' }).locator('canvas').waitFor();
+      expect(await page.getByRole('figure', { name: 'Lag' }).count()).toBe(0);
       await expectGoodLooks(page, 'start');
       await tenant.must('DELETE', `/v1/subscriptions/${stream}`);
       await expectText(

@@ -44,8 +44,8 @@ describe('batch jobs', () => {
   async function killDuring(job: BatchJob): Promise<number> {
     let hits = 0;
     for (const part of ['application', 'everything', 'application'] as const) {
-      const { done } = (await job.get()).offsets;
-      const { status } = await job.until((now) => now.offsets.done > done || now.endedAt !== null);
+      const { done } = (await job.get()).offsets!;
+      const { status } = await job.until((now) => now.offsets!.done > done || now.endedAt !== null);
       if (status === 'running') hits += 1;
       await millrace.kill(part);
       await millrace.start();

@@ -7,6 +7,7 @@ import { BatchJob } from '../support/batch-job.js';
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { ForeignProgram } from '../support/foreign-program.js';
+import { untilPasses } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
 import { describeCommandTwins } from './support/command-twins.js';
 import { entryPoints } from './support/entry-points.js';
@@ -31,6 +32,20 @@ const CLOSED = [
   'AUTH.SUBSCRIPTION_FORBIDDEN',
   'CATALOG.READ_ONLY_FOR_TENANTS',
 ];
+
+/** The number of another tenant's events. No setting or limit is a multiple of it. */
+const FOREIGN = 493;
+
+/** Durations, and offsets that say where something is, count no events (ADR 185). */
+const NO_COUNTS = /(Ms|Seconds|\.(toOffset|to|from|startOffsets\.0))$/;
+
+/** The paths of the numbers in a response that count the foreign events, once or several times. */
+function foreignFigures(value: unknown, path: string): string[] {
+  if (typeof value === 'number')
+    return value > 0 && value % FOREIGN === 0 && !NO_COUNTS.test(path) ? [path] : [];
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([name, each]) => foreignFigures(each, `${path}.${name}`));
+}
 
 // Checks the table of all routes and commands with keys of every kind.
 describe('the access table', () => {
@@ -226,6 +241,48 @@ describe('the access table', () => {
     for (const query of [{}, { tenant: 'acme' }, { q: targets.own.webhook }]) {
       expect((await program.command(listSubscriptions, query, key)).value?.data).toEqual([]);
     }
+  });
+
+  it("shows a tenant no figure that counts another tenant's events", async () => {
+    const topic = await millrace().createTopic({ partitions: 1 });
+    const tenant = uniqueName('tenant');
+    const target = await makeTarget(topic, tenant);
+    const event = { specversion: '1.0', source: '/shop', type: 'paid', tenant: 'globex' };
+    await millrace().must('POST', `/v1/topics/${topic}/events`, {
+      headers: { 'content-type': 'application/cloudevents-batch+json' },
+      body: JSON.stringify(Array.from({ length: FOREIGN }, (_, id) => ({ ...event, id: `${id}` }))),
+    });
+    const { id: job } = await BatchJob.create(millrace(), { topic, tenant });
+    // Reading the stream would end its lag.
+    const reading = entries.filter(
+      ({ name, scope }) =>
+        /^GET \/v1\/(?!streams)|seek$|\.(get|list|count)\./.test(name) && scope !== 'admin',
+    );
+    // The routes of subscriptions ask about `webhook`.
+    const figuresFor = async (key: string) => {
+      const found = [target.stream, target.queue, target.webhook].flatMap((webhook, round) =>
+        reading
+          .filter(({ name }) => round === 0 || name.includes('/subscriptions/'))
+          .map(async ({ name, read }) =>
+            foreignFigures(await read(key, { ...target, webhook, job }), name),
+          ),
+      );
+      return (await Promise.all(found)).flat();
+    };
+    const operator = await millrace().createKey({ scopes: SCOPES, topics: [topic] });
+    await eventually(
+      () => millrace().must<{ lag: number }>('GET', '/v1/activity/overview', { key: operator }),
+      ({ lag }) => lag >= FOREIGN,
+    );
+    await untilPasses(async () =>
+      expect(await figuresFor(operator)).toEqual(
+        expect.arrayContaining([
+          'GET /v1/subscriptions/{id}/stats.partitions.0.lag',
+          'GET /v1/batch-jobs/{id}.offsets.total',
+        ]),
+      ),
+    );
+    expect(await figuresFor(await millrace().createKey({ scopes: SCOPES, tenant }))).toEqual([]);
   });
 
   describeCommandTwins(millrace, () => program);

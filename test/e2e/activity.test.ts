@@ -299,16 +299,21 @@ describe('the overview of a tenant', () => {
     }
     await publishLabels(client, topic, 'k2');
     await publishLabels(millrace(), topic, 'k3');
+    const operator = millrace().as(
+      await millrace().createKey({ scopes: ['read'], topics: [topic] }),
+    );
     // Each kind's lag is read at its own time, so the sum can be right before its parts are.
-    await untilPasses(async () =>
+    await untilPasses(async () => {
       expect(await shows(client, () => true)).toMatchObject({
         published: 2,
-        lag: 8,
         flows: { data: [{ topic, published: 2, delivered: 4 }] },
         health: { paused: 4, healthy: 0 },
+      });
+      expect(await shows(operator, () => true)).toMatchObject({
+        lag: 8,
         unhealthy: { data: paused.map(() => ({ lag: 2, health: { state: 'paused' } })) },
-      }),
-    );
+      });
+    });
     const listed = async () =>
       (
         await client.must<{ data: { health: Health }[] }>('GET', '/v1/subscriptions?health=paused')

@@ -1,11 +1,13 @@
 import { Kafka, logLevel } from 'kafkajs';
 
 import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
+import { isBusy } from '../support/busy.js';
 import { uniqueName, type MillraceClient, type Published } from '../support/client.js';
 import { createKafkaTopic, topicsAreKnown } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
 import { ForeignProgram } from '../support/foreign-program.js';
 import { Receiver } from '../support/receiver.js';
+import { untilPasses } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
 
 const millrace = useMillrace();
@@ -144,6 +146,62 @@ describe('topics', () => {
     await eventually(
       () => send({ total: 1 }, 'order.sent'),
       ({ body }) => body['code'] === 'INGEST.SCHEMA_MISSING',
+    );
+  });
+
+  it('with requireTenant refuse whatever names no tenant', async () => {
+    const topic = await millrace().createTopic({ requireTenant: true });
+    const schedule = `/v1/schedules/${uniqueName('schedule')}?dryRun=true`;
+    const codesFor = async (tenant?: string, allTenants?: boolean) => {
+      const query = tenant ? `&tenant=${tenant}` : '';
+      const requests: [method: string, path: string, json: unknown][] = [
+        ['POST', '/v1/subscriptions?dryRun=true', { topic, kind: 'stream', tenant, allTenants }],
+        ['POST', '/v1/batch-jobs', { topic, tenant, allTenants }],
+        ['POST', '/v1/sources?dryRun=true', { topic, tenant, provider: 'github', secrets: [] }],
+        ['PUT', schedule + query, { topic, cron: '@yearly', event: {} }],
+        ['POST', `/v1/topics/${topic}/events?type=paid${query}`, 1],
+        ['POST', `/v1/topics/${topic}/scheduled-events?delaySeconds=0${query}`, 1],
+      ];
+      const codes: unknown[] = [];
+      for (const [method, path, json] of requests) {
+        const ask = async () => (await millrace().call(method, path, { json })).body['code'];
+        codes.push(await eventually(ask, (code) => !isBusy(code as string)));
+      }
+      return codes;
+    };
+    const [no, conflict] = ['CATALOG.TENANT_REQUIRED', 'REQUEST.ALL_TENANTS_CONFLICT'];
+    const ok = undefined;
+    expect(await codesFor()).toEqual([no, no, no, no, no, no]);
+    expect(await codesFor(undefined, true)).toEqual([ok, ok, no, no, no, no]);
+    expect(await codesFor('acme')).toEqual([ok, ok, ok, ok, ok, ok]);
+    expect(await codesFor('acme', true)).toEqual([conflict, conflict, ok, ok, ok, ok]);
+  });
+
+  it('get requireTenant only when their subscriptions and sources obey it', async () => {
+    const topic = await millrace().createTopic();
+    const stream = await millrace().createStream(topic);
+    await millrace().createStream(topic, { tenant: 'acme' });
+    const { id: source } = await millrace().must<{ id: string }>('POST', '/v1/sources', {
+      json: { topic, provider: 'github', secrets: [] },
+    });
+    const put = async () =>
+      (await millrace().call('PUT', `/v1/topics/${topic}`, { json: { requireTenant: true } })).body;
+    await untilPasses(async () =>
+      expect(await put()).toMatchObject({
+        code: 'CATALOG.TOPIC_USED_WITHOUT_TENANT',
+        subscriptions: [stream],
+        sources: [source],
+      }),
+    );
+    const path = `/v1/subscriptions/${stream}`;
+    await millrace().must('PATCH', path, { json: { allTenants: true } });
+    await millrace().must('DELETE', `/v1/sources/${source}`);
+    await eventually(put, ({ requireTenant }) => requireTenant === true);
+    const renamed = await millrace().must('PATCH', path, { json: { name: 'Archive' } });
+    expect(renamed).toMatchObject({ allTenants: true });
+    await eventually(
+      () => millrace().call('PUT', `${path}?dryRun=true`, { json: { topic, kind: 'stream' } }),
+      ({ body }) => body['code'] === 'CATALOG.TENANT_REQUIRED',
     );
   });
 

@@ -28,6 +28,27 @@ export interface AboutSubscription {
   readonly subscriptionUid: string;
 }
 
+/** A request for a subscription's stats. */
+const statsRequest = aboutSubscription({
+  ownEventsOnly: s.optional(s.boolean("Whether to leave out what counts other tenants' events.")),
+});
+export type StatsRequest = s.Infer<typeof statsRequest>;
+
+/** The stats of a kind as callers get them. A tenant gets `isCaughtUp` in place of positions. */
+export const shownStats = (fields: s.Fields, notes?: s.Notes): s.Schema<object> =>
+  s.object(
+    {
+      ...fields,
+      ...(fields['partitions'] && { partitions: s.optional(fields['partitions']) }),
+      isCaughtUp: s.optional(
+        s.boolean(
+          "Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show.",
+        ),
+      ),
+    },
+    notes,
+  );
+
 /** A request for a page of a list. `after` is the cursor of the previous page. */
 export const pageRequest = aboutSubscription({
   limit: s.integer({ minimum: 1 }),
@@ -153,11 +174,11 @@ export interface StatsFormat {
 export function kindRequests<Stats>(owner: ModuleName, kind: string, stats: StatsFormat) {
   const request = requestsOf(owner);
   return {
-    stats: request<AboutSubscription, Stats>(
+    stats: request<StatsRequest, Stats>(
       'stats.get',
       stats.description,
-      aboutSubscription({}),
-      s.object(stats.fields),
+      statsRequest,
+      shownStats(stats.fields),
       stats.timeoutMs,
     ),
     deliveryStatuses: deliveryStatusRequest(owner, kind),

@@ -22,7 +22,9 @@ export type HealthReason = (typeof healthReasons)[number];
 /** Gaps that were announced together. */
 const gapNews = {
   reasons: s.array(s.choice(gapReasons)),
-  events: s.integer('Offsets in these gaps, matching or not; 0: the number is unknown.'),
+  events: s.integer(
+    "Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription.",
+  ),
 };
 export type GapNews = s.ObjectOf<typeof gapNews>;
 

@@ -39,6 +39,7 @@ export const publishEvents = defineCommand({
   scopes: ['publish'],
   errors: [
     'AUTH.TOPIC_FORBIDDEN',
+    'CATALOG.TENANT_REQUIRED',
     'CATALOG.TOPIC_NOT_FOUND',
     'EVENTS.ATTRIBUTE_INVALID',
     'EVENTS.ATTRIBUTE_MISSING',

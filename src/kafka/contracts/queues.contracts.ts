@@ -1,6 +1,11 @@
 import * as s from '#common/json/schema.js';
 import { defineCommand, defineQuery, defineRequest } from './contract.js';
-import { deliveryRequests, kindRequests, type AboutSubscription } from './delivery-requests.js';
+import {
+  deliveryRequests,
+  kindRequests,
+  shownStats,
+  type AboutSubscription,
+} from './delivery-requests.js';
 import { envelopeFields } from './event-shapes.js';
 import type { Demand, LeasedOffsets, Settlement } from './lease-shapes.js';
 import { queueLimits, receiveDefaults } from './queue-settings.js';
@@ -14,7 +19,7 @@ const optionalInteger = (range: object, description: string, usual?: number) =>
 /** How many messages a queue has. */
 export const queueStatsFields = {
   ready: s.integer('Messages that wait for a worker.'),
-  unread: s.integer('Offsets of the topic that the filter has not seen yet.'),
+  unread: s.integer("Offsets of the topic that the filter has not seen yet; 0 for a tenant's key."),
   leased: s.integer('Messages that workers have.'),
   delayed: s.integer('Messages that wait for a time.'),
   blocked: s.integer('Messages that wait for an earlier one of their key.'),
@@ -56,7 +61,7 @@ export const countMessages = defineQuery({
   owner: 'queues',
   description: "Returns the number of a queue's messages in each state.",
   schema: s.closed({ id }),
-  replySchema: s.object(queueStatsFields),
+  replySchema: shownStats(queueStatsFields),
   twin: ['GET /v1/queues/{id}/stats'],
   scopes: ['consume', 'read'],
   errors: queueErrors,

@@ -25,6 +25,7 @@ const base = { owner: 'subscriptions', scopes: ['manage'] } as const;
 const id = urlText("The subscription's id.");
 
 const definitionErrors = [
+  'CATALOG.TENANT_REQUIRED',
   'AUTH.SUBSCRIPTION_FORBIDDEN',
   'REQUEST.FORBIDDEN_KEY',
   'EVENTS.POSITION_INVALID',
@@ -41,6 +42,7 @@ const definitionErrors = [
   'FILES.PATH_OUTSIDE_ROOT',
   'FILES.SCHEME_UNSUPPORTED',
   'FILES.URL_INVALID',
+  'REQUEST.ALL_TENANTS_CONFLICT',
   'SUBSCRIPTIONS.BATCH_LIMIT_INVALID',
   'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID',
   'SUBSCRIPTIONS.QUEUE_DELAY_INVALID',

@@ -1,7 +1,7 @@
 /** Subscriptions as REST and commands take and show them. These are no contracts. */
 import * as s from '#common/json/schema.js';
 import { batchFields, batchViewSchema, filesInputFields, s3InputFields } from './batch-settings.js';
-import { filterSchema, startSchema } from './event-shapes.js';
+import { allTenantsSchema, filterSchema, startSchema } from './event-shapes.js';
 import { healthSchema, healthStates } from './health.contracts.js';
 import { queueSettingsSchema } from './queue-settings.js';
 import * as sample from './samples.js';
@@ -36,6 +36,7 @@ export const optionFields = {
     }),
   ),
   tenant: s.optional(s.nullable(s.string('Immutable.'))),
+  allTenants: allTenantsSchema,
   start: s.optional(
     s.annotated(startSchema, {
       default: 'latest',
@@ -116,6 +117,7 @@ export const subscriptionSchema = s.named('SubscriptionView', {
   kind: s.choice(subscriptionKinds),
   filter: s.nullable(s.anyObject()),
   tenant: s.nullable(s.string()),
+  allTenants: s.boolean(),
   start: s.annotated<unknown>(startSchema, 'As requested.'),
   startOffsets: s.record(s.integer(), 'The start as offsets by partition.'),
   recordHeaders: s.array(s.string(), 'Kafka headers that events are delivered with.'),
@@ -155,6 +157,7 @@ export const subscriptionExample: SubscriptionView = {
   name: null,
   ...definitionExample,
   tenant: null,
+  allTenants: false,
   startOffsets: { 0: 0 },
   recordHeaders: [],
   queue: null,

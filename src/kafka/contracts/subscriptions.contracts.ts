@@ -66,6 +66,7 @@ export const subscriptionBaseSchema = s.object({
   topicUid: s.string(),
   kafkaTopicId: s.string("Kafka's id of the topic to which `start` belongs."),
   tenant: s.nullable(s.string()),
+  allTenants: s.optional(s.boolean('Its creator has confirmed that it has no tenant.')),
   start: s.annotated(offsets, 'First offsets. Partitions that are added later start at 0.'),
   startEpochs: s.optional(leaderEpochsSchema),
   filters: s.array(filterRevision, { minItems: 1, description: 'The last one is the present.' }),

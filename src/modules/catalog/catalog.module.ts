@@ -13,6 +13,7 @@ import { TopicsHandlers } from './kafka/topics.handlers.js';
 import { CreateCatalog1798228800011 } from './persistence/migrations/1798228800011-create-catalog.js';
 import { PublishRetention1798243230001 } from './persistence/migrations/1798243230001-publish-retention.js';
 import { AddDeduplication1798243390000 } from './persistence/migrations/1798243390000-add-deduplication.js';
+import { AddRequireTenant1798243450000 } from './persistence/migrations/1798243450000-add-require-tenant.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore } from './persistence/schema.store.js';
@@ -22,6 +23,7 @@ import { KafkaTopics } from './provisioning/kafka-topics.js';
 import { TopicIntents } from './provisioning/topic-intents.js';
 import { TopicReconciler } from './provisioning/topic-reconciler.js';
 import { ChangeTopic } from './use-cases/change-topic.js';
+import { CheckTopicUsers } from './use-cases/check-topic-users.js';
 import { CreateTopic } from './use-cases/create-topic.js';
 import { DeleteTopic } from './use-cases/delete-topic.js';
 import { GetSchema } from './use-cases/get-schema.js';
@@ -44,6 +46,7 @@ import { RefreshTopic } from './use-cases/refresh-topic.js';
         CreateCatalog1798228800011,
         PublishRetention1798243230001,
         AddDeduplication1798243390000,
+        AddRequireTenant1798243450000,
       ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),
@@ -51,6 +54,7 @@ import { RefreshTopic } from './use-cases/refresh-topic.js';
   controllers: [TopicsController, SchemasController, TopicsHandlers],
   providers: [
     ChangeTopic,
+    CheckTopicUsers,
     CreateTopic,
     DeleteTopic,
     GetSchema,

@@ -24,6 +24,7 @@ import { PutSchedule } from './use-cases/put-schedule.js';
 import { RunSchedules } from './use-cases/run-schedules.js';
 import { ScheduleEvents } from './use-cases/schedule-events.js';
 import { StoreSteps } from './use-cases/store-steps.js';
+import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
 
 /** Publishes events later: once at a given time, or again and again by a schedule. */
 @Module({
@@ -54,6 +55,7 @@ import { StoreSteps } from './use-cases/store-steps.js';
     ControlSchedule,
     RunSchedules,
     StoreSteps,
+    WarnOfMissingTenants,
     ScheduleStore,
   ],
 })

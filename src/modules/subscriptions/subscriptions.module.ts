@@ -35,6 +35,7 @@ import { CreateSubscriptions1798228800013 } from './persistence/migrations/17982
 import { AddStartEpochs1798243210000 } from './persistence/migrations/1798243210000-add-start-epochs.js';
 import { StoreReportedHealth1798243220002 } from './persistence/migrations/1798243220002-store-reported-health.js';
 import { AddSubscriptionName1798243260000 } from './persistence/migrations/1798243260000-add-subscription-name.js';
+import { AddAllTenants1798243450001 } from './persistence/migrations/1798243450001-add-all-tenants.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
 import { SubscriptionStore } from './persistence/subscription.store.js';
@@ -108,6 +109,7 @@ const fromSettings: Provider[] = [
         AddStartEpochs1798243210000,
         StoreReportedHealth1798243220002,
         AddSubscriptionName1798243260000,
+        AddAllTenants1798243450001,
       ],
     }),
     TransportModule.forModule({ module: 'subscriptions', sendsRequests: true }),

@@ -44,7 +44,7 @@ export interface DeliveryMode {
 
 /** Returns the stats of a subscription, in the format of its kind. */
 export interface StatsSource {
-  execute(subscription: SubscriptionState): Promise<object>;
+  execute(subscription: SubscriptionState, ownEventsOnly?: boolean): Promise<object>;
 }
 
 /** What distinguishes one delivery kind from another. */

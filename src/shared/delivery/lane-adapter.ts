@@ -45,8 +45,8 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     return 'targets' in this.options.mode ? this.limits.maxPending : undefined;
   }
 
-  stats(subscription: SubscriptionState): Promise<object> {
-    return this.statsSource.execute(subscription);
+  stats(subscription: SubscriptionState, ownEventsOnly?: boolean): Promise<object> {
+    return this.statsSource.execute(subscription, ownEventsOnly);
   }
 
   async nextOffsets(subscription: SubscriptionState): Promise<ReadonlyMap<number, number>> {

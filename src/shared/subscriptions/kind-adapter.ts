@@ -35,8 +35,11 @@ export interface KindTables {
 export interface KindAdapter<Row extends StatusRow = StatusRow> {
   /** With this many waiting events and dead letters, a process takes no more of a subscription. */
   readonly maxPending?: number | undefined;
-  /** The reply to the kind's `stats` request. */
-  stats(subscription: SubscriptionState): Promise<object>;
+  /**
+   * The reply to the kind's `stats` request.
+   * @param ownEventsOnly whether only the fields of `OffsetStats` may count offsets. The kit removes them.
+   */
+  stats(subscription: SubscriptionState, ownEventsOnly?: boolean): Promise<object>;
   /** The offset at which the subscription continues, by partition. */
   nextOffsets(subscription: SubscriptionState): Promise<ReadonlyMap<number, number>>;
   /** Starts a seek, unless its operation exists. @returns undefined if the subscription was deleted */

@@ -77,7 +77,9 @@ const webhook: OpenConsumer = async (millrace, create) => {
   const endpoint = await LabelledReceiver.listen();
   const { id } = await create({ webhook: { url: endpoint.receiver.url, ordering: 'key' } });
   const isPaused = async (): Promise<boolean> => {
-    const stats = await millrace.must<WebhookStats>('GET', `/v1/subscriptions/${id}/stats`);
+    // A tenant's key gets no partitions.
+    const admin = millrace.as(millrace.installation.adminKey);
+    const stats = await admin.must<WebhookStats>('GET', `/v1/subscriptions/${id}/stats`);
     return stats.partitions.every(({ behind }) => behind?.reason === 'halted');
   };
   return { id, taken: endpoint.taken, isPaused, close: () => endpoint.close() };

@@ -14,6 +14,8 @@ export interface EntryPoint extends Access<unknown> {
    * success
    */
   readonly ask: (key: string | null, target: Target) => Promise<string | undefined>;
+  /** Sends the request once. @returns the body of its response, or the command's reply */
+  readonly read: (key: string, target: Target) => Promise<unknown>;
 }
 
 const untilJudged = (ask: () => Promise<string | undefined>): Promise<string | undefined> =>
@@ -56,30 +58,28 @@ export function entryPoints(
 ): readonly EntryPoint[] {
   const ofRest = Object.entries(routes).map(([name, { request, ...access }]): EntryPoint => {
     const [method = '', template = ''] = name.split(' ');
+    const read = async (key: string | null, target: Target) => {
+      const { query = '', ...options } = request?.(target) ?? {};
+      const path = pathOf(method, template, target) + query;
+      return (await millrace().call(method, path, { ...options, key })).body;
+    };
     return {
       name,
       ...access,
-      ask: (key, target) => {
-        const { query = '', ...options } = request?.(target) ?? {};
-        const path = pathOf(method, template, target) + query;
-        return untilJudged(async () => {
-          const { body } = await millrace().call(method, path, { ...options, key });
-          return body['code'] as string | undefined;
-        });
-      },
+      read,
+      ask: (key, target) =>
+        untilJudged(async () => (await read(key, target))['code'] as string | undefined),
     };
   });
   const ofKafka = Object.entries(commands).map(([name, { request, ...access }]): EntryPoint => {
     const contract = allContracts.find((each) => each.name === name);
+    const send = (key: string | null, target: Target) =>
+      program().command(contract as RequestContract<unknown, unknown>, request?.(target), key);
     return {
       name,
       ...access,
-      ask: (key, target) => {
-        const command = contract as RequestContract<unknown, unknown>;
-        return untilJudged(
-          async () => (await program().command(command, request?.(target), key)).error?.code,
-        );
-      },
+      read: async (key, target) => (await send(key, target)).value,
+      ask: (key, target) => untilJudged(async () => (await send(key, target)).error?.code),
     };
   });
   return [...ofRest, ...ofKafka];

@@ -223,6 +223,8 @@ describe('counters', () => {
       await eventually(() => sampleMinute().then(() => lagOf(`topic=${topic.name}`)), Boolean),
     ).toBe(6_003);
     expect(await lagOf(`subscription=${queue.id}`)).toBeUndefined();
+    const ofTenant = await series(as({ tenant: 'nobody' }), `topic=${topic.name}`);
+    expect(ofTenant.filter(({ lag }) => lag !== null)).toEqual([]);
     const limited = as({ topics: [topic.name, queue.topic] });
     const { unhealthy, health, unavailable } = await eventually(
       () => overview(limited),

@@ -45,6 +45,7 @@ describe('topics', () => {
       checkSchemas: false,
       enforceSchemas: false,
       requireSchemas: false,
+      requireTenant: false,
       maxEventBytes: 1_000_000,
       deduplicationSeconds: 0,
     });

@@ -64,6 +64,7 @@ describe('the routes under a webhook subscription', () => {
     expect((await call('GET', 'stats')).body).toEqual(stats);
     expect(app.webhooks.asked(webhookRequests.stats).at(-1)).toEqual({
       subscriptionUid: webhook.uid,
+      ownEventsOnly: false,
     });
     const at = '2026-01-01T00:00:00Z';
     const gap = { partition: 0, fromOffset: 1, toOffset: 2, reason: 'expired', at } as const;

@@ -81,6 +81,9 @@ export const fileSchema: object = {
           "requireSchemas": {
             "type": "boolean"
           },
+          "requireTenant": {
+            "type": "boolean"
+          },
           "maxEventBytes": {
             "type": "integer",
             "minimum": 1024,
@@ -185,6 +188,12 @@ export const fileSchema: object = {
           "tenant": {
             "type": [
               "string",
+              "null"
+            ]
+          },
+          "allTenants": {
+            "type": [
+              "boolean",
               "null"
             ]
           },

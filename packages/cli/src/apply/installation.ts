@@ -72,8 +72,8 @@ function rejectionOf(error: unknown): Rejection {
   const isAboutDefinition =
     error instanceof MillraceError && [400, 404, 409, 413, 422].includes(error.status ?? 0);
   if (!isAboutDefinition) throw error;
-  const queues = error.problem['queues'] as Rejection['queues'];
-  return { code: error.code, message: error.message, queues };
+  const { queues, subscriptions, sources } = error.problem as Partial<Rejection>;
+  return { code: error.code, message: error.message, queues, subscriptions, sources };
 }
 
 async function readSchemas(session: Session, topic: string) {

@@ -16,6 +16,7 @@ const subscription = (id: string, more = {}) => ({
   etag: `"${id}"`,
   topic: 'orders',
   tenant: null,
+  allTenants: false,
   status: 'active',
   queue: { leaseSeconds: 30, delaySeconds: 0 },
   ...more,
@@ -175,6 +176,37 @@ describe('the plan', () => {
       if (result.refused === '') expect(result.changes[1]).toMatchObject({ awaits: code });
     },
   );
+
+  it.each([
+    [{ allTenants: true }, ['jobs'], [], /^$/],
+    [{ allTenants: true }, ['jobs', 'foreign'], [], /USED_WITHOUT_TENANT/],
+    [{ allTenants: true }, ['jobs'], ['stripe'], /USED_WITHOUT_TENANT/],
+    [{ name: 'Jobs' }, ['jobs'], [], /^subscriptions.jobs: The topic orders requires a tenant/],
+  ])('judges requireTenant with %j and the users %j, %j', (more, ids, sources, refused) => {
+    const code = 'CATALOG.TOPIC_USED_WITHOUT_TENANT';
+    const file = {
+      topics: { orders: { requireTenant: true } },
+      subscriptions: { jobs: { ...jobs, ...more } },
+    };
+    const result = planned(file, {
+      subscriptions: [subscription('jobs')],
+      rehearsals: { jobs: { result: subscription('jobs', more) } },
+      rejections: { topic: { code, subscriptions: ids, sources } },
+    });
+    expect(result.refused).toMatch(refused);
+    expect(result.steps).toEqual(['update subscription jobs', 'update topic orders']);
+  });
+
+  it('ends requireTenant before a subscription loses allTenants', () => {
+    const code = 'CATALOG.TENANT_REQUIRED';
+    const file = { topics: { orders: { requireTenant: false } }, subscriptions: { jobs } };
+    const { changes } = planned(file, {
+      topics: [topic('orders', { requireTenant: true })],
+      subscriptions: [subscription('jobs', { allTenants: true })],
+      rehearsals: { jobs: { code } },
+    });
+    expect(changes).toMatchObject([{ kind: 'topic' }, { action: 'update', awaits: code }]);
+  });
 
   it('refuses a queue that waits longer than its new topic keeps events', () => {
     const file = {

@@ -16,6 +16,7 @@ import {
   type TenantDefinition,
   type TopicDefinition,
 } from './definitions.js';
+import { missingTenants } from './tenant-rule.js';
 
 type Views = components['schemas'];
 type Topic = Views['TopicView'];
@@ -30,6 +31,9 @@ export interface Rejection {
   readonly message: string;
   /** The queues whose delays forbid a retention. */
   readonly queues?: readonly string[];
+  /** The subscriptions and sources that forbid `requireTenant`. */
+  readonly subscriptions?: readonly string[];
+  readonly sources?: readonly string[];
 }
 
 /** Millrace's answer to the dry run of a subscription, a schedule or a source. */
@@ -117,6 +121,7 @@ type Part = Partial<Plan>;
 
 /** The default topic of notifications is in the catalog, like those of users. */
 const OWN_TOPIC = /^millrace[.-]/;
+const TENANT_REQUIRED = 'CATALOG.TENANT_REQUIRED';
 const EVENT_REFUSED = ['INGEST.SCHEMA_MISMATCH', 'INGEST.SCHEMA_MISSING', 'INGEST.EVENT_TOO_LARGE'];
 
 const matches = (pattern: string, name: string): boolean =>
@@ -204,6 +209,10 @@ const retentionChangeOf = (change: Change): Difference | undefined =>
     ? change.differences?.find(({ field }) => field === 'retentionSeconds')
     : undefined;
 
+/** The value that a change gives to an existing topic's `requireTenant`; undefined: it stays. */
+const newRequireTenantOf = (change: Change | undefined): unknown =>
+  change?.differences?.find(({ field }) => field === 'requireTenant')?.to;
+
 const longestWaitOf = ({ queue }: SubscriptionDefinition): number =>
   Math.max(queue?.delaySeconds ?? 0, ...(queue?.backoffSeconds ?? []));
 
@@ -218,6 +227,9 @@ function newRetentionOf(change: Change | undefined): number | undefined {
 /** Whether the planned change of its topic removes the reason why a subscription was rejected. */
 function isCured(body: SubscriptionDefinition, code: string, ofTopic: Change | undefined): boolean {
   if (code === 'CATALOG.TOPIC_NOT_FOUND') return ofTopic?.action === 'create';
+  if (code === TENANT_REQUIRED) return newRequireTenantOf(ofTopic) === false;
+  // Such a change comes after the subscriptions.
+  if (newRequireTenantOf(ofTopic) === true) return false;
   const seconds = newRetentionOf(ofTopic) ?? -Infinity;
   return code === 'SUBSCRIPTIONS.QUEUE_DELAY_INVALID' && seconds >= longestWaitOf(body);
 }
@@ -268,7 +280,11 @@ function planSubscription(
   const wanted =
     'result' in rehearsal
       ? rehearsal.result
-      : { ...present, queue: { ...present.queue, ...body.queue } };
+      : {
+          ...present,
+          allTenants: body.allTenants ?? false,
+          queue: present.queue && { ...present.queue, ...body.queue },
+        };
   const differences = differencesOf(definedPartOf(present), definedPartOf(wanted));
   if (differences.length > 0) return { changes: [{ ...change, action: 'update', differences }] };
   return hasHiddenValues(body) ? { changes: [{ ...change, action: 'resend' }] } : {};
@@ -279,8 +295,9 @@ function mayBeCured(code: string, topic: string, earlier: readonly Change[]): bo
   const ofTopic = earlier.filter(({ name }) => name === topic);
   if (code === 'CATALOG.TOPIC_NOT_FOUND')
     return ofTopic.some(({ kind, action }) => kind === 'topic' && action === 'create');
+  if (code === TENANT_REQUIRED) return ofTopic.some((each) => newRequireTenantOf(each) === false);
   // A dry run checks a schedule's event against the present schemas and size limit.
-  return EVENT_REFUSED.includes(code) && ofTopic.length > 0;
+  return EVENT_REFUSED.includes(code) && ofTopic.some((each) => newRequireTenantOf(each) !== true);
 }
 
 function planPublisher(
@@ -386,7 +403,8 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
 
 /**
  * An existing topic has its schemas before it enforces them. Subscriptions exist before a schedule
- * or a source publishes. Whatever loses data comes last.
+ * or a source publishes. A topic requires a tenant once all that use it are ready for that.
+ * Whatever loses data comes last.
  */
 function rankOf(change: Change, state: State): number {
   const { kind, action, name } = change;
@@ -397,7 +415,7 @@ function rankOf(change: Change, state: State): number {
   if (kind === 'subscription') return 3;
   const { from, to } = retentionChangeOf(change) ?? { from: -1, to: -1 };
   const shortens = to !== -1 && (from === -1 || Number(to) < Number(from));
-  return shortens ? 7 : 1;
+  return shortens || newRequireTenantOf(change) === true ? 7 : 1;
 }
 
 /** The changes that make an installation match a file. It never deletes an entity to replace it. */
@@ -432,7 +450,7 @@ export function plan(file: Definitions, state: State, may: Permissions): Plan {
     changes: parts
       .flatMap(({ changes = [] }) => changes)
       .sort((a, b) => rankOf(a, state) - rankOf(b, state)),
-    refusals: parts.flatMap(({ refusals = [] }) => refusals),
+    refusals: [...missingTenants(file), ...parts.flatMap(({ refusals = [] }) => refusals)],
     notes: parts.flatMap(({ notes = [] }) => notes),
   };
 }
@@ -441,12 +459,16 @@ const REORDER_ADVICE =
   'More partitions break the order by key between older and newer events. Confirm with --allow-reorder.';
 
 /** Whether earlier changes remove the reason why a topic or a schema was rejected. */
-function isCuredBy(earlier: readonly Change[], change: Change, { code, queues }: Rejection) {
+function isCuredBy(earlier: readonly Change[], change: Change, rejection: Rejection) {
+  const { code, queues, subscriptions = queues, sources = [] } = rejection;
   const has = (kind: Change['kind'], name: string) =>
     earlier.some((each) => each.kind === kind && each.name === name);
   if (code === 'CATALOG.TOPIC_NOT_FOUND') return has('topic', change.name);
-  // A queue that changes and still waits too long is a refusal of its own.
-  return queues?.every((id) => has('subscription', id)) ?? false;
+  // One that changes, and still waits too long or lacks a tenant, is a refusal of its own.
+  return (
+    (subscriptions?.every((id) => has('subscription', id)) ?? false) &&
+    sources.every((id) => has('source', id))
+  );
 }
 
 /** Adds the results of the dry runs of a plan's tenants, topics and schemas. */

@@ -75,7 +75,8 @@ const list = (
 async function show(session: Session, id: string) {
   const found = await session.request('GET', PATH, { params: { id } });
   const stats: object = await session.request('GET', `${PATH}/stats`, { params: { id } });
-  const { topic, kind, tenant, filter } = found;
+  const { topic, kind, filter } = found;
+  const tenant = found.allTenants ? '(all)' : found.tenant;
   const { state, message, since, losesAt, lastGap } = found.health;
   const health = { health: state, reason: message, since, losesAt, lastGap };
   const { partitions, ...numbers } = stats as { partitions?: object[] };

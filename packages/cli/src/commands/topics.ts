@@ -40,6 +40,8 @@ export function addTopics(program: Command, session: () => Session): void {
       'how long a repeated id is dropped: 1h, 7d, off',
       windowOf,
     )
+    .option('--require-tenant', 'refuse events and subscriptions that name no tenant')
+    .option('--no-require-tenant', 'accept them again')
     .option('--settings <json>', 'other fields of the topic', jsonObject)
     .action((topic, options) => create(session(), topic, options));
   topics
@@ -68,12 +70,19 @@ const list = (session: Session) =>
 async function create(
   session: Session,
   topic: string,
-  options: { partitions?: number; retention?: number; deduplication?: number; settings?: object },
+  options: {
+    partitions?: number;
+    retention?: number;
+    deduplication?: number;
+    requireTenant?: boolean;
+    settings?: object;
+  },
 ) {
   const body = {
     partitions: options.partitions,
     retentionSeconds: options.retention,
     deduplicationSeconds: options.deduplication,
+    requireTenant: options.requireTenant,
     ...options.settings,
   };
   const saved = await session.request('PUT', PATH, { params: { topic }, body });

@@ -108,6 +108,7 @@ export interface components {
                     readonly checkSchemas: boolean;
                     readonly enforceSchemas: boolean;
                     readonly requireSchemas: boolean;
+                    readonly requireTenant: boolean;
                     readonly maxEventBytes: number;
                     /** @description 0: repeated events are stored again. */
                     readonly deduplicationSeconds: number;
@@ -156,6 +157,7 @@ export interface components {
                         readonly checkSchemas: boolean;
                         readonly enforceSchemas: boolean;
                         readonly requireSchemas: boolean;
+                        readonly requireTenant: boolean;
                         readonly maxEventBytes: number;
                         /** @description 0: repeated events are stored again. */
                         readonly deduplicationSeconds: number;
@@ -188,6 +190,8 @@ export interface components {
                         readonly enforceSchemas?: boolean;
                         /** @description Reject events whose type has no schema. Includes `enforceSchemas`. */
                         readonly requireSchemas?: boolean;
+                        /** @description Reject events without a tenant, and subscriptions and batch jobs that have neither `tenant` nor `allTenants`. Off in a new topic. */
+                        readonly requireTenant?: boolean;
                         /**
                          * @description Maximum size of an event's key, headers and data together.
                          * @default 1000000
@@ -240,7 +244,7 @@ export interface components {
                 readonly reply: {
                     /** @description Messages that wait for a worker. */
                     readonly ready: number;
-                    /** @description Offsets of the topic that the filter has not seen yet. */
+                    /** @description Offsets of the topic that the filter has not seen yet; 0 for a tenant's key. */
                     readonly unread: number;
                     /** @description Messages that workers have. */
                     readonly leased: number;
@@ -254,6 +258,8 @@ export interface components {
                     readonly deadLetters: number;
                     /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                     readonly oldestAgeSeconds: number;
+                    /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
+                    readonly isCaughtUp?: boolean;
                 };
             };
             /** @description Leases messages of a queue to the sender. Waits for the first one. */
@@ -393,6 +399,8 @@ export interface components {
                         readonly recordHeaders?: readonly string[] | null;
                         /** @description Immutable. */
                         readonly tenant?: string | null;
+                        /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+                        readonly allTenants?: boolean | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
@@ -565,6 +573,7 @@ export interface components {
                         readonly [key: string]: unknown;
                     } | null;
                     readonly tenant: string | null;
+                    readonly allTenants: boolean;
                     /** @description As requested. */
                     readonly start: ("earliest" | "latest") | {
                         /** Format: date-time */
@@ -762,7 +771,7 @@ export interface components {
                             /** Format: date-time */
                             readonly at: string;
                             readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
-                            /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                            /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                             readonly events: number;
                         } | null;
                     };
@@ -841,6 +850,7 @@ export interface components {
                             readonly [key: string]: unknown;
                         } | null;
                         readonly tenant: string | null;
+                        readonly allTenants: boolean;
                         /** @description As requested. */
                         readonly start: ("earliest" | "latest") | {
                             /** Format: date-time */
@@ -1038,7 +1048,7 @@ export interface components {
                                 /** Format: date-time */
                                 readonly at: string;
                                 readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
-                                /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                                /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                                 readonly events: number;
                             } | null;
                         };
@@ -1087,6 +1097,8 @@ export interface components {
                         readonly recordHeaders?: readonly string[] | null;
                         /** @description Immutable. */
                         readonly tenant?: string | null;
+                        /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+                        readonly allTenants?: boolean | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
@@ -1296,6 +1308,8 @@ export interface components {
                         readonly recordHeaders?: readonly string[] | null;
                         /** @description Immutable. */
                         readonly tenant?: string | null;
+                        /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+                        readonly allTenants?: boolean | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
@@ -1588,7 +1602,7 @@ export interface components {
                         /** Format: date-time */
                         readonly at: string;
                         readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
-                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;
                 };
@@ -1648,7 +1662,7 @@ export interface components {
                         /** Format: date-time */
                         readonly at: string;
                         readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
-                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;
                 };
@@ -1692,7 +1706,7 @@ export interface components {
                         /** Format: date-time */
                         readonly at: string;
                         readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
-                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;
                 };
@@ -1859,7 +1873,7 @@ export interface components {
                         /** Format: date-time */
                         readonly at: string;
                         readonly reasons: readonly ("expired" | "truncated" | "deleted" | "unreadable")[];
-                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                        /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;
                 };

@@ -15,7 +15,11 @@ const flow = {
 };
 
 const backlog = {
-  lag: s.integer('Events of the topic, matching or not, from the floors or cursors to the end.'),
+  lag: s.optional(
+    s.integer(
+      "Events of the topic, matching or not, from the floors or cursors to the end. Not for a tenant's key.",
+    ),
+  ),
   deadLetters: s.integer('Dead letters that exist now.'),
 };
 
@@ -81,7 +85,9 @@ const point: s.Schema<Point> = s.object({
   ...flow,
   p50Seconds: s.nullable(s.number('The median duration of attempts; null: there were none.')),
   p99Seconds: s.nullable(s.number('99 % of the attempts took at most this long.')),
-  lag: s.nullable(s.integer('The lag at the start of the minute; null: unknown.')),
+  lag: s.nullable(
+    s.integer("The lag at the start of the minute; null: unknown, or the key is a tenant's."),
+  ),
 });
 
 /** The response of GET /v1/activity/series. */

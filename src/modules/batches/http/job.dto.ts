@@ -5,7 +5,9 @@ import { bodyOf, OptionalField, OptionalObject, OptionalText } from '#common/htt
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { filesViewSchema } from '#kafka/contracts/batch-settings.js';
-import { filterSchema, startSchema } from '#kafka/contracts/event-shapes.js';
+import { allTenantsSchema, filterSchema, startSchema } from '#kafka/contracts/event-shapes.js';
+import { seesTopicFigures } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { showFiles } from '#shared/file-settings/domain/files-definition.js';
 import { FilesBody } from '#shared/file-settings/http/files.dto.js';
 import {
@@ -26,6 +28,7 @@ const limit = (name: keyof typeof jobLimits, description: string) =>
 /** The fields that requests and responses share. */
 const jobFields = {
   topic: s.string({ maxLength: MAX_NAME }),
+  allTenants: allTenantsSchema,
   filter: s.optional(s.nullable(filterSchema)),
   from: s.optional(s.annotated(startSchema, { default: 'earliest', description: 'Inclusive.' })),
   to: s.optional(s.annotated(startSchema, { default: 'latest', description: 'Exclusive.' })),
@@ -88,12 +91,14 @@ export const jobSchema = s.named('JobView', {
   tenant: s.nullable(s.string('Only its events.')),
   status: s.choice(jobStatuses, '`failed`: all slices have ended, some failed.'),
   slices: counts(['total', ...sliceStatuses], 'The number of slices by status.'),
-  offsets: counts(
-    ['total', 'done', 'failed'],
-    'Before the filter. `failed`: left in failed slices.',
+  offsets: s.optional(
+    counts(
+      ['total', 'done', 'failed'],
+      "Before the filter. `failed`: left in failed slices. Not for a tenant's key.",
+    ),
   ),
-  gaps: counts(
-    ['count', 'offsets'],
+  gaps: s.object(
+    { count: s.integer(), offsets: s.optional(s.integer("Not for a tenant's key.")) },
     'Ranges that were gone when the job read them. Slices list them.',
   ),
   remainingSeconds: s.nullable(s.number('An estimate from the average pace.')),
@@ -109,12 +114,18 @@ export const jobSchema = s.named('JobView', {
 export type JobView = s.Infer<typeof jobSchema>;
 
 /** Converts a job for a response, without its credentials. */
-export const jobView = (job: JobProgress, folderUrl: string | null): JobView =>
+export const jobView = (
+  principal: Principal,
+  job: JobProgress,
+  folderUrl: string | null,
+): JobView =>
   s.pick(jobSchema, {
     ...job,
+    ...(!seesTopicFigures(principal) && { offsets: undefined, gaps: { count: job.gaps.count } }),
     remainingSeconds: secondsLeft(job),
     ...job.definition,
     name: job.definition.name ?? null,
+    allTenants: job.definition.allTenants ?? false,
     files: job.definition.files && showFiles(job.definition.files),
     folderUrl,
     error: job.error && { ...job.error, since: job.errorSince!.toISOString() },

@@ -76,7 +76,7 @@ export class JobsController {
   ): Promise<JobView> {
     const { job, created } = await this.createJob.execute(principal, body);
     setLocation(reply.code(created ? 201 : 200), `batch-jobs/${job.id}`);
-    return this.show(job);
+    return this.show(principal, job);
   }
 
   @Get()
@@ -94,7 +94,7 @@ export class JobsController {
     @CurrentPrincipal() principal: Principal,
     @Query() query: JobListQuery,
   ): Promise<Page<JobView>> {
-    return mapPage(await this.inspect.list(principal, query), (job) => this.show(job));
+    return mapPage(await this.inspect.list(principal, query), (job) => this.show(principal, job));
   }
 
   @Get(':id')
@@ -106,7 +106,7 @@ export class JobsController {
   })
   @ApiOkResponse({ schema: jobSchema, description: 'The job with its progress.' })
   async get(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<JobView> {
-    return this.show(await this.inspect.get(principal, id));
+    return this.show(principal, await this.inspect.get(principal, id));
   }
 
   @Get(':id/slices')
@@ -172,7 +172,7 @@ export class JobsController {
     description: 'Failed slices resume at their saved progress.',
   })
   async retry(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<JobView> {
-    return this.show(await this.control.retry(principal, id));
+    return this.show(principal, await this.control.retry(principal, id));
   }
 
   @Post(':id/cancel')
@@ -188,7 +188,7 @@ export class JobsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<JobView> {
-    return this.show(await this.control.cancel(principal, id));
+    return this.show(principal, await this.control.cancel(principal, id));
   }
 
   @Delete(':id')
@@ -203,7 +203,7 @@ export class JobsController {
     return this.control.delete(principal, id);
   }
 
-  private show(job: JobProgress): JobView {
-    return jobView(job, this.inspect.urlOf(job));
+  private show(principal: Principal, job: JobProgress): JobView {
+    return jobView(principal, job, this.inspect.urlOf(job));
   }
 }

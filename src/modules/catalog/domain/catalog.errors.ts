@@ -36,6 +36,31 @@ export class RetentionBelowDelay extends errorClass('CATALOG.RETENTION_BELOW_DEL
   }
 }
 
+const USERS_IN_MESSAGE = 5;
+const USERS_IN_DETAILS = 1_000;
+
+/** A topic cannot require a tenant while subscriptions or sources without one use it. */
+export class TopicUsedWithoutTenant extends errorClass(
+  'CATALOG.TOPIC_USED_WITHOUT_TENANT',
+  'conflict',
+) {
+  constructor(topic: string, subscriptions: readonly string[], sources: readonly string[]) {
+    const users = [
+      ...subscriptions.map((id) => `subscription ${id}`),
+      ...sources.map((id) => `source ${id}`),
+    ];
+    const more = users.splice(USERS_IN_MESSAGE).length;
+    super(
+      `These use "${topic}" without a tenant: ${users.join(', ')}${more > 0 ? ` and ${more} more` : ''}. Delete them first, or set "allTenants": true on such a subscription.`,
+      {
+        topic,
+        subscriptions: subscriptions.slice(0, USERS_IN_DETAILS),
+        sources: sources.slice(0, USERS_IN_DETAILS),
+      },
+    );
+  }
+}
+
 /** The replication factor cannot change after a topic is created. */
 export class ReplicationFixed extends errorClass('CATALOG.REPLICATION_FIXED', 'conflict') {}
 

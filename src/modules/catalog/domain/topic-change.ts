@@ -71,6 +71,7 @@ export const newTopicSettings = (
   | 'checkSchemas'
   | 'enforceSchemas'
   | 'requireSchemas'
+  | 'requireTenant'
   | 'maxEventBytes'
   | 'deduplicationSeconds'
 > => ({
@@ -79,6 +80,7 @@ export const newTopicSettings = (
   retentionSeconds: input.retentionSeconds ?? null,
   retentionBytes: input.retentionBytes ?? null,
   ...schemaSettings(input),
+  requireTenant: input.requireTenant ?? false,
   maxEventBytes: input.maxEventBytes ?? DEFAULT_MAX_EVENT_BYTES,
   deduplicationSeconds: input.deduplicationSeconds ?? 0,
 });

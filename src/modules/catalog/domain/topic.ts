@@ -41,6 +41,7 @@ export interface Topic {
   readonly checkSchemas: boolean;
   readonly enforceSchemas: boolean;
   readonly requireSchemas: boolean;
+  readonly requireTenant: boolean;
   readonly maxEventBytes: number;
   /** 0: repeated events are stored again. */
   readonly deduplicationSeconds: number;

@@ -47,6 +47,9 @@ export class TopicEntity implements Topic {
   @Column('boolean', { name: 'require_schemas' })
   requireSchemas!: boolean;
 
+  @Column('boolean', { name: 'require_tenant' })
+  requireTenant!: boolean;
+
   @Column('int', { name: 'max_event_bytes' })
   maxEventBytes!: number;
 

@@ -151,6 +151,7 @@ export class ChangeTopic {
 const withOwnSettings = (topic: Topic, input: TopicInput): Topic => ({
   ...topic,
   ...schemaSettings(input, topic),
+  requireTenant: input.requireTenant ?? topic.requireTenant,
   maxEventBytes: input.maxEventBytes ?? topic.maxEventBytes,
   deduplicationSeconds: input.deduplicationSeconds ?? topic.deduplicationSeconds,
 });

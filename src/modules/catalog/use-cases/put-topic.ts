@@ -12,6 +12,7 @@ import type { Topic } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
 import { TopicIntents } from '../provisioning/topic-intents.js';
 import { ChangeTopic } from './change-topic.js';
+import { CheckTopicUsers } from './check-topic-users.js';
 import { CreateTopic } from './create-topic.js';
 
 /** The conditions of a PUT. */
@@ -35,6 +36,7 @@ export class PutTopic {
     private readonly intents: TopicIntents,
     private readonly createTopic: CreateTopic,
     private readonly changeTopic: ChangeTopic,
+    private readonly checkUsers: CheckTopicUsers,
     @Inject(kafkaConfig.KEY) private readonly kafka: ConfigType<typeof kafkaConfig>,
   ) {}
 
@@ -50,13 +52,17 @@ export class PutTopic {
     if (principal.tenant !== null) throw new CatalogReadOnly();
     const found = await this.topics.find(name);
     const active = found && (await this.intents.finish(found));
-    if (active === undefined) {
-      requireIfMatch(ifMatch, undefined);
-      if (dryRun) return { topic: await this.createTopic.dryRun(name, input), created: false };
+    if (active === undefined) requireIfMatch(ifMatch, undefined);
+    const rehearsed =
+      dryRun &&
+      (await (active === undefined
+        ? this.createTopic.dryRun(name, input)
+        : this.changeTopic.dryRun(active.uid, input, ifMatch)));
+    // After the dry run, which so checks the rest also for a caller who will change the users first.
+    if (input.requireTenant) await this.checkUsers.execute(name);
+    if (rehearsed) return { topic: rehearsed, created: false };
+    if (active === undefined)
       return { topic: await this.createTopic.execute(principal, name, input), created: true };
-    }
-    if (dryRun)
-      return { topic: await this.changeTopic.dryRun(active.uid, input, ifMatch), created: false };
     const topic = await this.changeTopic.execute(principal, active.uid, input, ifMatch);
     return { topic, created: found?.status === 'creating' };
   }

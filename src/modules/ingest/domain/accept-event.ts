@@ -2,6 +2,7 @@ import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord, type EventRecord } from '#common/events/codec/to-record.js';
 import { ownDelayOf } from '#common/events/delay.js';
 import { mapBatch } from '#common/events/event.errors.js';
+import { TenantRequired } from '#common/events/tenant-rule.js';
 import { checkSchema, type EventFault, type SchemaRules } from './check-schema.js';
 import { BatchTooLarge, DelayInvalid, EventTooLarge, TenantMismatch } from './ingest.errors.js';
 
@@ -9,6 +10,8 @@ import { BatchTooLarge, DelayInvalid, EventTooLarge, TenantMismatch } from './in
 export interface Admission {
   /** The key's tenant; null if the key may publish for any tenant. */
   readonly tenant: string | null;
+  /** Whether the topic refuses an event that has no tenant, or an empty one. */
+  readonly requireTenant?: boolean | undefined;
   /** Maximum size of key, headers and data together. */
   readonly maxEventBytes: number;
   /** How long the topic keeps events; -1: for ever; undefined: unknown. */
@@ -46,13 +49,15 @@ const completed = (event: CloudEvent, { tenant, receivedAt }: Admission): CloudE
 };
 
 /**
- * Accepts an event: sets the key's tenant and, if it is missing, the time. Checks the delay, the
- * schema and the size.
- * @throws TenantMismatch, DelayInvalid, SchemaMissing, SchemaMismatch, EventTooLarge
+ * Accepts an event: sets the key's tenant and, if it is missing, the time. Checks the tenant,
+ * the delay, the schema and the size.
+ * @throws TenantMismatch, TenantRequired, DelayInvalid, SchemaMissing, SchemaMismatch, EventTooLarge
  */
 export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEvent => {
   const { schemas, maxEventBytes } = admission;
   const accepted = completed(event, admission);
+  if (admission.requireTenant && !accepted.tenant)
+    throw new TenantRequired('The topic requires a tenant, and the event has none.');
   const delay = ownDelayOf(accepted, admission.retentionSeconds);
   if (typeof delay === 'string') throw new DelayInvalid(delay);
   const fault = schemas && checkSchema(accepted, schemas);

@@ -55,6 +55,7 @@ export class TopicRules {
     let receivedAt: string | undefined;
     return {
       tenant,
+      requireTenant: topic.requireTenant,
       maxEventBytes: topic.maxEventBytes,
       retentionSeconds: topic.retentionSeconds,
       receivedAt: () => (receivedAt ??= this.clock.now().toISOString()),

@@ -5,8 +5,8 @@ import { GetStats } from '#shared/subscriptions/use-cases/get-stats.js';
 
 import type { MillraceError } from '#common/errors/millrace-error.js';
 import { PROBLEM_JSON, problemOf } from '#common/http/problem.js';
-import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { shownStats } from '#kafka/contracts/delivery-requests.js';
 import {
   queueStatsExample,
   queueStatsFields,
@@ -15,6 +15,7 @@ import {
 } from '#kafka/contracts/queues.contracts.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { MAX_RESPONSE_BYTES } from '../domain/message-list.js';
@@ -203,10 +204,13 @@ export class QueuesController {
     description: 'Returns the number of messages in each state. Scale workers by `backlog`.',
     response: queueStatsExample,
   })
-  @ApiResponse({ status: 200, schema: s.object(queueStatsFields) })
+  @ApiResponse({ status: 200, schema: shownStats(queueStatsFields) })
   async stats(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<object> {
     const { uid } = await this.access.require(principal, id);
-    return this.getStats.execute({ subscriptionUid: uid });
+    return this.getStats.execute({
+      subscriptionUid: uid,
+      ownEventsOnly: !seesTopicFigures(principal),
+    });
   }
 
   private async settle(

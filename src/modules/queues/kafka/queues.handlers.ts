@@ -14,6 +14,7 @@ import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { JsonReply } from '#kafka/transport/server/special-replies.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { GetStats } from '#shared/subscriptions/use-cases/get-stats.js';
@@ -42,7 +43,10 @@ export class QueuesHandlers {
     @Payload('id') id: string,
   ): Promise<object> {
     const { uid } = await this.access.require(principal, id);
-    return this.getStats.execute({ subscriptionUid: uid });
+    return this.getStats.execute({
+      subscriptionUid: uid,
+      ownEventsOnly: !seesTopicFigures(principal),
+    });
   }
 
   @HandlesRequest(receiveMessages)

@@ -29,8 +29,11 @@ export class CountMessages {
     private readonly owners: QueueOwners,
   ) {}
 
-  /** @throws OwnerUnavailable, LogUnavailable, DatabaseUnavailable */
-  async execute(queue: SubscriptionState): Promise<QueueStats> {
+  /**
+   * @param ownEventsOnly whether `backlog` leaves out the unread offsets
+   * @throws OwnerUnavailable, LogUnavailable, DatabaseUnavailable
+   */
+  async execute(queue: SubscriptionState, ownEventsOnly = false): Promise<QueueStats> {
     const partitions = queue.status === 'broken' ? [] : await this.progress.of(queue);
     const { unreadFrom, oldestAt, available, stopped, ...counts } =
       partitions.length === 0
@@ -42,7 +45,7 @@ export class CountMessages {
     for (const { partition, floorOffset, endOffset } of partitions) {
       const offsets = Math.max(0, endOffset - (unreadFrom[partition] ?? floorOffset));
       unread += offsets;
-      if (!stopped.includes(partition)) obtainable += offsets;
+      if (!ownEventsOnly && !stopped.includes(partition)) obtainable += offsets;
     }
     const ageMs = oldestAt === null ? 0 : Math.max(0, this.clock.now().getTime() - oldestAt);
     const backlog = counts.leased + (queue.status === 'active' ? obtainable : 0);

@@ -163,6 +163,17 @@ export class ScheduleStore {
     return count;
   }
 
+  /** The ids of a topic's schedules without a tenant, and how many events without one wait. */
+  async withoutTenant(topic: string): Promise<{ ids: string[]; waiting: number }> {
+    const [found] = await this.dataSource.query<[{ ids: string[]; waiting: number }]>(
+      `SELECT ARRAY(SELECT id FROM schedules WHERE topic = $1 AND tenant = '' ORDER BY id) AS ids,
+         coalesce(sum(waiting), 0)::float8 AS waiting
+       FROM lanes WHERE topic = $1 AND tenant = ''`,
+      [topic],
+    );
+    return found;
+  }
+
   /** Adds or changes a schedule, without the facts about its past runs. */
   async save(manager: EntityManager, schedule: Schedule): Promise<void> {
     const { uid, id, tenant, version, keyId, topic, cron, timezone, missed, event } = schedule;

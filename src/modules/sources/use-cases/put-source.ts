@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Cipher } from '#common/encryption/cipher.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import { newUid } from '#common/entities/ids.js';
+import { lacksTenant, TenantRequired } from '#common/events/tenant-rule.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
@@ -69,21 +70,27 @@ export class PutSource {
 
   /**
    * @throws ScopeMissing, TopicForbidden, TenantForbidden, IdForbidden, TopicNotFound,
-   * SourceNotFound, SourceIdTaken, SourceInvalid, TenantImmutable, TooManySources, PreconditionFailed
+   * SourceNotFound, SourceIdTaken, SourceInvalid, TenantImmutable, TooManySources, PreconditionFailed,
+   * TenantRequired
    */
   async execute(principal: Principal, input: SourceInput, options: PutOptions): Promise<PutResult> {
     const { topic } = input.definition;
     // Whoever chooses the secret can publish through the source.
     requireScope(principal, 'publish');
     requireTopic(principal, topic);
-    const hasTopic = (await this.topics.lookup(topic)) !== undefined;
+    const found = await this.topics.lookup(topic);
     const write = async (tx: UnitOfWorkTransaction): Promise<PutResult> => {
       const present = await this.lockPresent(tx, principal, options);
       const source = await (present === undefined
         ? this.create(tx, principal, input, options.id)
         : this.change(tx, principal, input, present));
       // Last, so that a dry run checks the definition also for a topic that does not exist yet.
-      if (!hasTopic) throw new TopicNotFound(topic);
+      if (found === undefined) throw new TopicNotFound(topic);
+      if (found.requireTenant && lacksTenant(source))
+        throw new TenantRequired(
+          `The topic "${topic}" requires a tenant. Set the source's "tenant".`,
+          { topic },
+        );
       return { source, created: present === undefined };
     };
     return options.dryRun ? this.unitOfWork.rehearse(write) : this.unitOfWork.run(write);

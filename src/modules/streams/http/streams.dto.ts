@@ -128,8 +128,12 @@ export type FilterTrialView = s.Infer<typeof filterTrialSchema>;
 const scanned = s.object({
   partition: s.integer(),
   toOffset: s.integer("The end of this request's range, exclusive."),
-  examined: s.integer('The offsets that this request has examined.'),
-  remaining: s.integer('The offsets that are left for further pages.'),
+  examined: s.optional(
+    s.integer("The offsets that this request has examined. Not for a tenant's key."),
+  ),
+  remaining: s.optional(
+    s.integer("The offsets that are left for further pages. Not for a tenant's key."),
+  ),
 });
 
 const envelope = s.object({

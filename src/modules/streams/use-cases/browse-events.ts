@@ -6,6 +6,7 @@ import { type EventPredicate } from '#common/events/filter/compile-filter.js';
 
 import { BoundedScan, peekUntil, type UnreadablePart } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
+import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { offlineOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { encodeBrowseCursor } from '../domain/browse-cursor.js';
@@ -32,8 +33,9 @@ export interface Scanned {
   readonly partition: number;
   /** The end of the query's range, exclusive. */
   readonly toOffset: number;
-  readonly examined: number;
-  readonly remaining: number;
+  /** A tenant gets neither count. */
+  readonly examined?: number;
+  readonly remaining?: number;
 }
 
 /** The result of one query, with a cursor if there is more to scan. */
@@ -69,7 +71,7 @@ export class BrowseEvents {
     try {
       const found = await this.scanAll(principal, scans, wanted, query);
       const gaps = scans.flatMap((scan) => scan.gaps);
-      const scanned = scans.map((scan, index) => scannedBy(scan, ranges[index]!));
+      const scanned = scans.map((scan, index) => scannedBy(principal, scan, ranges[index]!));
       const maySkip = query.order === 'newest' && query.partition === undefined;
       const read = new Set(ranges.map(({ partition }) => partition));
       const offlinePartitions = maySkip ? offlineOf(this.log, topicName, read) : undefined;
@@ -108,7 +110,12 @@ export class BrowseEvents {
   }
 }
 
-function scannedBy(scan: Scan, { partition, from, to }: PartitionRange): Scanned {
+function scannedBy(
+  principal: Principal,
+  scan: Scan,
+  { partition, from, to }: PartitionRange,
+): Scanned {
+  if (!seesTopicFigures(principal)) return { partition, toOffset: to };
   const left = scan instanceof ReverseScan ? scan.position - from : to - scan.position;
   const remaining = Math.max(0, left);
   return { partition, toOffset: to, examined: Math.max(0, to - from) - remaining, remaining };

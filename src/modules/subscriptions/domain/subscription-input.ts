@@ -40,6 +40,7 @@ export interface SubscriptionInput extends SettingsInput {
   readonly recordHeaders: readonly string[];
   /** Undefined: not specified. */
   readonly tenant?: string | null;
+  readonly allTenants: boolean;
   /** Not checked yet; undefined: not specified. */
   readonly start?: unknown;
 }

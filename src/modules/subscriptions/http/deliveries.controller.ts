@@ -12,6 +12,7 @@ import {
 } from '#kafka/contracts/delivery-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
@@ -60,7 +61,8 @@ export class DeliveriesController {
     const page = { limit: query.limit, after: query.cursor ?? null };
     const reply = await this.askDelivery.execute(principal, id, 'waiting', page);
     const { partitions, offlinePartitions } = reply;
-    return { data: reply.waiting, nextCursor: reply.next, partitions, offlinePartitions };
+    const progress = seesTopicFigures(principal) && { partitions, offlinePartitions };
+    return { data: reply.waiting, nextCursor: reply.next, ...progress };
   }
 
   @Post('retry-now')

@@ -106,9 +106,11 @@ export class TestBody {
 
 /** A page of waiting events. */
 export const waitingPageSchema = s.page(waitingEventSchema, {
-  partitions: s.array(
-    progressSchema,
-    'Partitions in which more events wait in the topic, as in `stats`.',
+  partitions: s.optional(
+    s.array(
+      progressSchema,
+      "Partitions in which more events wait in the topic, as in `stats`. Not for a tenant's key.",
+    ),
   ),
   ...offlineFields,
 });

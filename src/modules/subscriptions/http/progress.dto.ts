@@ -1,16 +1,16 @@
 import * as s from '#common/json/schema.js';
 import { batchStatsFields } from '#kafka/contracts/batches.contracts.js';
-import { deliveryStatsFields } from '#kafka/contracts/delivery-requests.js';
+import { deliveryStatsFields, shownStats } from '#kafka/contracts/delivery-requests.js';
 import { gapSchema } from '#kafka/contracts/delivery-shapes.js';
 import { queueStatsFields } from '#kafka/contracts/queues.contracts.js';
 import { streamStatsFields } from '#kafka/contracts/streams.contracts.js';
 
 /** A subscription's progress per partition. */
 export const statsSchema = s.oneOf([
-  s.object(streamStatsFields, 'For kind `stream`.'),
-  s.object(queueStatsFields, 'For kind `queue`.'),
-  s.object(deliveryStatsFields, 'For kind `webhook`.'),
-  s.object(batchStatsFields, 'For kind `batch`.'),
+  shownStats(streamStatsFields, 'For kind `stream`.'),
+  shownStats(queueStatsFields, 'For kind `queue`.'),
+  shownStats(deliveryStatsFields, 'For kind `webhook`.'),
+  shownStats(batchStatsFields, 'For kind `batch`.'),
 ]);
 
 /** Events that the subscription did not get, because they were gone or unreadable. */

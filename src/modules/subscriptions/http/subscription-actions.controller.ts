@@ -13,7 +13,7 @@ import {
   type SubscriptionView,
 } from '#kafka/contracts/subscription-shapes.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import { hasScope } from '#shared/auth/permissions.js';
+import { hasScope, seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import {
@@ -141,7 +141,8 @@ export class SubscriptionActionsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<SubscriptionStats> {
-    const stats = await this.askDelivery.execute(principal, id, 'stats', {});
+    const ownEventsOnly = !seesTopicFigures(principal);
+    const stats = await this.askDelivery.execute(principal, id, 'stats', { ownEventsOnly });
     return hasScope(principal, 'manage') ? stats : withoutAnswer(stats);
   }
 

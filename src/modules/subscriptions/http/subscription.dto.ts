@@ -44,6 +44,9 @@ class SubscriptionOptions {
   @NotContains('\0', { message: 'tenant must not contain a NUL character' })
   readonly tenant?: string | null;
 
+  @OptionalField(optionFields.allTenants)
+  readonly allTenants?: boolean | null;
+
   @OptionalField(optionFields.start)
   readonly start?: unknown;
 }
@@ -136,6 +139,7 @@ export const inputOf = (body: PutSubscriptionBody): SubscriptionInput => ({
   ...body,
   name: body.name ?? null,
   filter: body.filter ?? null,
+  allTenants: body.allTenants ?? false,
   recordHeaders: body.recordHeaders ?? [],
   queue: body.queue ?? null,
   webhook: body.webhook ?? null,
@@ -151,6 +155,7 @@ export const subscriptionView = (
     ...subscription,
     ...settings,
     filter: currentFilter(subscription),
+    allTenants: subscription.allTenants ?? false,
     start: subscription.requestedStart,
     startOffsets: subscription.start,
     since: subscription.since.toISOString(),

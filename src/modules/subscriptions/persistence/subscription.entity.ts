@@ -38,6 +38,9 @@ export class SubscriptionEntity {
   @Column('text', { nullable: true })
   tenant!: string | null;
 
+  @Column('boolean', { name: 'all_tenants', default: false })
+  allTenants?: boolean;
+
   @Column('jsonb', { name: 'requested_start' })
   requestedStart!: StartPosition;
 

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { requireIfMatch } from '#common/entities/etag.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
+import { requireAudience } from '#common/events/tenant-rule.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import {
   subscriptionUpdated,
@@ -43,6 +44,8 @@ export interface SubscriptionRevision extends WriteOptions {
   readonly identity: SubscriptionChange;
   /** Undefined keeps the present one. */
   readonly name: string | null | undefined;
+  /** Undefined keeps the present value. */
+  readonly allTenants: boolean | undefined;
   /** Creates the new filter from the present one; null: all events. */
   readonly filterOf: (present: Subscription) => FilterExpression | null;
   /** Undefined keeps the present ones. */
@@ -54,6 +57,7 @@ export interface SubscriptionRevision extends WriteOptions {
 function changedFields(before: Subscription, after: Subscription): readonly string[] {
   const names = {
     name: 'name',
+    allTenants: 'allTenants',
     filters: 'filter',
     recordHeaders: 'recordHeaders',
     settings: before.kind,
@@ -80,8 +84,8 @@ export class ChangeSubscription {
 
   /**
    * @throws SubscriptionNotFound, PreconditionFailed, FieldImmutable, FilterInvalid,
-   * RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, and the errors of
-   * SubscriptionSettings.requirePermitted
+   * RecordHeadersForbidden, QueueDelayInvalid, TenantRequired, AllTenantsConflict, LogUnavailable,
+   * and the errors of SubscriptionSettings.requirePermitted
    */
   async execute(
     principal: Principal,
@@ -116,13 +120,14 @@ export class ChangeSubscription {
     revision: SubscriptionRevision,
     from: FilterStart,
   ): Subscription {
-    const { name = present.name } = revision;
-    const named = name === present.name ? present : { ...present, name };
+    const { name = present.name, allTenants = present.allTenants } = revision;
+    const isSame = name === present.name && allTenants === present.allTenants;
+    const named = isSame ? present : { ...present, name, allTenants };
+    const topic = this.topics.get(present.topicUid);
     const revised = this.settings.revise(named, revision.settingsOf, principal);
-    if (revised.kind === 'queue' && present.kind === 'queue') {
-      const retentionSeconds = this.topics.get(present.topicUid)?.retentionSeconds;
-      requireWithinRetention(revised.settings, retentionSeconds, present.settings);
-    }
+    if (revised.kind === 'queue' && present.kind === 'queue')
+      requireWithinRetention(revised.settings, topic?.retentionSeconds, present.settings);
+    requireAudience(revised, topic);
     const filter = revision.filterOf(present);
     const filtered = changesFilter(present, filter) ? withFilter(revised, filter, from) : revised;
     const recordHeaders = requireRecordHeaders(

@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { newUid } from '#common/entities/ids.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
+import { lacksTenant, requireAudience } from '#common/events/tenant-rule.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
@@ -41,7 +42,7 @@ export class CreateSubscription {
   private readonly topics: StateIndex<TopicState>;
 
   constructor(
-    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
+    @InjectStateTable(topicsState) private readonly table: StateTable<TopicState>,
     @InjectUnitOfWork('subscriptions') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly positions: LogPositions,
@@ -51,14 +52,15 @@ export class CreateSubscription {
     private readonly settings: SubscriptionSettings,
     private readonly tenants: TenantDirectory,
   ) {
-    this.topics = topics.indexBy(({ name }) => name);
+    this.topics = table.indexBy(({ name }) => name);
   }
 
   /**
    * @param chosenId undefined: Millrace generates one
    * @param dryRun whether to check the subscription without storing it
-   * @throws SubscriptionIdTaken, TooManyEndpoints, IdForbidden, UnknownKind, PositionInvalid, TopicNotFound,
-   * TenantForbidden, FilterInvalid, RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, and the errors of
+   * @throws SubscriptionIdTaken, TooManyEndpoints, IdForbidden, UnknownKind, PositionInvalid,
+   * TopicNotFound, TenantForbidden, TenantRequired, AllTenantsConflict, FilterInvalid,
+   * RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, and the errors of
    * SubscriptionSettings.create
    */
   async execute(
@@ -120,14 +122,17 @@ export class CreateSubscription {
   ): Promise<Subscription> {
     const kind = requireKind(input.kind);
     const requestedStart = parseStart(input.start);
-    const tenant = tenantFor(principal, input.tenant);
+    const audience = { tenant: tenantFor(principal, input.tenant), allTenants: input.allTenants };
     compileFilter(input.filter);
     const recordHeaders = requireRecordHeaders(kind, input.recordHeaders);
     requireNoneAdded(principal.tenant, [], recordHeaders);
     const kindAndSettings = await this.settings.create(uid, kind, input, principal);
     requireNoHeadersInBatches(kindAndSettings, recordHeaders);
+    // The topic may just have got `requireTenant`, through another process.
+    if (lacksTenant(audience)) await this.table.caughtUp();
     // Last, so that a dry run checks the definition also for a topic that does not exist yet.
     const topic = await this.topics.lookup(input.topic);
+    requireAudience(audience, topic);
     if (topic === undefined) throw new TopicNotFound(input.topic);
     if (kindAndSettings.kind === 'queue')
       requireWithinRetention(kindAndSettings.settings, topic.retentionSeconds);
@@ -144,7 +149,7 @@ export class CreateSubscription {
       topicUid: topic.uid,
       kafkaTopicId,
       ...kindAndSettings,
-      tenant,
+      ...audience,
       requestedStart,
       start: offsets,
       startEpochs: leaderEpochs,

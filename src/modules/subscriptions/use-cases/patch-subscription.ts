@@ -16,6 +16,7 @@ export interface SubscriptionPatch {
   readonly topic?: string;
   readonly kind?: string;
   readonly tenant?: string | null;
+  readonly allTenants?: boolean | null;
   readonly start?: unknown;
   readonly filter?: FilterExpression | null;
   readonly recordHeaders?: readonly string[] | null;
@@ -41,6 +42,7 @@ export class PatchSubscription {
     return this.changeSubscription.execute(principal, id, {
       identity: { topic, kind, tenant, start },
       name: patch.name,
+      allTenants: patch.allTenants === null ? false : patch.allTenants,
       filterOf: (present) => merged(currentFilter(present), filter),
       recordHeaders: recordHeaders === null ? [] : recordHeaders,
       settingsOf: {

@@ -73,6 +73,7 @@ export class PutSubscription {
     const subscription = await this.changeSubscription.execute(principal, id, {
       identity: { topic, kind, tenant, start },
       name,
+      allTenants: input.allTenants,
       filterOf: () => filter,
       recordHeaders,
       settingsOf: { queue: () => queue, webhook: () => webhook, batch: () => batch },

@@ -22,7 +22,7 @@ class Checked {
 
   constructor(more: object = {}) {
     const state = { kind: 'queue', status: 'active', since: iso(0), settings: {}, start: {} };
-    this.state = { ...state, kafkaTopicId: 'log', ...more } as unknown as SubscriptionState;
+    this.state = { ...state, kafkaTopicId: 'log', tenant: null, ...more } as unknown as SubscriptionState;
   }
 
   moveTo(offset: number): void {
@@ -198,6 +198,12 @@ describe("a subscription's health", () => {
     const queue = new Checked();
     queue.retention = { ms: 5_000, bytes: Infinity };
     expect([queue.at(1, 3), queue.alerts]).toEqual(['behind short-retention', ['expiring']]);
+  });
+
+  it("does not count the gaps of a tenant, which include others' events", () => {
+    const own = new Checked({ tenant: 'acme' });
+    own.check(0, 493);
+    expect(own.health.lastGap).toEqual({ at: iso(0), reasons: ['expired'], events: 0 });
   });
 
   it('announces gaps at most once a minute, whatever its status', () => {

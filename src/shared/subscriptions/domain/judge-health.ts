@@ -206,15 +206,17 @@ export function judgeHealth(
   };
   const { state, reason, message, since = now } = verdictOf(seen, last, limits);
   const { lastGap } = last.health;
+  // A tenant sees this health and its notifications, and a gap has the offsets of all tenants.
+  const news = subscription.tenant === null ? gaps : gaps && { ...gaps, events: 0 };
   const hasGap =
-    gaps !== undefined && (lastGap === null || now - Date.parse(lastGap.at) >= limits.alertEveryMs);
+    news !== undefined && (lastGap === null || now - Date.parse(lastGap.at) >= limits.alertEveryMs);
   const health: DeliveryHealth = {
     state,
     reason,
     message,
     since: state === last.health.state ? last.health.since : iso(since),
     losesAt: losesAtOf(seen, state, last.health.losesAt),
-    lastGap: hasGap ? { at: iso(now), ...gaps } : lastGap,
+    lastGap: hasGap ? { at: iso(now), ...news } : lastGap,
   };
   // A stopped subscription neither fails nor recovers, but it does lose events.
   const trouble = state === 'failing' || state === 'stalled' ? state : null;

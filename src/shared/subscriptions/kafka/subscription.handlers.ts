@@ -3,11 +3,11 @@ import { Ctx, Payload } from '@nestjs/microservices';
 
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
 import type {
-  AboutSubscription,
   GapPage,
   KindRequests,
   PageRequest,
   SeekRequest,
+  StatsRequest,
 } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState, SeekReply } from '#kafka/contracts/delivery-shapes.js';
 import type { DeliveryStatuses, DeliveryStatusRequest } from '#kafka/contracts/delivery-status.js';
@@ -51,7 +51,7 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
     }
 
     @HandlesRequest(requests.stats)
-    stats(@Payload() request: AboutSubscription): Promise<object> {
+    stats(@Payload() request: StatsRequest): Promise<object> {
       return this.getStats.execute(request);
     }
 

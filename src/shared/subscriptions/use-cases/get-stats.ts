@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import type { AboutSubscription } from '#kafka/contracts/delivery-requests.js';
+import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
+import { ownStats } from '../domain/own-stats.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
 
@@ -13,7 +14,9 @@ export class GetStats {
   ) {}
 
   /** @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable */
-  async execute({ subscriptionUid }: AboutSubscription): Promise<object> {
-    return this.adapter.stats(await this.directory.require(subscriptionUid));
+  async execute({ subscriptionUid, ownEventsOnly }: StatsRequest): Promise<object> {
+    const subscription = await this.directory.require(subscriptionUid);
+    const stats = await this.adapter.stats(subscription, ownEventsOnly);
+    return ownEventsOnly ? ownStats(stats) : stats;
   }
 }

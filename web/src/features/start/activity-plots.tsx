@@ -68,13 +68,17 @@ function Minutes({ charts, points }: ViewProps) {
  * the search parameters `range` and `plots`, and is absent for a key without the scope `manage`.
  */
 export function ActivityPlots({ topic, subscription }: { topic?: string; subscription?: string }) {
-  const enabled = useSession().can('manage');
+  const { can, tenant } = useSession();
+  const enabled = can('manage');
   const [name, setRange] = useParam('range');
   const [view, setView] = useParam('plots');
   const range = RANGES.find((each) => each.name === name) ?? RANGES[1];
   const filter = subscription ? { subscription } : { topic };
   const series = useQuery({ ...seriesQuery({ ...filter, rangeSeconds: range.seconds }), enabled });
   if (!enabled) return null;
+  const charts = (subscription ? subscriptionCharts : topicCharts).filter(
+    ({ lines }) => tenant === null || lines.every(({ field }) => field !== 'lag'),
+  );
   const asTable = view === 'table';
   const View = asTable ? Minutes : Plots;
   const actions = (
@@ -100,9 +104,7 @@ export function ActivityPlots({ topic, subscription }: { topic?: string; subscri
     <Panel title="Activity" actions={actions}>
       <div className="plots-room stack">
         <Loaded query={series} what="the activity">
-          {({ data }) => (
-            <View charts={subscription ? subscriptionCharts : topicCharts} points={data} />
-          )}
+          {({ data }) => <View charts={charts} points={data} />}
         </Loaded>
       </div>
     </Panel>

@@ -71,12 +71,14 @@ export function OverviewFigures({ overview }: { overview: Overview }) {
           tone={deadLetters > 0 ? 'bad' : 'neutral'}
           {...unknownIfZero(deadLetters)}
         />
-        <Stat
-          label="Lag"
-          value={figure(lag, 'waiting', 'unhealthy')}
-          hint="events that wait"
-          {...unknownIfZero(lag)}
-        />
+        {lag !== undefined && (
+          <Stat
+            label="Lag"
+            value={figure(lag, 'waiting', 'unhealthy')}
+            hint="events that wait"
+            {...unknownIfZero(lag)}
+          />
+        )}
       </Stats>
       <HealthCounts counts={overview.health} />
       {overview.unavailable.map((part) => (

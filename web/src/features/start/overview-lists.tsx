@@ -33,7 +33,7 @@ const healthColumns: Column<Concern>[] = [
     numeric: true,
     cell: ({ id, lag, waiting, failed }) => (
       <div>
-        {formatCount(lag)}
+        {lag === undefined ? '–' : formatCount(lag)}
         {waiting > 0 && (
           <div className="small">
             <Link to="/subscriptions/$id/waiting" params={{ id }}>

@@ -30,6 +30,7 @@ const summaryOf = (topic: Schemas['TopicView']) =>
     topic.deduplicationSeconds > 0
       ? `drops duplicates for ${formatSeconds(topic.deduplicationSeconds)}`
       : 'keeps duplicates',
+    ...(topic.requireTenant ? ['requires a tenant'] : []),
   ].join(' · ');
 
 function Views({ topic, path }: { topic: string; path?: string }) {

@@ -7,7 +7,7 @@ describe('the subscriptions that need attention', () => {
       { id: 'sub-1', name: 'Billing', tenant: 'blue', status: 'paused' },
       { id: 'audit', tenant: null, status: 'paused' },
     ] as SubscriptionState[];
-    expect(attentionOf(paused, new Map(), new Map(), 0).unhealthy.data).toMatchObject([
+    expect(attentionOf(paused, new Map(), new Map(), 0, true).unhealthy.data).toMatchObject([
       { id: 'sub-1', name: 'Billing', tenant: 'blue' },
       { id: 'audit', name: null, tenant: null },
     ]);

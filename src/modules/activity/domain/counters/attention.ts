@@ -13,7 +13,8 @@ const GAPS_LISTED_MS = 7 * 86_400_000;
 export interface Concern
   extends
     Pick<SubscriptionState, 'id' | 'kind' | 'topic' | 'tenant'>,
-    Omit<Backlog, 'uid' | 'health'> {
+    Omit<Backlog, 'uid' | 'health' | 'lag'> {
+  readonly lag?: number;
   readonly name: string | null;
   readonly health: Health;
   /** Failed attempts in the overview's time. */
@@ -28,7 +29,7 @@ export interface Top<Entry> {
 
 /** The subscriptions that need attention, worst first. */
 export interface Attention {
-  readonly lag: number;
+  readonly lag?: number;
   readonly deadLetters: number;
   readonly health: Readonly<Record<HealthState, number>>;
   readonly unhealthy: Top<Concern>;
@@ -49,29 +50,42 @@ export function topOf<Entry>(
 export const severity = { healthy: 0, paused: 1, behind: 2, disabled: 3, failing: 4, stalled: 5 };
 
 /** The state outweighs any backlog. */
-const healthWeight = ({ health: { state }, lag, waiting }: Concern): number =>
+const healthWeight = ({ health: { state }, lag = 0, waiting }: Concern): number =>
   state === 'healthy' ? 0 : severity[state] * 2 ** 44 + lag + waiting;
 
 /**
  * Ranks subscriptions by their backlogs and their failed attempts, both by uid.
  * @param now in Unix milliseconds
+ * @param withLag false: the result has no lag, and its order does not depend on it
  */
 export function attentionOf(
   subscriptions: readonly SubscriptionState[],
   backlogs: ReadonlyMap<string, Backlog>,
   failures: ReadonlyMap<string, number>,
   now: number,
+  withLag: boolean,
 ): Attention {
   const concerns = subscriptions.map((subscription): Concern => {
     const { uid, id, name = null, kind, topic, tenant } = subscription;
     const { lag = 0, waiting = 0, deadLetters = 0, health: reported } = backlogs.get(uid) ?? {};
     const health = healthOf(subscription, reported);
     const failed = failures.get(uid) ?? 0;
-    return { id, name, kind, topic, tenant, health, failed, deadLetters, lag, waiting };
+    return {
+      id,
+      name,
+      kind,
+      topic,
+      tenant,
+      health,
+      failed,
+      deadLetters,
+      ...(withLag && { lag }),
+      waiting,
+    };
   });
   const count = (state: HealthState) => concerns.filter(({ health }) => health.state === state);
   return {
-    lag: concerns.reduce((sum, { lag }) => sum + lag, 0),
+    ...(withLag && { lag: concerns.reduce((sum, { lag = 0 }) => sum + lag, 0) }),
     deadLetters: concerns.reduce((sum, { deadLetters }) => sum + deadLetters, 0),
     health: Object.fromEntries(
       healthStates.map((state) => [state, count(state).length]),

@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { SubscriptionKind } from '#kafka/contracts/subscriptions.contracts.js';
+import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { attentionOf, topOf, type Attention, type Top } from '../../domain/counters/attention.js';
 import { addFlows, NO_FLOW, type Flow } from '../../domain/counters/counts.js';
@@ -56,7 +57,7 @@ export class GetOverview {
       subscriptions: subscriptions.length,
       ...flows.reduce<Flow>(addFlows, NO_FLOW),
       flows: topOf(flows, ({ published, delivered, failed }) => published + delivered + failed),
-      ...attentionOf(known, backlogs, failures, now),
+      ...attentionOf(known, backlogs, failures, now, seesTopicFigures(principal)),
       unavailable: sampledAt === undefined ? ['kafka', ...unavailable] : unavailable,
     };
   }

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
+import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { addFlows, NO_FLOW, quantileSeconds, type Flow } from '../../domain/counters/counts.js';
 import { minuteOf, startOf } from '../../domain/counters/minutes.js';
@@ -14,7 +15,7 @@ export interface Point extends Flow {
   readonly at: string;
   readonly p50Seconds: number | null;
   readonly p99Seconds: number | null;
-  /** Null: the minute has no sample, or one without a kind that matters here. */
+  /** Null: the minute has no sample, or one without a kind that matters here. Always for a tenant. */
   readonly lag: number | null;
 }
 
@@ -43,7 +44,7 @@ export class GetSeries {
     const length = Math.ceil(rangeSeconds / 60);
     const from = minuteOf(this.clock.now().getTime()) - length + 1;
     // First, so that the counters have the lag of each of these minutes.
-    const sampled = await this.samples.lagMinutes(from);
+    const sampled = seesTopicFigures(principal) ? await this.samples.lagMinutes(from) : undefined;
     const inbound = await this.counters.byMinute(total, from);
     const outbound = perSubscription
       ? await this.counters.byMinute(perSubscription, from)
@@ -57,7 +58,7 @@ export class GetSeries {
         ...addFlows(NO_FLOW, { ...flow, published: inbound.get(minute)?.published }),
         p50Seconds: quantileSeconds(durations, 0.5),
         p99Seconds: quantileSeconds(durations, 0.99),
-        lag: sampled.get(minute)?.every((missing) => !kinds.has(missing)) ? lag : null,
+        lag: sampled?.get(minute)?.every((missing) => !kinds.has(missing)) ? lag : null,
       };
     });
   }

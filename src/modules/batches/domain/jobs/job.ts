@@ -23,6 +23,8 @@ export interface JobDefinition extends Readonly<Record<keyof typeof jobLimits, n
   readonly name?: string;
   readonly topic: string;
   readonly tenant: string | null;
+  /** Set only if true. */
+  readonly allTenants?: boolean;
   readonly filter: FilterExpression | null;
   readonly from: StartPosition;
   readonly to: StartPosition;

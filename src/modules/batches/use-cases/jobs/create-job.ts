@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { newUid } from '#common/entities/ids.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
+import { lacksTenant, requireAudience } from '#common/events/tenant-rule.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -55,18 +56,19 @@ export class CreateJob {
   private readonly topics: StateIndex<TopicState>;
 
   constructor(
-    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
+    @InjectStateTable(topicsState) private readonly table: StateTable<TopicState>,
     private readonly positions: LogPositions,
     private readonly jobs: JobStore,
     private readonly files: FilesDefinitions,
     private readonly runner: ExportRunner,
   ) {
-    this.topics = topics.indexBy(({ name }) => name);
+    this.topics = table.indexBy(({ name }) => name);
   }
 
   /**
    * @throws JobIdTaken, IdForbidden, TopicNotFound, PositionInvalid, TooManySlices, TopicForbidden,
-   *   TenantForbidden, FilterInvalid, LogUnavailable, and the errors of FilesDefinitions.create
+   *   TenantForbidden, TenantRequired, AllTenantsConflict, FilterInvalid, LogUnavailable, and the
+   *   errors of FilesDefinitions.create
    */
   async execute(principal: Principal, input: JobInput): Promise<Creation> {
     requireTopic(principal, input.topic);
@@ -90,6 +92,11 @@ export class CreateJob {
     id: string,
     definition: JobDefinition,
   ): Promise<boolean> {
+    // The topic may just have got `requireTenant`, through another process.
+    if (lacksTenant(definition)) await this.table.caughtUp();
+    const topic = await this.topics.lookup(definition.topic);
+    if (topic === undefined) throw new TopicNotFound(definition.topic);
+    requireAudience(definition, topic);
     const { topicId, ranges } = await this.fixRange(definition);
     const slices = planSlices(ranges, definition.sliceEvents);
     const subject = subjectOf('job', { ...definition, uid, id });
@@ -105,7 +112,6 @@ export class CreateJob {
     from,
     to,
   }: JobDefinition): Promise<{ topicId: string; ranges: PartitionRange[] }> {
-    if ((await this.topics.lookup(topic)) === undefined) throw new TopicNotFound(topic);
     const start = await this.positions.fixStart(topic, from);
     const named = typeof to === 'object' && 'offsets' in to ? to.offsets : undefined;
     const end = await this.positions.fixStart(
@@ -130,6 +136,7 @@ export class CreateJob {
       name: input.name ?? undefined,
       topic: input.topic,
       tenant: tenantFor(principal, input.tenant),
+      allTenants: input.allTenants || undefined,
       filter: input.filter ?? null,
       from: parseStart(input.from ?? 'earliest', 'from'),
       to: parseStart(input.to ?? 'latest', 'to'),

@@ -44,6 +44,7 @@ function Header() {
             topic
           )}
           {tenant && ` for the tenant ${tenant}`}
+          {subscription.allTenants && ' for all tenants'}
         </>
       }
       actions={

@@ -1,9 +1,9 @@
 import type { SubscriptionStats } from './use-subscription';
 
-type Lagging = { partitions: readonly { partition: number; lag: number }[] };
+type Lagging = { partitions?: readonly { partition: number; lag: number }[] };
 
-/** The offsets that wait in all partitions. */
-export const lagOf = ({ partitions }: Lagging): number =>
+/** The offsets that wait in all partitions. A tenant's key gets none. */
+export const lagOf = ({ partitions = [] }: Lagging): number =>
   partitions.reduce((sum, { lag }) => sum + lag, 0);
 
 /** The number of dead letters; 0 for a kind that has none. */

@@ -38,7 +38,12 @@ function useSave(body: object, onSaved: (saved: Subscription) => unknown, versio
  * chooses an id only among those that it is limited to. */
 function useSettings(draft: Draft, stored?: Subscription): Setting[] {
   const { tenant, ids } = useRights();
-  const closed = ['tenant', !stored?.recordHeaders.length && 'recordHeaders', !ids && 'id'];
+  const closed = [
+    'tenant',
+    'allTenants',
+    !stored?.recordHeaders.length && 'recordHeaders',
+    !ids && 'id',
+  ];
   return applicable(draft, stored).filter(({ path }) => !tenant || !closed.includes(path));
 }
 

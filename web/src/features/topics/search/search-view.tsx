@@ -5,12 +5,14 @@ import { useSetParams } from '../../../hooks/use-param';
 import { formatCount, plural } from '../../../lib/format';
 import { OfflineNotice } from '../../cluster/notices';
 import { stringifySearch } from '../../../lib/search-params';
-import { countOf, rowOf, unreadableOf, type EventPage } from '../event-page';
+import { countOf, hasCounts, rowOf, unreadableOf, type EventPage } from '../event-page';
 import { EventTable } from '../event-table';
 import { readEvents, useTopicName } from '../queries';
 import { SearchForm, type Search } from './search-form';
 
 function reachOf(page: EventPage, direction: string): string {
+  if (!hasCounts(page))
+    return `This page found ${formatCount(page.data.length)}. There ${page.nextCursor ? 'may be' : 'are no'} ${direction} events.`;
   const remaining = countOf(page, 'remaining');
   const examined = plural(countOf(page, 'examined'), 'event');
   const rest =
@@ -31,7 +33,10 @@ function Results({ topic, page }: { topic: string; page: EventPage }) {
     <>
       <OfflineNotice partitions={page.offlinePartitions} />
       {unreadable > 0 && (
-        <Notice tone="warn">The search skipped {plural(unreadable, 'unreadable event')}.</Notice>
+        <Notice tone="warn">
+          The search skipped{' '}
+          {hasCounts(page) ? plural(unreadable, 'unreadable event') : 'unreadable events'}.
+        </Notice>
       )}
       <EventTable topic={topic} rows={page.data.map(rowOf)} empty={empty} />
     </>

@@ -5,6 +5,7 @@ import { MillraceError } from '../../../api/client';
 import { Badge, Button, Empty, Failure, Loading, Notice, Panel } from '../../../components';
 import { plural } from '../../../lib/format';
 import { OfflineNotice } from '../../cluster/notices';
+import { useSession } from '../../session/session';
 import { EventTable } from '../event-table';
 import { readEvents, useTopicName } from '../queries';
 import { advance, TAIL_ROWS, type Tail } from './tail';
@@ -29,8 +30,10 @@ const useTail = ({ topic, search }: TailProps) =>
     gcTime: 0,
   });
 
-function statusOf({ received, skipped }: Tail): string {
+/** A tenant's key is not told how many offsets were skipped. */
+function statusOf({ received, skipped }: Tail, tenant: string | null): string {
   const fetched = `Fetched ${plural(received, 'new event')}`;
+  if (tenant !== null) return `${fetched}. The tail may skip events to keep up.`;
   return skipped === 0
     ? `${fetched}, skipped none.`
     : `${fetched}, skipped ${plural(skipped, 'event')} to keep up.`;
@@ -38,6 +41,7 @@ function statusOf({ received, skipped }: Tail): string {
 
 function LiveTail({ topic, search }: TailProps) {
   const { data: latest, error, refetch } = useTail({ topic, search });
+  const { tenant } = useSession();
   const list = useRef<HTMLDivElement>(null);
   const reading = useReading(list);
   const [paused, setPaused] = useState(false);
@@ -56,7 +60,7 @@ function LiveTail({ topic, search }: TailProps) {
               Search older and skipped events
             </Link>
           </p>
-          <p>{latest && statusOf(latest)}</p>
+          <p>{latest && statusOf(latest, tenant)}</p>
         </div>
       }
       actions={

@@ -62,6 +62,7 @@ export function PurgeDialog({ onClose }: Closable) {
       {stats && 'backlog' in stats && (
         <p>
           The queue has {stats.unread > 0 && 'up to '}
+          {stats.isCaughtUp === false && 'at least '}
           <strong>
             {plural(
               stats.ready + stats.unread + stats.leased + stats.delayed + stats.blocked,

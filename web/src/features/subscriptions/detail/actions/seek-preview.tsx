@@ -1,6 +1,7 @@
 import type { Schemas } from '../../../../api/client';
 import { Notice, Table, type Column } from '../../../../components';
 import { formatCount, plural } from '../../../../lib/format';
+import { useSession } from '../../../session/session';
 import type { Subscription } from '../../queries';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
 
@@ -42,24 +43,28 @@ export function SeekPreview({ partitions }: { partitions: readonly Move[] }) {
   const waiting = stats ? unfinishedOf(stats) : 0;
   const back = partitions.reduce((sum, { from, to }) => sum + Math.max(0, from - to), 0);
   const ahead = partitions.reduce((sum, { from, to }) => sum + Math.max(0, to - from), 0);
-  const effects = [
-    back > 0 && `replays ${plural(back, 'event')}`,
-    ahead > 0 && `skips ${plural(ahead, 'event')}`,
-  ];
+  // Offsets count the events of all tenants.
+  const showsOffsets = useSession().tenant === null;
+  const events = (count: number) => (showsOffsets ? plural(count, 'event') : 'events');
+  const effects = [back > 0 && `replays ${events(back)}`, ahead > 0 && `skips ${events(ahead)}`];
   const summary = effects.filter(Boolean).join(' and ') || 'changes no offset';
   return (
     <>
       <Notice tone={ahead + waiting > 0 ? 'warn' : 'info'} title={`This seek ${summary}.`}>
-        {(filter || tenant) && 'The numbers include events that the subscription does not match. '}
+        {showsOffsets &&
+          (filter || tenant) &&
+          'The numbers include events that the subscription does not match. '}
         {EFFECTS[kind]}
         {waiting > 0 && <strong> This affects up to {plural(waiting, 'unfinished event')}.</strong>}
       </Notice>
-      <Table
-        label="Offsets of the seek"
-        columns={columns}
-        rows={partitions}
-        rowKey={(move) => move.partition}
-      />
+      {showsOffsets && (
+        <Table
+          label="Offsets of the seek"
+          columns={columns}
+          rows={partitions}
+          rowKey={(move) => move.partition}
+        />
+      )}
       {status === 'active' && (
         <p className="muted small">
           The subscription keeps reading until you confirm, and may get those events twice. To

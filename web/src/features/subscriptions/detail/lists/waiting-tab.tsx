@@ -63,11 +63,14 @@ export function WaitingTab() {
     },
   ];
   const inTopic = list.query.data ? lagOf(list.query.data) : 0;
+  // A tenant's key is not told what the topic holds.
+  const isIdle =
+    list.rows.length + inTopic === 0 && (!list.query.data || 'partitions' in list.query.data);
   return (
     <Panel
       title="Waiting events"
       description={`Events that wait for their next attempt, or behind an earlier event of their key.${kind === 'queue' ? ' Retrying all leaves delayed messages that have never failed alone.' : ''}`}
-      actions={retryButton('Retry all now', list.rows.length + inTopic === 0)}
+      actions={retryButton('Retry all now', isIdle)}
     >
       <Failure error={retry.error} title="Could not start the retry." />
       <List

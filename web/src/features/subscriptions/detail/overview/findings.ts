@@ -35,10 +35,16 @@ const AFTER_LOSS = finding(
   'No event waits now.',
   'It has gone on without the events that it lost.',
 );
+const MAY_WAIT = finding(
+  'info',
+  'More events may wait.',
+  'It has not reached the end of its topic, so the figures here are lower bounds.',
+);
 
 function* ofStream(stats: StatsWith<'readers'>): Generator<Finding> {
+  const { partitions = [] } = stats;
   const lag = lagOf(stats);
-  const unread = stats.partitions.filter((each) => !each.leased && each.lag > 0).length;
+  const unread = partitions.filter((each) => !each.leased && each.lag > 0).length;
   if (stats.readers === 0)
     yield finding(
       lag > 0 ? 'warn' : 'info',
@@ -53,7 +59,7 @@ function* ofStream(stats: StatsWith<'readers'>): Generator<Finding> {
     );
   else if (lag > 0) {
     const more =
-      stats.readers < stats.partitions.length
+      stats.readers < partitions.length
         ? 'More readers would share the partitions.'
         : 'More readers would not help: each partition already has its own.';
     yield finding(
@@ -107,7 +113,7 @@ function webhookPace(
   stats: StatsWith<'pending'>,
   webhook: NonNullable<Subscription['webhook']>,
 ): Finding {
-  const reasons = new Set(stats.partitions.map(({ behind }) => behind?.reason));
+  const reasons = new Set(stats.partitions?.map(({ behind }) => behind?.reason));
   const events = plural(lagOf(stats), 'event');
   const limits = [
     webhook.maxPerSecond && `It may start ${webhook.maxPerSecond} requests per second.`,
@@ -144,7 +150,7 @@ function* ofWebhook(
   const { retrying, parked, deadLetters } = stats.pending;
   const full = retrying + parked + deadLetters >= stats.maxPending;
   if (stats.failingSince) {
-    const advice = stats.partitions.some(({ behind }) => behind?.reason === 'breaker')
+    const advice = stats.partitions?.some(({ behind }) => behind?.reason === 'breaker')
       ? 'Its breaker has opened: Millrace sends single probes until one succeeds. Other events wait, and use up no attempts.'
       : 'An event that uses up its attempts becomes a dead letter.';
     yield finding(
@@ -189,7 +195,7 @@ function ofKind(
   stats: SubscriptionStats,
 ): Iterable<Finding> {
   if ('backlog' in stats) return ofQueue(stats, queue!);
-  if (stats.partitions.length === 0 && !stats.offlinePartitions)
+  if (stats.partitions?.length === 0 && !stats.offlinePartitions)
     return [
       finding(
         'bad',
@@ -213,6 +219,7 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
         'Events there wait until a broker is back. The lag leaves them out.',
       ),
     );
+  if (active && stats.isCaughtUp === false) findings.push(MAY_WAIT);
   const dead = deadLettersOf(stats);
   if (dead > 0)
     findings.push(

@@ -17,27 +17,29 @@ function figuresOf(stats: SubscriptionStats): Record<string, number | string> {
   if ('backlog' in stats)
     return {
       Ready: stats.ready,
-      'Not read yet': stats.unread,
+      ...(stats.isCaughtUp === undefined && { 'Not read yet': stats.unread }),
       Leased: stats.leased,
       'Held back': stats.delayed + stats.blocked,
       'Dead letters': stats.deadLetters,
       'Oldest message': stats.oldestAgeSeconds > 0 ? formatSeconds(stats.oldestAgeSeconds) : '–',
     };
-  const Lag = lagOf(stats);
+  // A tenant's key gets no partitions.
+  const lag = stats.partitions && { Lag: lagOf(stats) };
   if ('readers' in stats) {
+    if (!stats.partitions) return { Readers: stats.readers };
     const leased = stats.partitions.filter((each) => each.leased).length;
     return {
-      Lag,
+      ...lag,
       Readers: stats.readers,
       'Leased partitions': `${leased} of ${stats.partitions.length}`,
     };
   }
   if ('written' in stats) {
     const { files, events, sizeBytes } = stats.written;
-    return { Lag, Files: files, 'Events in files': events, Size: formatBytes(sizeBytes) };
+    return { ...lag, Files: files, 'Events in files': events, Size: formatBytes(sizeBytes) };
   }
   const { retrying, parked, deadLetters } = stats.pending;
-  return { Lag, Retrying: retrying, 'Behind their key': parked, 'Dead letters': deadLetters };
+  return { ...lag, Retrying: retrying, 'Behind their key': parked, 'Dead letters': deadLetters };
 }
 
 function FindingNotice({ tone, title, advice, tab }: Finding) {

@@ -3,7 +3,7 @@ import { useParam } from '../../../../hooks/use-param';
 import { formatCount } from '../../../../lib/format';
 import { useStats, type SubscriptionStats } from '../use-subscription';
 
-type Partition = Extract<SubscriptionStats, { partitions: unknown }>['partitions'][number];
+type Partition = NonNullable<Exclude<SubscriptionStats, { backlog: number }>['partitions']>[number];
 
 const SHOWN_AT_FIRST = 12;
 const BEHIND = {
@@ -38,7 +38,7 @@ const columns: Column<Partition>[] = [
 export function PartitionsPanel() {
   const { data: stats } = useStats();
   const [all, setAll] = useParam('partitions');
-  if (!stats || !('partitions' in stats) || stats.partitions.length === 0) return null;
+  if (!stats || !('partitions' in stats) || !stats.partitions?.length) return null;
   const rows = [...stats.partitions].sort((a, b) => a.partition - b.partition);
   const worst = rows.reduce((a, b) => (b.lag > a.lag ? b : a));
   const furthest =

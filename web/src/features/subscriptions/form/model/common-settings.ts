@@ -6,6 +6,14 @@ export const IDENTITY: readonly Setting[] = [
   { path: 'topic', label: 'Topic', required: true },
   { path: 'tenant', label: 'Tenant', hint: "Only this tenant's events. Empty: all." },
   {
+    path: 'allTenants',
+    label: 'Confirm all events',
+    hint: 'Some topics need this, so that a forgotten field shares no events.',
+    type: 'boolean',
+    choices: { '': 'No', true: 'Yes, it gets those of all tenants' },
+    when: ({ tenant }) => !tenant?.trim(),
+  },
+  {
     path: 'start',
     label: 'Start',
     choices: {

@@ -6,6 +6,7 @@ import { valueOf, type Texts } from './setting';
 const PATHS: Record<string, string> = {
   'AUTH.SUBSCRIPTION_FORBIDDEN': 'id',
   'AUTH.TOPIC_FORBIDDEN': 'topic',
+  'CATALOG.TENANT_REQUIRED': 'tenant',
   'CATALOG.TOPIC_NOT_FOUND': 'topic',
   'FILES.ADDRESS_FORBIDDEN': 'batch.files.s3.endpoint',
   'FILES.COMPRESSION_UNSUPPORTED': 'batch.files.compression',

@@ -1,0 +1,24 @@
+/** What a topic's `requireTenant` means for a plan. Pure. */
+import { type Definitions, type Fault } from './definitions.js';
+
+const ADVICE = {
+  subscriptions: 'Set tenant, or allTenants: true.',
+  sources: 'Set tenant.',
+  schedules: 'The schedules of a file have none.',
+};
+
+/** A dry run knows only the present topic, so only the plan can compare with the file's. */
+export const missingTenants = (file: Definitions): Fault[] =>
+  (['subscriptions', 'schedules', 'sources'] as const).flatMap((section) =>
+    Object.entries<{ topic: string; tenant?: string | null; allTenants?: boolean | null }>(
+      file[section] ?? {},
+    )
+      .filter(
+        ([, { topic, tenant, allTenants }]) =>
+          file.topics?.[topic]?.requireTenant && !tenant && !allTenants,
+      )
+      .map(([name, { topic }]) => ({
+        path: [section, name],
+        message: `${section}.${name}: The topic ${topic} requires a tenant. ${ADVICE[section]}`,
+      })),
+  );

@@ -1,0 +1,36 @@
+/** The rule of a topic with `requireTenant` (ADR 185). Pure. */
+import { errorClass } from '#common/errors/millrace-error.js';
+import { eventErrorClass } from './event.errors.js';
+
+/** The topic requires a tenant, and an event, subscription, batch job or source has none. */
+export class TenantRequired extends eventErrorClass('CATALOG.TENANT_REQUIRED', 'invalid') {}
+
+/** A subscription or batch job has a tenant, and also asks for the events of all. */
+export class AllTenantsConflict extends errorClass('REQUEST.ALL_TENANTS_CONFLICT', 'invalid') {}
+
+/** Whose events a subscription or batch job gets. */
+export interface Audience {
+  readonly tenant: string | null;
+  readonly allTenants?: boolean | undefined;
+}
+
+/** An empty tenant counts as none: it usually comes from a variable that was not set. */
+export const lacksTenant = ({ tenant, allTenants }: Audience): boolean => !tenant && !allTenants;
+
+/**
+ * Requires that a subscription or batch job says whose events it gets, if its topic asks for that.
+ * @param topic undefined: it was deleted
+ * @throws AllTenantsConflict, TenantRequired
+ */
+export function requireAudience(
+  audience: Audience,
+  topic: { readonly name: string; readonly requireTenant?: boolean } | undefined,
+): void {
+  if (audience.allTenants && audience.tenant !== null)
+    throw new AllTenantsConflict('"allTenants" cannot be true together with a tenant.');
+  if (topic?.requireTenant && lacksTenant(audience))
+    throw new TenantRequired(
+      `The topic "${topic.name}" requires a tenant. Set "tenant", or "allTenants": true to get the events of all tenants.`,
+      { topic: topic.name },
+    );
+}

@@ -1,0 +1,41 @@
+import { Injectable } from '@nestjs/common';
+
+import { lacksTenant, type Audience } from '#common/events/tenant-rule.js';
+import { sourcesState, type SourceState } from '#kafka/contracts/sources.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
+import { TopicUsedWithoutTenant } from '../domain/catalog.errors.js';
+
+type User = Audience & { readonly id: string; readonly topic: string };
+
+/** Checks that a topic's subscriptions and sources obey `requireTenant`, before the topic gets it. */
+@Injectable()
+export class CheckTopicUsers {
+  constructor(
+    @InjectStateTable(subscriptionsState)
+    private readonly subscriptions: StateTable<SubscriptionState>,
+    @InjectStateTable(sourcesState) private readonly sources: StateTable<SourceState>,
+  ) {}
+
+  /** @throws TopicUsedWithoutTenant, TransportUnavailable */
+  async execute(topic: string): Promise<void> {
+    const current = await Promise.all([this.subscriptions.caughtUp(), this.sources.caughtUp()]);
+    if (current.includes(false))
+      throw new TransportUnavailable('Kafka cannot confirm now what uses this topic.');
+    const offenders = (users: readonly User[]): string[] =>
+      users
+        .filter((each) => each.topic === topic && lacksTenant(each))
+        .map(({ id }) => id)
+        .sort();
+    // A broken subscription belongs to a former topic of this name.
+    const working = [...this.subscriptions.values()].filter(({ status }) => status !== 'broken');
+    const [subscriptions, sources] = [offenders(working), offenders([...this.sources.values()])];
+    if (subscriptions.length + sources.length > 0)
+      throw new TopicUsedWithoutTenant(topic, subscriptions, sources);
+  }
+}
