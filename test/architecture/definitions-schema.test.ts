@@ -11,6 +11,7 @@ import {
 import { definitionSchema } from '#kafka/contracts/subscription-shapes.js';
 import { tenantLimitsSchema } from '#kafka/contracts/tenants.contracts.js';
 import { TENANT_ID } from '#modules/access/domain/tenant.js';
+import { documentationFields } from '#modules/catalog/http/schema.dto.js';
 import { scheduleFields } from '#modules/scheduler/http/schedule.dto.js';
 import { sourceSchema } from '#modules/sources/http/source.dto.js';
 import { definedPartOf } from '../../packages/cli/src/apply/definitions.js';
@@ -43,8 +44,17 @@ const { id: __, start, ...subscriptionFields } = subscription.properties;
 
 const schemas = byName(
   s.closed({
-    schema: s.oneOf([s.anyObject(), s.boolean()], 'a JSON Schema: a mapping, true or false'),
+    schema: s.optional(
+      s.oneOf([s.anyObject(), s.boolean()], 'a JSON Schema: a mapping, true or false'),
+    ),
     compatibility: s.optional(s.choice(compatibilityModes)),
+    // One by one, because `bare` would take the field `description` for a note.
+    ...Object.fromEntries(
+      Object.entries(documentationFields).map(([name, field]) => [
+        name,
+        s.optional<unknown>(bare(field)),
+      ]),
+    ),
   }),
   '^\\P{Cc}{1,256}$',
   'an event type of 1 to 256 characters, or *',

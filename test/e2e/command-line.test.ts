@@ -63,6 +63,41 @@ describe('the command line', () => {
     expect((await start(`topics show ${topic}`).ended).code).toBe(1);
   });
 
+  it("applies event types, and tests a tenant's webhook with an example", async () => {
+    const topic = uniqueName('topic');
+    const paid = { description: 'Paid.', examples: [{ total: 1 }, { total: 2 }] };
+    const file = JSON.stringify({
+      topics: { [topic]: { partitions: 1, schemas: { paid, bare: {} } } },
+    });
+    const apply = () => must('apply -f -', { stdin: Readable.from([file]) });
+    expect(await apply()).toContain(`+ schema paid of ${topic}`);
+    expect(await apply()).toBe('');
+    expect(await must(`topics types ${topic}`)).toMatch(
+      /\nbare +- +0 +false\npaid +- +2 +false +Paid.\n$/,
+    );
+    expect(await json(`topics types ${topic} paid`)).toMatchObject([paid]);
+
+    const { id, receiver } = await subscribe(
+      topic,
+      { payload: 'cloudevents-structured' },
+      { tenant: 'acme' },
+    );
+    const test = (type: string) => start(`subscriptions test ${id} --type ${type}`).ended;
+    receiver.respond(() => ({ status: 204 }));
+    expect(await test('paid')).toMatchObject({ code: 0 });
+    expect(JSON.parse(receiver.requests[0]!.body.toString())).toMatchObject({
+      type: 'paid',
+      source: '/millrace/test',
+      tenant: 'acme',
+      data: { total: 1 },
+    });
+    receiver.respond(() => ({ status: 500 }));
+    expect(await test('paid')).toMatchObject({ code: 1, stdout: expect.stringContaining('500') });
+    expect((await test('bare')).stderr).toContain('has no example');
+    await must(`topics delete-type ${topic} paid`);
+    expect((await test('paid')).stderr).toContain('does not have the type');
+  });
+
   it('applies a file once, replaces hidden values, and prunes only what the file owns', async () => {
     const [topic, id] = [uniqueName('topic'), uniqueName('applied')];
     const head = `owns: { topics: ['${topic}*'], subscriptions: ['${id}*'] }

@@ -25,7 +25,7 @@ interface Document {
 const ROUTES = [
   'GET /v1/topics',
   'PUT GET DELETE /v1/topics/{topic}',
-  'PUT GET /v1/topics/{topic}/schemas/{type}',
+  'PUT GET DELETE /v1/topics/{topic}/schemas/{type}',
   'PUT GET /v1/topics/{topic}/schemas/{type}/{version}',
   'GET /v1/topics/{topic}/schema-faults',
   'POST /v1/topics/{topic}/try-filter',
@@ -42,6 +42,7 @@ const ROUTES = [
   'POST /v1/subscriptions/{id}/enable',
   'POST /v1/subscriptions/{id}/resend',
   'POST /v1/subscriptions/{id}/test',
+  'POST /v1/subscriptions/{id}/test/{type}',
   'GET /v1/subscriptions/{id}/secret',
   'POST /v1/subscriptions/{id}/secret/rotate',
   'POST /v1/subscriptions/{id}/seek',

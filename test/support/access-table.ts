@@ -74,6 +74,8 @@ const settle: Route = {
 
 const scheduled: Route = { scope: publish, orManage: true, limit: 'publish' };
 
+const readsTypes: Route = { scope: consume, orManage: true, limit: 'topic' };
+
 const withLease: Route = { scope: consume, limit: 'job', request: json({ lease: 'none' }) };
 
 const inTenant = ({ tenant }: Target) => ({ query: tenant === null ? '' : `?tenant=${tenant}` });
@@ -93,9 +95,9 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/topics/{topic}': { scope: manage, limit: 'topic' },
   'PUT /v1/topics/{topic}': { scope: manage, limit: 'catalog', request: json({}) },
   'DELETE /v1/topics/{topic}': { scope: manage, limit: 'catalog', request: stale },
-  'GET /v1/topics/{topic}/schemas': { scope: manage, limit: 'topic' },
-  'GET /v1/topics/{topic}/schemas/{type}': { scope: manage, limit: 'topic' },
-  'GET /v1/topics/{topic}/schemas/{type}/{version}': { scope: manage, limit: 'topic' },
+  'GET /v1/topics/{topic}/schemas': readsTypes,
+  'GET /v1/topics/{topic}/schemas/{type}': readsTypes,
+  'GET /v1/topics/{topic}/schemas/{type}/{version}': readsTypes,
   'PUT /v1/topics/{topic}/schemas/{type}': {
     scope: manage,
     limit: 'catalog',
@@ -106,6 +108,7 @@ export const routes: Readonly<Record<string, Route>> = {
     limit: 'catalog',
     request: json({ schema: true }),
   },
+  'DELETE /v1/topics/{topic}/schemas/{type}': { scope: manage, limit: 'catalog', request: stale },
   'GET /v1/topics/{topic}/schema-faults': { scope: manage, limit: 'topic' },
   'POST /v1/topics/{topic}/try-filter': { scope: consume, limit: 'topic', request: json({}) },
   'POST /v1/topics/{topic}/events': { scope: publish, limit: 'publish', request: json(1) },
@@ -209,6 +212,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /v1/subscriptions/{id}/secret': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/secret/rotate': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/retry-now': { scope: manage, limit: 'subscription' },
+  'POST /v1/subscriptions/{id}/test/{type}': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/test': { scope: manage, limit: 'subscription' },
   'POST /v1/subscriptions/{id}/resend': {
     scope: manage,

@@ -12,10 +12,15 @@ export class Patience {
   private reported: MillraceError | undefined;
 
   constructor(
-    private readonly seconds: number,
+    private seconds: number,
     private readonly note: (text: string) => void,
     private readonly giveUp: (failure: Failure) => void,
   ) {}
+
+  /** Adds time for a request that waits for another server. */
+  extend(seconds: number): void {
+    this.seconds += seconds;
+  }
 
   /** Awaits one attempt. The time runs on through attempts that fail. */
   async watch(attempt: Promise<Response>): Promise<Response> {

@@ -339,8 +339,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * List the types that have a schema
-         * @description Returns the newest version number and the compatibility mode of each event type.
+         * List the event types of a topic
+         * @description Returns the description of each type, and the newest version number of its schema.
          */
         get: operations["SchemasController_list"];
         put?: never;
@@ -359,17 +359,21 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Read the newest schema
-         * @description Returns the version that applies to new events of this type.
+         * Read an event type
+         * @description Returns its description, its examples and the newest version of its schema.
          */
         get: operations["SchemasController_newest"];
         /**
-         * Register a schema
-         * @description A changed schema becomes the next version. Millrace checks events only if the topic has `checkSchemas` or a stricter setting; `checking` shows which.
+         * Register an event type or its schema
+         * @description Omitted fields keep their values. Only a changed schema becomes the next version. Millrace checks events only if the topic has `checkSchemas` or a stricter setting; `checking` shows which.
          */
         put: operations["SchemasController_put"];
         post?: never;
-        delete?: never;
+        /**
+         * Delete an event type
+         * @description Removes it from the catalogue, with all versions of its schema. Events and filters stay.
+         */
+        delete: operations["SchemasController_delete"];
         options?: never;
         head?: never;
         patch?: never;
@@ -393,6 +397,26 @@ export interface paths {
          */
         put: operations["SchemasController_putVersion"];
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subscriptions/{id}/test/{type}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Test a webhook with a type's example
+         * @description Sends an event of this type at once, with its first example as payload, and returns the result. Millrace does not store or retry it.
+         */
+        post: operations["ExamplesController_send"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2036,6 +2060,8 @@ export interface components {
             enforceSchemas?: boolean;
             /** @description Reject events whose type has no schema. Includes `enforceSchemas`. */
             requireSchemas?: boolean;
+            /** @description Reject events without a tenant, and subscriptions and batch jobs that have neither `tenant` nor `allTenants`. Off in a new topic. */
+            requireTenant?: boolean;
             /**
              * @description Maximum size of an event's key, headers and data together.
              * @default 1000000
@@ -2051,15 +2077,20 @@ export interface components {
         };
         SchemaBody: {
             /** @description JSON Schema, draft 2020-12 or draft-07. Each $ref must point into the same schema. */
-            schema: {
+            schema?: {
                 [key: string]: unknown;
             } | boolean;
             /**
-             * @description How new versions must be compatible with the previous version.
-             * @default NONE
+             * @description How new versions must be compatible with the previous version. NONE in a new type.
              * @enum {string}
              */
             compatibility?: "NONE" | "BACKWARD" | "BACKWARD_LENIENT" | "FORWARD" | "FULL";
+            /** @description Plain text for people. */
+            description?: string;
+            /** @description Payloads, of at most 128 KiB together. Each must match the schema. */
+            examples?: unknown[];
+            /** @description Tells people not to choose the type. Events still flow. */
+            deprecated?: boolean;
         };
         RescheduleBody: {
             /**
@@ -2465,6 +2496,8 @@ export interface components {
             recordHeaders?: string[] | null;
             /** @description Immutable. */
             tenant?: string | null;
+            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+            allTenants?: boolean | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -2512,6 +2545,8 @@ export interface components {
             recordHeaders?: string[] | null;
             /** @description Immutable. */
             tenant?: string | null;
+            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+            allTenants?: boolean | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -2606,6 +2641,8 @@ export interface components {
             recordHeaders?: string[] | null;
             /** @description Immutable. */
             tenant?: string | null;
+            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+            allTenants?: boolean | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -2750,6 +2787,8 @@ export interface components {
         };
         CreateJobBody: {
             topic: string;
+            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+            allTenants?: boolean | null;
             /** @description A CloudEvents filter expression. Default: all events. */
             filter?: {
                 [key: string]: unknown;
@@ -3064,6 +3103,7 @@ export interface components {
             checkSchemas: boolean;
             enforceSchemas: boolean;
             requireSchemas: boolean;
+            requireTenant: boolean;
             maxEventBytes: number;
             /** @description 0: repeated events are stored again. */
             deduplicationSeconds: number;
@@ -3082,9 +3122,13 @@ export interface components {
              * @example order.created
              */
             type: string;
+            /** @description 0: the type has no schema. */
             newestVersion: number;
             /** @enum {string} */
             compatibility: "NONE" | "BACKWARD" | "BACKWARD_LENIENT" | "FORWARD" | "FULL";
+            description: string;
+            deprecated: boolean;
+            exampleCount: number;
         };
         SchemaSummaryPageView: {
             data: components["schemas"]["SchemaSummaryView"][];
@@ -3098,18 +3142,25 @@ export interface components {
              * @example order.created
              */
             type: string;
+            /** @description 0: the type has no schema. */
             newestVersion: number;
             /** @enum {string} */
             compatibility: "NONE" | "BACKWARD" | "BACKWARD_LENIENT" | "FORWARD" | "FULL";
+            description: string;
+            deprecated: boolean;
+            exampleCount: number;
             /** @example orders */
             topic: string;
+            /** @description 0: the type has no schema. */
             version: number;
-            schema: {
+            schema?: {
                 [key: string]: unknown;
             } | boolean;
+            /** @description Payloads that match the newest schema. */
+            examples: unknown[];
             /**
              * Format: date-time
-             * @description When the version was registered.
+             * @description When the version was registered, or else the type.
              */
             createdAt: string;
             /**
@@ -3119,6 +3170,24 @@ export interface components {
             checking: "off" | "check" | "enforce" | "require";
             /** @description Explains `checking` to people; may change. */
             notice: string;
+        };
+        AttemptFaultView: {
+            /** @example WEBHOOKS.TIMEOUT_HEADERS */
+            code: string;
+            message: string;
+            /** @description HTTP status, if the receiver answered. */
+            status?: number;
+            /** @description The start of the response. */
+            answer?: string;
+        };
+        TestDeliveryView: {
+            /** @description Whether the endpoint answered 2xx. */
+            delivered: boolean;
+            /** @example msg_… */
+            messageId: string;
+            status: number | null;
+            durationMs: number;
+            error: components["schemas"]["AttemptFaultView"] | null;
         };
         ScheduledEventView: {
             /** @description The event's CloudEvents id. */
@@ -3491,7 +3560,7 @@ export interface components {
                 /** Format: date-time */
                 at: string;
                 reasons: ("expired" | "truncated" | "deleted" | "unreadable")[];
-                /** @description Offsets in these gaps, matching or not; 0: the number is unknown. */
+                /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                 events: number;
             } | null;
         };
@@ -3506,6 +3575,7 @@ export interface components {
                 [key: string]: unknown;
             } | null;
             tenant: string | null;
+            allTenants: boolean;
             /** @description As requested. */
             start: ("earliest" | "latest") | {
                 /** Format: date-time */
@@ -3576,15 +3646,6 @@ export interface components {
             /** Format: date-time */
             finishedAt: string | null;
             partitions: components["schemas"]["SoughtPartitionView"][];
-        };
-        AttemptFaultView: {
-            /** @example WEBHOOKS.TIMEOUT_HEADERS */
-            code: string;
-            message: string;
-            /** @description HTTP status, if the receiver answered. */
-            status?: number;
-            /** @description The start of the response. */
-            answer?: string;
         };
         LastFailureView: {
             /** Format: date-time */
@@ -3707,8 +3768,8 @@ export interface components {
         WaitingEventPageView: {
             data: components["schemas"]["WaitingEventView"][];
             nextCursor: string | null;
-            /** @description Partitions in which more events wait in the topic, as in `stats`. */
-            partitions: {
+            /** @description Partitions in which more events wait in the topic, as in `stats`. Not for a tenant's key. */
+            partitions?: {
                 partition: number;
                 /** @description Every event before it is delivered or stored as a pending record. */
                 floorOffset: number;
@@ -3728,15 +3789,6 @@ export interface components {
             }[];
             /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
             offlinePartitions?: number[];
-        };
-        TestDeliveryView: {
-            /** @description Whether the endpoint answered 2xx. */
-            delivered: boolean;
-            /** @example msg_… */
-            messageId: string;
-            status: number | null;
-            durationMs: number;
-            error: components["schemas"]["AttemptFaultView"] | null;
         };
         ReadTokenView: {
             /**
@@ -3891,7 +3943,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key. */
@@ -3921,7 +3973,7 @@ export interface components {
                 fields?: string[];
                 /** @description Of a schema. */
                 eventType?: string;
-                /** @description The schema's newest version. */
+                /** @description The schema's newest version; 0: the type has none. */
                 version?: number;
                 /** @description Whether the events of a topic were deleted with it. */
                 dataDeleted?: boolean;
@@ -3995,6 +4047,7 @@ export interface components {
             enforceSchemas: boolean;
             /** @description Includes `enforceSchemas`. */
             requireSchemas: boolean;
+            requireTenant?: boolean;
             /** @description Of key, headers and data together. */
             maxEventBytes: number;
             /** @description How long a repeated event is dropped; 0: never. */
@@ -4050,6 +4103,8 @@ export interface components {
             uid: string;
             name: string | null;
             topic: string;
+            /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
+            allTenants?: boolean | null;
             /** @description A CloudEvents filter expression. Default: all events. */
             filter?: {
                 [key: string]: unknown;
@@ -4113,8 +4168,8 @@ export interface components {
                 done: number;
                 failed: number;
             };
-            /** @description Before the filter. `failed`: left in failed slices. */
-            offsets: {
+            /** @description Before the filter. `failed`: left in failed slices. Not for a tenant's key. */
+            offsets?: {
                 total: number;
                 done: number;
                 failed: number;
@@ -4122,7 +4177,8 @@ export interface components {
             /** @description Ranges that were gone when the job read them. Slices list them. */
             gaps: {
                 count: number;
-                offsets: number;
+                /** @description Not for a tenant's key. */
+                offsets?: number;
             };
             /** @description An estimate from the average pace. */
             remainingSeconds: number | null;
@@ -5160,6 +5216,7 @@ export interface operations {
                      *           "checkSchemas": true,
                      *           "enforceSchemas": false,
                      *           "requireSchemas": false,
+                     *           "requireTenant": false,
                      *           "replicationFactor": 1,
                      *           "retentionBytes": -1,
                      *           "maxEventBytes": 1000000,
@@ -5213,6 +5270,7 @@ export interface operations {
                      *       "checkSchemas": true,
                      *       "enforceSchemas": false,
                      *       "requireSchemas": false,
+                     *       "requireTenant": false,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -5277,6 +5335,7 @@ export interface operations {
                      *       "checkSchemas": true,
                      *       "enforceSchemas": false,
                      *       "requireSchemas": false,
+                     *       "requireTenant": false,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -5305,6 +5364,7 @@ export interface operations {
                      *       "checkSchemas": true,
                      *       "enforceSchemas": false,
                      *       "requireSchemas": false,
+                     *       "requireTenant": false,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -5386,7 +5446,10 @@ export interface operations {
                      *           "uid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
                      *           "type": "order.created",
                      *           "newestVersion": 1,
-                     *           "compatibility": "BACKWARD_LENIENT"
+                     *           "compatibility": "BACKWARD_LENIENT",
+                     *           "description": "A customer has placed an order.",
+                     *           "deprecated": false,
+                     *           "exampleCount": 1
                      *         }
                      *       ],
                      *       "nextCursor": null
@@ -5431,6 +5494,9 @@ export interface operations {
                      *       "type": "order.created",
                      *       "newestVersion": 1,
                      *       "compatibility": "BACKWARD_LENIENT",
+                     *       "description": "A customer has placed an order.",
+                     *       "deprecated": false,
+                     *       "exampleCount": 1,
                      *       "topic": "orders",
                      *       "version": 1,
                      *       "schema": {
@@ -5444,6 +5510,11 @@ export interface operations {
                      *           }
                      *         }
                      *       },
+                     *       "examples": [
+                     *         {
+                     *           "total": 42
+                     *         }
+                     *       ],
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
                      *       "checking": "check",
                      *       "notice": "Millrace rejects no events, and counts faults …"
@@ -5482,6 +5553,7 @@ export interface operations {
             content: {
                 /**
                  * @example {
+                 *       "description": "A customer has placed an order.",
                  *       "schema": {
                  *         "type": "object",
                  *         "required": [
@@ -5493,7 +5565,12 @@ export interface operations {
                  *           }
                  *         }
                  *       },
-                 *       "compatibility": "BACKWARD_LENIENT"
+                 *       "compatibility": "BACKWARD_LENIENT",
+                 *       "examples": [
+                 *         {
+                 *           "total": 42
+                 *         }
+                 *       ]
                  *     }
                  */
                 "application/json": components["schemas"]["SchemaBody"];
@@ -5511,6 +5588,9 @@ export interface operations {
                      *       "type": "order.created",
                      *       "newestVersion": 1,
                      *       "compatibility": "BACKWARD_LENIENT",
+                     *       "description": "A customer has placed an order.",
+                     *       "deprecated": false,
+                     *       "exampleCount": 1,
                      *       "topic": "orders",
                      *       "version": 1,
                      *       "schema": {
@@ -5524,6 +5604,11 @@ export interface operations {
                      *           }
                      *         }
                      *       },
+                     *       "examples": [
+                     *         {
+                     *           "total": 42
+                     *         }
+                     *       ],
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
                      *       "checking": "check",
                      *       "notice": "Millrace rejects no events, and counts faults …"
@@ -5532,7 +5617,7 @@ export interface operations {
                     "application/json": components["schemas"]["SchemaView"];
                 };
             };
-            /** @description A new version was created. */
+            /** @description The type or the version is new. */
             201: {
                 headers: {
                     [name: string]: unknown;
@@ -5544,6 +5629,9 @@ export interface operations {
                      *       "type": "order.created",
                      *       "newestVersion": 1,
                      *       "compatibility": "BACKWARD_LENIENT",
+                     *       "description": "A customer has placed an order.",
+                     *       "deprecated": false,
+                     *       "exampleCount": 1,
                      *       "topic": "orders",
                      *       "version": 1,
                      *       "schema": {
@@ -5557,6 +5645,11 @@ export interface operations {
                      *           }
                      *         }
                      *       },
+                     *       "examples": [
+                     *         {
+                     *           "total": 42
+                     *         }
+                     *       ],
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
                      *       "checking": "check",
                      *       "notice": "Millrace rejects no events, and counts faults …"
@@ -5564,6 +5657,37 @@ export interface operations {
                      */
                     "application/json": components["schemas"]["SchemaView"];
                 };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SchemasController_delete: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+                /** @example order.created */
+                type: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description An error; docs/errors.md explains the codes. */
             default: {
@@ -5603,6 +5727,9 @@ export interface operations {
                      *       "type": "order.created",
                      *       "newestVersion": 1,
                      *       "compatibility": "BACKWARD_LENIENT",
+                     *       "description": "A customer has placed an order.",
+                     *       "deprecated": false,
+                     *       "exampleCount": 1,
                      *       "topic": "orders",
                      *       "version": 1,
                      *       "schema": {
@@ -5616,6 +5743,11 @@ export interface operations {
                      *           }
                      *         }
                      *       },
+                     *       "examples": [
+                     *         {
+                     *           "total": 42
+                     *         }
+                     *       ],
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
                      *       "checking": "check",
                      *       "notice": "Millrace rejects no events, and counts faults …"
@@ -5685,6 +5817,9 @@ export interface operations {
                      *       "type": "order.created",
                      *       "newestVersion": 1,
                      *       "compatibility": "BACKWARD_LENIENT",
+                     *       "description": "A customer has placed an order.",
+                     *       "deprecated": false,
+                     *       "exampleCount": 1,
                      *       "topic": "orders",
                      *       "version": 1,
                      *       "schema": {
@@ -5698,6 +5833,11 @@ export interface operations {
                      *           }
                      *         }
                      *       },
+                     *       "examples": [
+                     *         {
+                     *           "total": 42
+                     *         }
+                     *       ],
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
                      *       "checking": "check",
                      *       "notice": "Millrace rejects no events, and counts faults …"
@@ -5718,6 +5858,9 @@ export interface operations {
                      *       "type": "order.created",
                      *       "newestVersion": 1,
                      *       "compatibility": "BACKWARD_LENIENT",
+                     *       "description": "A customer has placed an order.",
+                     *       "deprecated": false,
+                     *       "exampleCount": 1,
                      *       "topic": "orders",
                      *       "version": 1,
                      *       "schema": {
@@ -5731,12 +5874,59 @@ export interface operations {
                      *           }
                      *         }
                      *       },
+                     *       "examples": [
+                     *         {
+                     *           "total": 42
+                     *         }
+                     *       ],
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
                      *       "checking": "check",
                      *       "notice": "Millrace rejects no events, and counts faults …"
                      *     }
                      */
                     "application/json": components["schemas"]["SchemaView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ExamplesController_send: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example shop-hook */
+                id: string;
+                /** @example order.created */
+                type: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "delivered": true,
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "status": 204,
+                     *       "durationMs": 38,
+                     *       "error": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TestDeliveryView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -7286,6 +7476,7 @@ export interface operations {
                      *             "clientCertificate": null
                      *           },
                      *           "tenant": null,
+                     *           "allTenants": false,
                      *           "startOffsets": {
                      *             "0": 0
                      *           },
@@ -7406,6 +7597,7 @@ export interface operations {
                      *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
+                     *       "allTenants": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -7469,6 +7661,7 @@ export interface operations {
                      *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
+                     *       "allTenants": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -7555,6 +7748,7 @@ export interface operations {
                      *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
+                     *       "allTenants": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -7673,6 +7867,7 @@ export interface operations {
                      *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
+                     *       "allTenants": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -7737,6 +7932,7 @@ export interface operations {
                      *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
+                     *       "allTenants": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -7874,6 +8070,7 @@ export interface operations {
                      *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
+                     *       "allTenants": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -7960,6 +8157,7 @@ export interface operations {
                      *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
+                     *       "allTenants": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -8046,6 +8244,7 @@ export interface operations {
                      *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
+                     *       "allTenants": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -8132,6 +8331,7 @@ export interface operations {
                      *         "clientCertificate": null
                      *       },
                      *       "tenant": null,
+                     *       "allTenants": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -8291,7 +8491,7 @@ export interface operations {
                     "application/json": {
                         /** @description Open connections that read it. */
                         readers: number;
-                        partitions: {
+                        partitions?: {
                             partition: number;
                             /** @description The next offset to read. */
                             committedOffset: number;
@@ -8305,10 +8505,12 @@ export interface operations {
                         }[];
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
+                        /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
+                        isCaughtUp?: boolean;
                     } | {
                         /** @description Messages that wait for a worker. */
                         ready: number;
-                        /** @description Offsets of the topic that the filter has not seen yet. */
+                        /** @description Offsets of the topic that the filter has not seen yet; 0 for a tenant's key. */
                         unread: number;
                         /** @description Messages that workers have. */
                         leased: number;
@@ -8322,8 +8524,10 @@ export interface operations {
                         deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
+                        /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
+                        isCaughtUp?: boolean;
                     } | {
-                        partitions: {
+                        partitions?: {
                             partition: number;
                             /** @description Every event before it is delivered or stored as a pending record. */
                             floorOffset: number;
@@ -8359,8 +8563,10 @@ export interface operations {
                         lastFailure: components["schemas"]["LastFailureView"] | null;
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
+                        /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
+                        isCaughtUp?: boolean;
                     } | {
-                        partitions: {
+                        partitions?: {
                             partition: number;
                             /** @description Every matching event before it is in a file. */
                             floorOffset: number;
@@ -8390,6 +8596,8 @@ export interface operations {
                         lastFailure: components["schemas"]["LastFailureView"] | null;
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
+                        /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
+                        isCaughtUp?: boolean;
                     };
                 };
             };
@@ -9470,10 +9678,10 @@ export interface operations {
                             partition: number;
                             /** @description The end of this request's range, exclusive. */
                             toOffset: number;
-                            /** @description The offsets that this request has examined. */
-                            examined: number;
-                            /** @description The offsets that are left for further pages. */
-                            remaining: number;
+                            /** @description The offsets that this request has examined. Not for a tenant's key. */
+                            examined?: number;
+                            /** @description The offsets that are left for further pages. Not for a tenant's key. */
+                            remaining?: number;
                         }[];
                         /** @description Partitions without a leader, which the order `newest` leaves out. */
                         offlinePartitions?: number[];
@@ -10245,7 +10453,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only about the key, topic, subscription or job with this id. */
@@ -10409,8 +10617,8 @@ export interface operations {
                         failed: number;
                         /** @description Events that became dead letters. */
                         deadLettered: number;
-                        /** @description Events of the topic, matching or not, from the floors or cursors to the end. */
-                        lag: number;
+                        /** @description Events of the topic, matching or not, from the floors or cursors to the end. Not for a tenant's key. */
+                        lag?: number;
                         /** @description Dead letters that exist now. */
                         deadLetters: number;
                         /** @description The busiest topics. */
@@ -10452,8 +10660,8 @@ export interface operations {
                                 health: components["schemas"]["HealthView"];
                                 /** @description Failed attempts, once for each event. */
                                 failed: number;
-                                /** @description Events of the topic, matching or not, from the floors or cursors to the end. */
-                                lag: number;
+                                /** @description Events of the topic, matching or not, from the floors or cursors to the end. Not for a tenant's key. */
+                                lag?: number;
                                 /** @description Dead letters that exist now. */
                                 deadLetters: number;
                                 /** @description Scheduled retries and parked events. */
@@ -10474,8 +10682,8 @@ export interface operations {
                                 health: components["schemas"]["HealthView"];
                                 /** @description Failed attempts, once for each event. */
                                 failed: number;
-                                /** @description Events of the topic, matching or not, from the floors or cursors to the end. */
-                                lag: number;
+                                /** @description Events of the topic, matching or not, from the floors or cursors to the end. Not for a tenant's key. */
+                                lag?: number;
                                 /** @description Dead letters that exist now. */
                                 deadLetters: number;
                                 /** @description Scheduled retries and parked events. */
@@ -10496,8 +10704,8 @@ export interface operations {
                                 health: components["schemas"]["HealthView"];
                                 /** @description Failed attempts, once for each event. */
                                 failed: number;
-                                /** @description Events of the topic, matching or not, from the floors or cursors to the end. */
-                                lag: number;
+                                /** @description Events of the topic, matching or not, from the floors or cursors to the end. Not for a tenant's key. */
+                                lag?: number;
                                 /** @description Dead letters that exist now. */
                                 deadLetters: number;
                                 /** @description Scheduled retries and parked events. */
@@ -10577,7 +10785,7 @@ export interface operations {
                             p50Seconds: number | null;
                             /** @description 99 % of the attempts took at most this long. */
                             p99Seconds: number | null;
-                            /** @description The lag at the start of the minute; null: unknown. */
+                            /** @description The lag at the start of the minute; null: unknown, or the key is a tenant's. */
                             lag: number | null;
                         }[];
                     };
@@ -12374,7 +12582,7 @@ export interface operations {
                     "application/json": {
                         /** @description Messages that wait for a worker. */
                         ready: number;
-                        /** @description Offsets of the topic that the filter has not seen yet. */
+                        /** @description Offsets of the topic that the filter has not seen yet; 0 for a tenant's key. */
                         unread: number;
                         /** @description Messages that workers have. */
                         leased: number;
@@ -12388,6 +12596,8 @@ export interface operations {
                         deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
+                        /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
+                        isCaughtUp?: boolean;
                     };
                 };
             };

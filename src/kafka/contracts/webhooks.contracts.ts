@@ -18,6 +18,13 @@ export const webhookRequests = {
   ...deliveryRequests('webhooks', 'webhook'),
 };
 
+/** Time for Kafka and the connection, in addition to the endpoint's timeout. */
+const AROUND_TEST_MS = 10_000;
+
+/** How long the sender of `testWebhook` waits for an endpoint that has this timeout. */
+export const testTimeoutMs = (timeoutSeconds: number): number =>
+  timeoutSeconds * 1_000 + AROUND_TEST_MS;
+
 /** Sends one event to the endpoint at once, without storing it, and returns the result. */
 export const testWebhook = defineRequest({
   name: 'webhooks.test.send.v1',

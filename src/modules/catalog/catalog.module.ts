@@ -5,8 +5,13 @@ import { schemasState, topicsState } from '#kafka/contracts/catalog.contracts.js
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import {
+  SUBSCRIPTION_KIND,
+  SubscriptionDirectory,
+} from '#shared/subscriptions/subscription-directory.js';
 import { schemaStateOf } from './domain/event-schema.js';
 import { topicStateOf } from './domain/topic.js';
+import { ExamplesController } from './http/examples.controller.js';
 import { SchemasController } from './http/schemas.controller.js';
 import { TopicsController } from './http/topics.controller.js';
 import { TopicsHandlers } from './kafka/topics.handlers.js';
@@ -14,9 +19,10 @@ import { CreateCatalog1798228800011 } from './persistence/migrations/17982288000
 import { PublishRetention1798243230001 } from './persistence/migrations/1798243230001-publish-retention.js';
 import { AddDeduplication1798243390000 } from './persistence/migrations/1798243390000-add-deduplication.js';
 import { AddRequireTenant1798243450000 } from './persistence/migrations/1798243450000-add-require-tenant.js';
+import { DocumentEventTypes1798243490000 } from './persistence/migrations/1798243490000-document-event-types.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
-import { SchemaStore } from './persistence/schema.store.js';
+import { SchemaStore, withSchema } from './persistence/schema.store.js';
 import { TopicEntity } from './persistence/topic.entity.js';
 import { TopicStore } from './persistence/topic.store.js';
 import { KafkaTopics } from './provisioning/kafka-topics.js';
@@ -25,6 +31,7 @@ import { TopicReconciler } from './provisioning/topic-reconciler.js';
 import { ChangeTopic } from './use-cases/change-topic.js';
 import { CheckTopicUsers } from './use-cases/check-topic-users.js';
 import { CreateTopic } from './use-cases/create-topic.js';
+import { DeleteSchema } from './use-cases/delete-schema.js';
 import { DeleteTopic } from './use-cases/delete-topic.js';
 import { GetSchema } from './use-cases/get-schema.js';
 import { GetTopic } from './use-cases/get-topic.js';
@@ -34,8 +41,9 @@ import { PutSchema } from './use-cases/put-schema.js';
 import { PutTopic } from './use-cases/put-topic.js';
 import { ReconcileTopics } from './use-cases/reconcile-topics.js';
 import { RefreshTopic } from './use-cases/refresh-topic.js';
+import { SendExample } from './use-cases/send-example.js';
 
-/** Topics and the schemas of their events. */
+/** Topics, and the types and schemas of their events. */
 @Module({
   imports: [
     DatabaseModule.forModule({
@@ -47,15 +55,17 @@ import { RefreshTopic } from './use-cases/refresh-topic.js';
         PublishRetention1798243230001,
         AddDeduplication1798243390000,
         AddRequireTenant1798243450000,
+        DocumentEventTypes1798243490000,
       ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),
   ],
-  controllers: [TopicsController, SchemasController, TopicsHandlers],
+  controllers: [TopicsController, SchemasController, ExamplesController, TopicsHandlers],
   providers: [
     ChangeTopic,
     CheckTopicUsers,
     CreateTopic,
+    DeleteSchema,
     DeleteTopic,
     GetSchema,
     GetTopic,
@@ -67,11 +77,17 @@ import { RefreshTopic } from './use-cases/refresh-topic.js';
     ReconcileTopics,
     RefreshTopic,
     SchemaStore,
+    SendExample,
+    SubscriptionDirectory,
+    { provide: SUBSCRIPTION_KIND, useValue: 'webhook' },
     TopicIntents,
     TopicStore,
     TopicReconciler,
     // A schema may be large.
-    tableSource(schemasState, SchemaSubjectEntity, schemaStateOf, { batch: 50 }),
+    tableSource(schemasState, SchemaSubjectEntity, schemaStateOf, {
+      batch: 50,
+      where: withSchema,
+    }),
     tableSource(topicsState, TopicEntity, topicStateOf, { where: { status: 'active' } }),
   ],
 })

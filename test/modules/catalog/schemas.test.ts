@@ -1,3 +1,6 @@
+import { schemasState } from '#kafka/contracts/catalog.contracts.js';
+import type { StateSource } from '#kafka/transport/state/table-source.js';
+import { stateSourceOf } from '#kafka/transport/tokens.js';
 import { uniqueName } from '../../support/client.js';
 import { CatalogApp } from './catalog-app.js';
 
@@ -126,6 +129,87 @@ describe('schemas', () => {
     expect(rest.nextCursor).toBeNull();
   });
 
+  it('are documented without a new version, and only the schema reaches every process', async () => {
+    const type = uniqueName('type');
+    const examples = [{ id: 'a\0', constructor: 'Lotus' }];
+    const listed = await call('PUT', type, { description: 'Made.', examples });
+    expect(listed).toMatchObject({ status: 201, body: { version: 0 } });
+    expect(listed.body).not.toHaveProperty('schema');
+    const { uid } = listed.body;
+    const source = catalog.app.get<StateSource<unknown>>(stateSourceOf(schemasState), {
+      strict: false,
+    });
+    for await (const row of source.rows()) expect(row.uid).not.toBe(uid);
+
+    expect(await call('PUT', type, { schema: order })).toMatchObject({
+      status: 201,
+      body: { uid, version: 1 },
+    });
+    expect((await call('PUT', type, { deprecated: true })).status).toBe(200);
+    await catalog.schemaKnown(uid, (state) => state?.version === 1);
+    expect(JSON.stringify(catalog.schemas.get(uid))).not.toMatch(/Made|Lotus/);
+
+    const reader = catalog.client.as(
+      catalog.createKey({ scopes: ['consume'], tenant: 'acme' }).key,
+    );
+    const path = `/v1/topics/${topic}/schemas`;
+    const summary = {
+      uid,
+      type,
+      newestVersion: 1,
+      compatibility: 'NONE',
+      description: 'Made.',
+      deprecated: true,
+      exampleCount: 1,
+    };
+    expect((await reader.must('GET', path))['data']).toContainEqual(summary);
+    const read = await reader.must('GET', `${path}/${type}`);
+    expect(read).toMatchObject({ ...summary, schema: order });
+    expect(JSON.stringify(read['examples'])).toBe(JSON.stringify(examples));
+  });
+
+  it('must match the examples, so both may change in one request', async () => {
+    const type = uniqueName('type');
+    await call('PUT', type, { schema: order, examples: [{ id: 'a' }] });
+    expect((await call('PUT', type, { examples: [{ id: 'a' }, { id: 1 }] })).body).toMatchObject({
+      code: 'CATALOG.EXAMPLE_MISMATCH',
+      eventType: type,
+      detail: `examples[1] of "${type}" does not match the schema: /id must be string.`,
+    });
+    expect((await call('PUT', type, { schema: string })).body.code).toBe(
+      'CATALOG.EXAMPLE_MISMATCH',
+    );
+    expect((await call('PUT', type, { schema: string, examples: ['a'] })).body.version).toBe(2);
+    const earlier = await call('PUT', `${type}/1`, { schema: order, examples: [{ id: 'a' }] });
+    expect(earlier.body.code).toBe('CATALOG.SCHEMA_VERSION_CONFLICT');
+  });
+
+  it('of `*` apply to the examples of types without their own', async () => {
+    const own = await catalog.client.createTopic({ partitions: 1 });
+    const codeOf = async (type: string, json: object) =>
+      (await catalog.client.call('PUT', `/v1/topics/${own}/schemas/${type}`, { json })).body[
+        'code'
+      ];
+    expect(await codeOf('own', { schema: true, examples: [1] })).toBeUndefined();
+    expect(await codeOf('bare', { examples: ['a'] })).toBeUndefined();
+    expect(await codeOf('*', { schema: order })).toBe('CATALOG.EXAMPLE_MISMATCH');
+    expect(await codeOf('*', { schema: string })).toBeUndefined();
+    expect(await codeOf('bare', { examples: [1] })).toBe('CATALOG.EXAMPLE_MISMATCH');
+    expect(await codeOf('*', { examples: ['a'] })).toBe('CATALOG.EVENT_TYPE_INVALID');
+  });
+
+  it('are deleted with their type, which can then start anew', async () => {
+    const type = uniqueName('type');
+    const { uid } = (await call('PUT', type, { schema: order, description: 'Made.' })).body;
+    await catalog.schemaKnown(uid, (state) => state !== undefined);
+    expect((await call('DELETE', type, undefined, { 'if-match': '"stale"' })).status).toBe(412);
+    expect((await call('DELETE', type)).status).toBe(204);
+    await catalog.schemaKnown(uid, (state) => state === undefined);
+    expect((await call('DELETE', type)).body.code).toBe('CATALOG.SCHEMA_NOT_FOUND');
+    expect((await call('DELETE', 'a%00')).status).toBeLessThan(500);
+    expect((await call('PUT', type, {})).body).toMatchObject({ version: 0, description: '' });
+  });
+
   it('are deleted with their topic', async () => {
     catalog.answerSubscriptions(0);
     const own = await catalog.client.createTopic({ partitions: 1 });
@@ -141,7 +225,14 @@ describe('schemas', () => {
   const deep = (levels: number): unknown => (levels === 0 ? true : { not: deep(levels - 1) });
 
   it.each<[string, number, unknown]>([
-    ['REQUEST.INVALID', 400, {}],
+    ['REQUEST.INVALID', 400, { schema: null }],
+    ['REQUEST.INVALID', 400, { description: 'a\0' }],
+    ['REQUEST.INVALID', 400, { description: 'x'.repeat(4_001) }],
+    ['REQUEST.INVALID', 400, { examples: Array(11).fill(1) }],
+    ['REQUEST.INVALID', 400, { examples: { id: 'a' } }],
+    ['CATALOG.EXAMPLES_TOO_LARGE', 413, { examples: Array(2).fill('x'.repeat(70_000)) }],
+    ['CATALOG.EXAMPLES_TOO_LARGE', 413, { examples: [deep(70)] }],
+    ['CATALOG.EXAMPLE_MISMATCH', 409, { schema: false, examples: [null] }],
     ['REQUEST.INVALID', 400, { schema: 'string' }],
     ['REQUEST.INVALID', 400, { schema: [] }],
     ['REQUEST.INVALID', 400, { schema: true, compatibility: 'SOME' }],

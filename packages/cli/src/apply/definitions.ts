@@ -2,7 +2,7 @@ import type { components } from '@millrace/client';
 
 type Schemas = components['schemas'];
 
-/** The newest JSON Schema of an event type, as the body of its PUT. */
+/** An event type with its newest JSON Schema, as the body of its PUT. */
 export type SchemaDefinition = Schemas['SchemaBody'];
 
 /** The settings of a topic that a file manages, and its schemas by event type. */

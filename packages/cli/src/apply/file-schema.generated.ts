@@ -98,9 +98,6 @@ export const fileSchema: object = {
             "type": "object",
             "additionalProperties": {
               "type": "object",
-              "required": [
-                "schema"
-              ],
               "additionalProperties": false,
               "properties": {
                 "schema": {
@@ -124,6 +121,19 @@ export const fileSchema: object = {
                     "FORWARD",
                     "FULL"
                   ]
+                },
+                "description": {
+                  "type": "string",
+                  "maxLength": 4000,
+                  "pattern": "^[^\\u0000]*$"
+                },
+                "examples": {
+                  "type": "array",
+                  "items": {},
+                  "maxItems": 10
+                },
+                "deprecated": {
+                  "type": "boolean"
                 }
               }
             },

@@ -182,7 +182,7 @@ function saveInCatalog(
   if (change.kind === 'topic')
     return session.request('PUT', TOPIC, { params: { topic }, body: change.body, query, headers });
   const { type, body } = change;
-  return change.action === 'create'
+  return change.action === 'create' && body.schema !== undefined
     ? session.request('PUT', `${SCHEMA}/{version}`, {
         params: { topic, type, version: 1 },
         body,

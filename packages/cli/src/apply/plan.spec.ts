@@ -76,6 +76,14 @@ describe('the plan', () => {
     expect(planned(file, present)).toEqual({ changes: [], steps: [], notes: [], refused: '' });
   });
 
+  it('changes only the fields of an event type that the file has', () => {
+    const schemas = [{ topic: 'orders', type: 'a', schema: true, description: '', examples: [1] }];
+    const file = { topics: { orders: { schemas: { a: { description: 'New.', examples: [1] } } } } };
+    expect(planned(file, { schemas }).changes).toMatchObject([
+      { action: 'update', differences: [{ field: 'description', from: '', to: 'New.' }] },
+    ]);
+  });
+
   it('shows a field that returns to its default, and carries the ETag', () => {
     const present = {
       subscriptions: [subscription('jobs', { queue: { leaseSeconds: 9, delaySeconds: 0 } })],

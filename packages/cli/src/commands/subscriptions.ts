@@ -1,5 +1,6 @@
 import { Option, type Command } from 'commander';
 
+import { Failure } from '../failure.js';
 import { finish } from '../operation.js';
 import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
@@ -37,6 +38,11 @@ export function addSubscriptions(program: Command, session: () => Session): void
       .action((id) => act(session(), id));
   add('show', 'show its health, positions, lag and readers', show);
   add('secret', "print a webhook's signing secret", secret);
+  subscriptions
+    .command('test <id>')
+    .description('send a test event to a webhook')
+    .option('--type <type>', 'send the example of this event type')
+    .action((id, { type }) => test(session(), id, type));
   add('waiting', 'list the events that wait for another attempt', waiting);
   add('retry-now', 'try the failed events at once', retryNow);
   add('pause', 'stop delivering; events wait in the topic', changeStatus('pause'));
@@ -95,6 +101,20 @@ async function show(session: Session, id: string) {
 async function secret(session: Session, id: string) {
   const found = await session.request('GET', `${PATH}/secret`, { params: { id } });
   await session.show(found, found.secrets[0]!.secret);
+}
+
+/** Longer than the longest timeout of an endpoint. */
+const TEST_SECONDS = 75;
+
+async function test(session: Session, id: string, type: string | undefined) {
+  // A slow receiver is no outage of Millrace.
+  session.patience.extend(TEST_SECONDS);
+  const timeoutMs = TEST_SECONDS * 1_000;
+  const result = await (type === undefined
+    ? session.request('POST', `${PATH}/test`, { params: { id }, timeoutMs })
+    : session.request('POST', `${PATH}/test/{type}`, { params: { id, type }, timeoutMs }));
+  await session.show(result, facts(result));
+  if (!result.delivered) throw new Failure('failed', 'The receiver did not accept the test.');
 }
 
 const waiting = (session: Session, id: string) =>

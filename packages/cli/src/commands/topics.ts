@@ -9,6 +9,7 @@ import { atLeast, duration, jsonObject } from '../values.js';
 import { hasWaitingEvents } from './scheduled-events.js';
 
 const PATH = '/v1/topics/{topic}';
+const TYPE_PATH = '/v1/topics/{topic}/schemas/{type}';
 
 const retentionOf = (text: string): number => (text === 'forever' ? -1 : duration(text));
 
@@ -54,6 +55,38 @@ export function addTopics(program: Command, session: () => Session): void {
     .option('--with-events', 'confirm that its events are deleted too')
     .option('--abandon-scheduled', 'confirm that its scheduled events will fail')
     .action((topic, confirmed) => remove(session(), topic, confirmed));
+  topics
+    .command('types <topic> [type]')
+    .description('list its event types, or show one with its schema and examples')
+    .action((topic, type) =>
+      type === undefined ? listTypes(session(), topic) : showType(session(), topic, type),
+    );
+  topics
+    .command('delete-type <topic> <type>')
+    .description('remove an event type, with all versions of its schema')
+    .action((topic, type) => removeType(session(), topic, type));
+}
+
+const listTypes = (session: Session, topic: string) =>
+  session.list(
+    (query) => session.request('GET', `${PATH}/schemas`, { params: { topic }, query }),
+    ({ type, newestVersion, exampleCount, deprecated, description }) => ({
+      type,
+      version: newestVersion || null,
+      examples: exampleCount,
+      deprecated,
+      description: description.split('\n')[0],
+    }),
+  );
+
+async function showType(session: Session, topic: string, type: string) {
+  const found = await session.request('GET', TYPE_PATH, { params: { topic, type } });
+  await session.show(found, JSON.stringify(found, null, 2));
+}
+
+async function removeType(session: Session, topic: string, type: string) {
+  await session.request('DELETE', TYPE_PATH, { params: { topic, type } });
+  await session.show({ deleted: type }, `The type ${type} of ${topic} is deleted.`);
 }
 
 const list = (session: Session) =>

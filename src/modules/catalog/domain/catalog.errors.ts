@@ -93,11 +93,29 @@ export class CatalogReadOnly extends errorClass('CATALOG.READ_ONLY_FOR_TENANTS',
 /** No schema can be registered for this event type. */
 export class EventTypeInvalid extends errorClass('CATALOG.EVENT_TYPE_INVALID', 'invalid') {}
 
-/** The type has no schema, or not this version. */
-export class SchemaNotFound extends errorClass('CATALOG.SCHEMA_NOT_FOUND', 'not-found') {}
+/** The topic does not list the type, or the type lacks this version of its schema. */
+export class SchemaNotFound extends errorClass('CATALOG.SCHEMA_NOT_FOUND', 'not-found') {
+  constructor(topic: string, type: string, version?: number) {
+    const lacking = version === undefined ? 'the type' : `version ${version} of the schema for`;
+    super(`"${topic}" does not have ${lacking} "${type}".`, {
+      topic,
+      type,
+      ...(version === undefined ? {} : { version }),
+    });
+  }
+}
 
 /** The schema exceeds the size or depth limit. */
 export class SchemaTooLarge extends errorClass('CATALOG.SCHEMA_TOO_LARGE', 'too-large') {}
+
+/** The examples of a type exceed the size or depth limit. */
+export class ExamplesTooLarge extends errorClass('CATALOG.EXAMPLES_TOO_LARGE', 'too-large') {}
+
+/** An example does not match the schema that applies to its type. */
+export class ExampleMismatch extends errorClass('CATALOG.EXAMPLE_MISMATCH', 'conflict') {}
+
+/** A test needs an example that the type does not have. */
+export class ExampleNotFound extends errorClass('CATALOG.EXAMPLE_NOT_FOUND', 'not-found') {}
 
 /** The version exists with another schema, or is not the next one. */
 export class SchemaVersionConflict extends errorClass(

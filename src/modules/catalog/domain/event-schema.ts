@@ -4,20 +4,37 @@ import { EventTypeInvalid, SchemaTooLarge } from './catalog.errors.js';
 /** A JSON Schema document. */
 export type SchemaDocument = Readonly<Record<string, unknown>> | boolean;
 
-/** The schemas of an event type in a topic. `*` applies to all types without their own schema. */
-export interface SchemaSubject {
+/** What the catalogue tells people about an event type. It has no versions, and stays in Postgres. */
+export interface TypeDocumentation {
+  readonly description: string;
+  /** Payloads: the `data` of events. */
+  readonly examples: readonly unknown[];
+  readonly deprecated: boolean;
+}
+
+/** An event type of a topic, with its newest schema. */
+export interface SchemaSubject extends TypeDocumentation {
   readonly uid: string;
   readonly topicUid: string;
   readonly topic: string;
   readonly type: string;
   readonly compatibility: CompatibilityMode;
-  /** Number of the newest schema. Numbers start at 1 and have no gaps. */
+  /** Number of the newest schema. Numbers start at 1 and have no gaps; 0: there is none. */
   readonly newest: number;
-  readonly schema: SchemaDocument;
-  /** Increases with every new schema and every change of the mode. */
+  readonly schema: SchemaDocument | null;
+  /** Increases with every change. */
   readonly version: number;
   readonly createdAt: Date;
 }
+
+/** An event type without its large fields. */
+export type SubjectSummary = Pick<
+  SchemaSubject,
+  'uid' | 'type' | 'compatibility' | 'newest' | 'description' | 'deprecated'
+> & { readonly exampleCount: number };
+
+/** The schema of this type applies to all types without their own. */
+export const ANY_TYPE = '*';
 
 /** One version of a subject's schema. Never changes. */
 export interface SchemaVersion {
@@ -29,7 +46,8 @@ export interface SchemaVersion {
 
 export const schemaLimits = { bytes: 512 * 1024, depth: 64, typeLength: 256 } as const;
 
-const depthOf = (value: unknown, limit: number): number => {
+/** The levels of a JSON value. It stops counting one level after the limit. */
+export const depthOf = (value: unknown, limit: number): number => {
   if (typeof value !== 'object' || value === null) return 0;
   if (limit === 0) return 1;
   let deepest = 0;
@@ -39,13 +57,13 @@ const depthOf = (value: unknown, limit: number): number => {
 
 /** @throws SchemaTooLarge */
 export const requireSchemaWithinLimits = (schema: SchemaDocument): void => {
+  if (depthOf(schema, schemaLimits.depth) > schemaLimits.depth)
+    throw new SchemaTooLarge(`A schema may have at most ${schemaLimits.depth} nested levels.`);
   const bytes = Buffer.byteLength(JSON.stringify(schema));
   if (bytes > schemaLimits.bytes)
     throw new SchemaTooLarge(
       `A schema may have at most ${schemaLimits.bytes} bytes; this one has ${bytes}.`,
     );
-  if (depthOf(schema, schemaLimits.depth) > schemaLimits.depth)
-    throw new SchemaTooLarge(`A schema may have at most ${schemaLimits.depth} nested levels.`);
 };
 
 /**
@@ -60,7 +78,7 @@ export const requireEventType = (type: string): void => {
     );
 };
 
-/** The published state of a subject. */
+/** The published state of a subject that has a schema. */
 export const schemaStateOf = (subject: SchemaSubject): SchemaState => ({
   uid: subject.uid,
   topicUid: subject.topicUid,
@@ -68,5 +86,5 @@ export const schemaStateOf = (subject: SchemaSubject): SchemaState => ({
   type: subject.type,
   version: subject.newest,
   compatibility: subject.compatibility,
-  schema: subject.schema,
+  schema: subject.schema!,
 });

@@ -1,5 +1,5 @@
 import type { SchemaSubject } from './event-schema.js';
-import { firstRevision, nextRevision } from './schema-revision.js';
+import { blankSubject, nextRevision, type SchemaRequest } from './schema-revision.js';
 
 const identity = {
   uid: 'u',
@@ -9,16 +9,17 @@ const identity = {
   createdAt: new Date(0),
 };
 const string = { type: 'string', minLength: 1 };
-const first = firstRevision(identity, { schema: string, compatibility: 'BACKWARD' });
 const never = (): boolean => {
   throw new Error('not asked');
 };
-const next = (input: Parameters<typeof nextRevision>[1], subject: SchemaSubject = first) =>
+const firstRevision = (input: SchemaRequest) => nextRevision(blankSubject(identity), input, never);
+const first = firstRevision({ schema: string, compatibility: 'BACKWARD' });
+const next = (input: SchemaRequest, subject: SchemaSubject = first) =>
   nextRevision(subject, input, never);
 
 describe('schema revisions', () => {
   it('start with version 1 and the mode NONE', () => {
-    expect(firstRevision(identity, { schema: true })).toMatchObject({
+    expect(firstRevision({ schema: true })).toMatchObject({
       newest: 1,
       compatibility: 'NONE',
     });
@@ -43,6 +44,21 @@ describe('schema revisions', () => {
     });
   });
 
+  it('change the documentation without a new version, and keep the fields that are missing', () => {
+    const documentation = { description: 'Made.', examples: ['a'], deprecated: true };
+    const documented = next(documentation);
+    expect(documented).toEqual({ ...first, ...documentation, version: 2 });
+    expect(next({ schema: string, examples: ['a'] }, documented)).toBe(documented);
+    const cleared = next({ description: '', examples: [], deprecated: false }, documented);
+    expect(cleared).toEqual({ ...first, version: 3 });
+  });
+
+  it('may start without a schema, which then gets the number 1 in any mode', () => {
+    expect(firstRevision({})).toMatchObject({ schema: null, newest: 0, version: 1 });
+    const listed = firstRevision({ compatibility: 'FULL' });
+    expect(next({ schema: false }, listed)).toMatchObject({ schema: false, newest: 1 });
+  });
+
   it('apply the mode in the request', () => {
     const schema = { type: 'number' };
     expect(() => next({ schema })).toThrow(
@@ -56,7 +72,7 @@ describe('schema revisions', () => {
     expect(() => next({ schema: true, version: 1 })).toThrow(conflict);
     expect(() => next({ schema: true, version: 3 })).toThrow(conflict);
     expect(() => next({ schema: string, version: 2 })).toThrow(conflict);
-    expect(() => firstRevision(identity, { schema: true, version: 2 })).toThrow(conflict);
+    expect(() => firstRevision({ schema: true, version: 2 })).toThrow(conflict);
   });
 
   it('reject a mode that cannot check the schema', () => {
@@ -64,8 +80,8 @@ describe('schema revisions', () => {
       code: 'CATALOG.COMPATIBILITY_UNDECIDABLE',
     }) as Error;
     const schema = { oneOf: [string] };
-    const subject = firstRevision(identity, { schema });
-    expect(() => firstRevision(identity, { schema, compatibility: 'FULL' })).toThrow(undecidable);
+    const subject = firstRevision({ schema });
+    expect(() => firstRevision({ schema, compatibility: 'FULL' })).toThrow(undecidable);
     expect(() => next({ schema, compatibility: 'BACKWARD' }, subject)).toThrow(undecidable);
     expect(() => next({ schema: string, compatibility: 'FORWARD' }, subject)).toThrow(undecidable);
   });

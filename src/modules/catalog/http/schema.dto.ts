@@ -1,6 +1,6 @@
-import { registerDecorator } from 'class-validator';
+import { Matches, registerDecorator } from 'class-validator';
 
-import { Field, OptionalField } from '#common/http/fields.js';
+import { OptionalField } from '#common/http/fields.js';
 import { isJsonObject } from '#common/json/json-object.js';
 import * as s from '#common/json/schema.js';
 import {
@@ -9,7 +9,8 @@ import {
   type CompatibilityMode,
   type SchemaChecking,
 } from '#kafka/contracts/catalog.contracts.js';
-import type { SchemaDocument, SchemaSubject } from '../domain/event-schema.js';
+import type { SchemaDocument, SubjectSummary } from '../domain/event-schema.js';
+import { exampleLimits } from '../domain/type-documentation.js';
 import type { FoundSchema } from '../use-cases/get-schema.js';
 
 const isSchema = (value: unknown): boolean => typeof value === 'boolean' || isJsonObject(value);
@@ -28,23 +29,63 @@ const IsJsonSchema = (): PropertyDecorator => (target, propertyName) => {
 
 const anyJsonSchema = s.oneOf([s.anyObject(), s.boolean()]);
 
-/** Body of PUT /v1/topics/{topic}/schemas/{type}. */
-export class SchemaBody {
-  @Field({
-    ...anyJsonSchema,
-    description:
-      'JSON Schema, draft 2020-12 or draft-07. Each $ref must point into the same schema.',
-  })
-  @IsJsonSchema()
-  readonly schema!: SchemaDocument;
+/** Postgres cannot store NUL in a text. */
+const WITHOUT_NUL = '^[^\\u0000]*$';
 
-  @OptionalField(
-    s.choice(compatibilityModes, {
-      default: 'NONE',
-      description: 'How new versions must be compatible with the previous version.',
-    }),
-  )
+/** The fields that document an event type. */
+export const documentationFields = {
+  description: s.optional(
+    s.string({ maxLength: 4_000, pattern: WITHOUT_NUL, description: 'Plain text for people.' }),
+  ),
+  examples: s.optional(
+    s.array(
+      {},
+      {
+        maxItems: exampleLimits.count,
+        description: 'Payloads, of at most 128 KiB together. Each must match the schema.',
+      },
+    ),
+  ),
+  deprecated: s.optional(s.boolean('Tells people not to choose the type. Events still flow.')),
+};
+
+const bodyFields = {
+  schema: s.optional(
+    s.annotated(
+      anyJsonSchema,
+      'JSON Schema, draft 2020-12 or draft-07. Each $ref must point into the same schema.',
+    ),
+  ),
+  compatibility: s.optional(
+    s.choice(
+      compatibilityModes,
+      'How new versions must be compatible with the previous version. NONE in a new type.',
+    ),
+  ),
+  ...documentationFields,
+};
+
+/** Body of PUT /v1/topics/{topic}/schemas/{type}. A missing field keeps its value. */
+export class SchemaBody {
+  /** A valid body passes untouched. class-transformer would drop members such as `constructor`. */
+  static readonly acceptedSchema = s.closed(bodyFields);
+
+  @OptionalField(bodyFields.schema)
+  @IsJsonSchema()
+  readonly schema?: SchemaDocument;
+
+  @OptionalField(bodyFields.compatibility)
   readonly compatibility?: CompatibilityMode;
+
+  @Matches(new RegExp(WITHOUT_NUL), { message: '$property must be a text without NUL' })
+  @OptionalField(bodyFields.description)
+  readonly description?: string;
+
+  @OptionalField(bodyFields.examples)
+  readonly examples?: readonly unknown[];
+
+  @OptionalField(bodyFields.deprecated)
+  readonly deprecated?: boolean;
 }
 
 const notices: Readonly<Record<SchemaChecking, string>> = {
@@ -57,41 +98,46 @@ const notices: Readonly<Record<SchemaChecking, string>> = {
     'Millrace rejects events that do not match the newest schema of their type, and types without a schema.',
 };
 
-/** An event type without its schema, which may be large. */
+/** An event type without its schema and examples, which may be large. */
 export const subjectSchema = s.named('SchemaSummaryView', {
   uid: s.string({ format: 'uuid' }),
   type: s.string({
     example: 'order.created',
     description: '`*`: all types without their own schema.',
   }),
-  newestVersion: s.integer(),
+  newestVersion: s.integer('0: the type has no schema.'),
   compatibility: s.choice(compatibilityModes),
+  description: s.string(),
+  deprecated: s.boolean(),
+  exampleCount: s.integer(),
 });
 export type SchemaSummaryView = s.Infer<typeof subjectSchema>;
 
-/** A version of an event type's schema. */
+/** An event type with a version of its schema. */
 export const versionSchema = s.named('SchemaView', {
   ...subjectSchema.properties,
   topic: s.string({ example: 'orders' }),
-  version: s.integer({ minimum: 1 }),
-  schema: anyJsonSchema,
-  createdAt: s.time('When the version was registered.'),
+  version: s.integer('0: the type has no schema.'),
+  schema: s.optional(anyJsonSchema),
+  examples: s.array({}, 'Payloads that match the newest schema.'),
+  createdAt: s.time('When the version was registered, or else the type.'),
   checking: s.choice(schemaCheckings, "The topic's strictest schema setting."),
   notice: s.string('Explains `checking` to people; may change.'),
 });
 export type SchemaView = s.Infer<typeof versionSchema>;
 
-/** Shows an event type that has schemas. */
-export const schemaSummaryView = (subject: SchemaSubject): SchemaSummaryView =>
+/** Shows an event type in a list. */
+export const schemaSummaryView = (subject: SubjectSummary): SchemaSummaryView =>
   s.pick(subjectSchema, { ...subject, newestVersion: subject.newest });
 
-/** Shows a version of a schema. */
+/** Shows an event type with a version of its schema. */
 export const schemaView = ({ subject, version, checking }: FoundSchema): SchemaView => ({
-  ...schemaSummaryView(subject),
+  ...schemaSummaryView({ ...subject, exampleCount: subject.examples.length }),
   topic: subject.topic,
-  version: version.number,
-  schema: version.schema,
-  createdAt: version.createdAt.toISOString(),
+  version: version?.number ?? 0,
+  schema: version?.schema,
+  examples: subject.examples,
+  createdAt: (version ?? subject).createdAt.toISOString(),
   checking,
   notice: notices[checking],
 });

@@ -1,5 +1,16 @@
-import { Body, Controller, Get, Headers, Param, Put, Query, Res } from '@nestjs/common';
-import { ApiResponse, ApiTags } from '@nestjs/swagger';
+import {
+  Body,
+  Controller,
+  Delete,
+  Get,
+  Headers,
+  HttpCode,
+  Param,
+  Put,
+  Query,
+  Res,
+} from '@nestjs/common';
+import { ApiNoContentResponse, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
@@ -12,6 +23,7 @@ import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { DeleteSchema } from '../use-cases/delete-schema.js';
 import { GetSchema, type FoundSchema } from '../use-cases/get-schema.js';
 import { ListSchemas } from '../use-cases/list-schemas.js';
 import { PutSchema, type PutSchemaInput } from '../use-cases/put-schema.js';
@@ -33,18 +45,29 @@ const show = (reply: FastifyReply, found: FoundSchema): SchemaView => {
 
 const compatibility = 'BACKWARD_LENIENT';
 const schema = { type: 'object', required: ['total'], properties: { total: { type: 'number' } } };
-const subject = { uid: sample.uid, type: sample.event.type, newestVersion: 1, compatibility };
+const description = 'A customer has placed an order.';
+const examples = [{ total: 42 }];
+const subject = {
+  uid: sample.uid,
+  type: sample.event.type,
+  newestVersion: 1,
+  compatibility,
+  description,
+  deprecated: false,
+  exampleCount: 1,
+};
 const versionExample = {
   ...subject,
   topic: 'orders',
   version: 1,
   schema,
+  examples,
   createdAt: sample.at,
   checking: 'check',
   notice: 'Millrace rejects no events, and counts faults …',
 };
 
-/** The JSON Schemas of a topic's event types. */
+/** The catalogue of a topic's event types, with their JSON Schemas. */
 @ApiTags('catalog')
 @PathExamples({ topic: 'orders', type: 'order.created', version: 1 })
 @Controller('topics/:topic/schemas')
@@ -53,13 +76,15 @@ export class SchemasController {
     private readonly putSchema: PutSchema,
     private readonly getSchema: GetSchema,
     private readonly listSchemas: ListSchemas,
+    private readonly deleteSchema: DeleteSchema,
   ) {}
 
   @Get()
-  @RequireScope('manage')
+  @RequireScope('consume', 'manage')
   @Explain({
-    summary: 'List the types that have a schema',
-    description: 'Returns the newest version number and the compatibility mode of each event type.',
+    summary: 'List the event types of a topic',
+    description:
+      'Returns the description of each type, and the newest version number of its schema.',
     response: sample.page(subject),
   })
   @ApiResponse({ status: 200, schema: s.page(subjectSchema) })
@@ -73,10 +98,10 @@ export class SchemasController {
   }
 
   @Get(':type')
-  @RequireScope('manage')
+  @RequireScope('consume', 'manage')
   @Explain({
-    summary: 'Read the newest schema',
-    description: 'Returns the version that applies to new events of this type.',
+    summary: 'Read an event type',
+    description: 'Returns its description, its examples and the newest version of its schema.',
     response: versionExample,
   })
   @ApiResponse({ status: 200, schema: versionSchema })
@@ -90,7 +115,7 @@ export class SchemasController {
   }
 
   @Get(':type/:version')
-  @RequireScope('manage')
+  @RequireScope('consume', 'manage')
   @Explain({
     summary: 'Read a version of a schema',
     description: 'Versions are numbered from 1, and their schemas never change.',
@@ -110,13 +135,17 @@ export class SchemasController {
   @Put(':type')
   @RequireScope('manage')
   @Explain({
-    summary: 'Register a schema',
+    summary: 'Register an event type or its schema',
     description:
-      'A changed schema becomes the next version. Millrace checks events only if the topic has `checkSchemas` or a stricter setting; `checking` shows which.',
-    request: { schema, compatibility },
+      'Omitted fields keep their values. Only a changed schema becomes the next version. Millrace checks events only if the topic has `checkSchemas` or a stricter setting; `checking` shows which.',
+    request: { description, schema, compatibility, examples },
     response: versionExample,
   })
-  @ApiResponse({ status: 201, schema: versionSchema, description: 'A new version was created.' })
+  @ApiResponse({
+    status: 201,
+    schema: versionSchema,
+    description: 'The type or the version is new.',
+  })
   @ApiResponse({ status: 200, schema: versionSchema })
   async put(
     @CurrentPrincipal() principal: Principal,
@@ -151,6 +180,24 @@ export class SchemasController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SchemaView> {
     return this.store(principal, { topic, type, ...body, version, ifMatch, dryRun }, reply);
+  }
+
+  @Delete(':type')
+  @RequireScope('manage')
+  @HttpCode(204)
+  @Explain({
+    summary: 'Delete an event type',
+    description:
+      'Removes it from the catalogue, with all versions of its schema. Events and filters stay.',
+  })
+  @ApiNoContentResponse()
+  async delete(
+    @CurrentPrincipal() principal: Principal,
+    @Param('topic') topic: string,
+    @Param('type') type: string,
+    @Headers('if-match') ifMatch: string | undefined,
+  ): Promise<void> {
+    await this.deleteSchema.execute(principal, topic, type, ifMatch);
   }
 
   private async store(

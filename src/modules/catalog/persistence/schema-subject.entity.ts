@@ -24,8 +24,17 @@ export class SchemaSubjectEntity implements SchemaSubject {
   @Column('int')
   newest!: number;
 
+  @Column('json', { nullable: true })
+  schema!: SchemaDocument | null;
+
+  @Column('text')
+  description!: string;
+
   @Column('json')
-  schema!: SchemaDocument;
+  examples!: readonly unknown[];
+
+  @Column('boolean')
+  deprecated!: boolean;
 
   @Column('int')
   version!: number;

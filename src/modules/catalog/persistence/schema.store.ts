@@ -3,13 +3,16 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, MoreThan, type EntityManager } from 'typeorm';
 import type { QueryDeepPartialEntity } from 'typeorm/query-builder/QueryPartialEntity.js';
 
-import type { SchemaSubject, SchemaVersion } from '../domain/event-schema.js';
+import type { SchemaSubject, SchemaVersion, SubjectSummary } from '../domain/event-schema.js';
 import { SchemaSubjectEntity } from './schema-subject.entity.js';
 import { SchemaVersionEntity } from './schema-version.entity.js';
 
 /** Converts the type, because TypeORM's type of a row does not allow arbitrary JSON. */
 const rowOf = <Entity extends object>(row: Entity): QueryDeepPartialEntity<Entity> =>
   ({ ...row }) as QueryDeepPartialEntity<Entity>;
+
+/** Selects the subjects that have a schema. Only they have a published state. */
+export const withSchema = { newest: MoreThan(0) };
 
 /** Schemas in Postgres. Methods with a manager run in its transaction. */
 @Injectable()
@@ -33,22 +36,23 @@ export class SchemaStore {
   }
 
   /** Subjects of a topic, sorted by type. */
-  async list(
-    topicUid: string,
-    limit: number,
-    afterType: string | undefined,
-  ): Promise<readonly SchemaSubject[]> {
-    const after = afterType === undefined ? {} : { type: MoreThan(afterType) };
-    return this.dataSource.manager.find(SchemaSubjectEntity, {
-      where: { topicUid, ...after },
-      order: { type: 'ASC' },
-      take: limit,
-    });
+  async list(topicUid: string, limit: number, afterType = ''): Promise<readonly SubjectSummary[]> {
+    return this.dataSource.query(
+      `SELECT uid, type, compatibility, newest, description, deprecated,
+              json_array_length(examples) AS "exampleCount"
+       FROM schema_subjects WHERE topic_uid = $1 AND type > $2 ORDER BY type LIMIT $3`,
+      [topicUid, afterType, limit],
+    );
   }
 
   /** All subjects of a topic. The transaction must have locked the topic. */
   async ofTopic(manager: EntityManager, topicUid: string): Promise<readonly SchemaSubject[]> {
     return manager.findBy(SchemaSubjectEntity, { topicUid });
+  }
+
+  /** The subjects of a topic to which the schema of `*` applies. */
+  async withoutSchema(manager: EntityManager, topicUid: string): Promise<readonly SchemaSubject[]> {
+    return manager.findBy(SchemaSubjectEntity, { topicUid, newest: 0 });
   }
 
   async insert(manager: EntityManager, subject: SchemaSubject): Promise<void> {
@@ -65,6 +69,11 @@ export class SchemaStore {
 
   async addVersion(manager: EntityManager, version: SchemaVersion): Promise<void> {
     await manager.insert(SchemaVersionEntity, rowOf<SchemaVersionEntity>(version));
+  }
+
+  /** Removes a subject with all its versions. */
+  async remove(manager: EntityManager, uid: string): Promise<void> {
+    await manager.delete(SchemaSubjectEntity, { uid });
   }
 
   /** Removes all schemas of a topic. */

@@ -7,14 +7,15 @@ import type { SchemaSubject, SchemaVersion } from '../domain/event-schema.js';
 import { SchemaStore } from '../persistence/schema.store.js';
 import { GetTopic } from './get-topic.js';
 
-/** A version of a schema with its subject, and how its topic uses schemas. */
+/** An event type with a version of its schema, and how its topic uses schemas. */
 export interface FoundSchema {
   readonly subject: SchemaSubject;
-  readonly version: SchemaVersion;
+  /** Undefined: the type has no schema. */
+  readonly version: SchemaVersion | undefined;
   readonly checking: SchemaChecking;
 }
 
-/** Reads the newest version of a schema, or a given one. */
+/** Reads an event type with the newest version of its schema, or with a given one. */
 @Injectable()
 export class GetSchema {
   constructor(
@@ -33,12 +34,8 @@ export class GetSchema {
     const subject = await this.schemas.find(stored.uid, type);
     const version =
       subject && (await this.schemas.findVersion(subject.uid, number ?? subject.newest));
-    if (subject === undefined || version === undefined)
-      throw new SchemaNotFound(`"${topic}" does not have this schema for the type "${type}".`, {
-        topic,
-        type,
-        ...(number === undefined ? {} : { version: number }),
-      });
+    if (subject === undefined || (number !== undefined && version === undefined))
+      throw new SchemaNotFound(topic, type, number);
     return { subject, version, checking: schemaCheckingOf(stored) };
   }
 }

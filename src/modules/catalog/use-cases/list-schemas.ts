@@ -2,11 +2,11 @@ import { Injectable } from '@nestjs/common';
 
 import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
 import type { Principal } from '#shared/auth/principal.js';
-import type { SchemaSubject } from '../domain/event-schema.js';
+import type { SubjectSummary } from '../domain/event-schema.js';
 import { SchemaStore } from '../persistence/schema.store.js';
 import { GetTopic } from './get-topic.js';
 
-/** Lists the newest schemas of a topic, sorted by event type. */
+/** Lists the event types of a topic, sorted by name. */
 @Injectable()
 export class ListSchemas {
   constructor(
@@ -20,7 +20,7 @@ export class ListSchemas {
     topic: string,
     limit: number,
     cursor: string | undefined,
-  ): Promise<Page<SchemaSubject>> {
+  ): Promise<Page<SubjectSummary>> {
     const { uid } = await this.getTopic.stored(principal, topic);
     const afterType = cursor === undefined ? undefined : String(decodePageCursor(cursor, 1)[0]);
     const rows = await this.schemas.list(uid, limit + 1, afterType);

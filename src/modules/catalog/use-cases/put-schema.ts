@@ -13,10 +13,11 @@ import { auditEntry, topicSubject } from '#shared/audit/audit-entry.js';
 import { recordAction } from '#shared/audit/record-action.js';
 import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { CatalogReadOnly } from '../domain/catalog.errors.js';
+import { CatalogReadOnly, SchemaVersionConflict } from '../domain/catalog.errors.js';
 import { requireDecidable } from '../domain/compatibility/compatibility.js';
 import type { Fits } from '../domain/compatibility/inclusion.js';
 import {
+  ANY_TYPE,
   requireEventType,
   requireSchemaWithinLimits,
   schemaStateOf,
@@ -24,11 +25,16 @@ import {
 } from '../domain/event-schema.js';
 import { jsonEqual } from '../domain/json-equal.js';
 import {
-  firstRevision,
+  blankSubject,
   nextRevision,
   versionConflict,
   type SchemaRequest,
 } from '../domain/schema-revision.js';
+import {
+  changedDocumentation,
+  requireMatchingExamples,
+  requireUsableExamples,
+} from '../domain/type-documentation.js';
 import { SchemaStore } from '../persistence/schema.store.js';
 import { TopicStore } from '../persistence/topic.store.js';
 import type { FoundSchema } from './get-schema.js';
@@ -42,7 +48,7 @@ export interface PutSchemaInput extends SchemaRequest {
   readonly dryRun?: boolean;
 }
 
-/** The version that contains the schema, and whether it is new. */
+/** The version that contains the schema, and whether it or the type is new. */
 export interface PutSchemaResult extends FoundSchema {
   readonly created: boolean;
 }
@@ -51,7 +57,7 @@ type Registered = Omit<PutSchemaResult, 'checking'>;
 
 const fits: Fits = (schema, document) => compileSchema(schema)(document).length === 0;
 
-/** Registers a schema for an event type of a topic. Repeating the newest schema changes nothing. */
+/** Creates or changes an event type of a topic. Repeating the request changes nothing. */
 @Injectable()
 export class PutSchema {
   constructor(
@@ -66,12 +72,16 @@ export class PutSchema {
     requireEventType(input.type);
     requireTopic(principal, input.topic);
     if (principal.tenant !== null) throw new CatalogReadOnly();
-    requireSchemaWithinLimits(input.schema);
-    compileSchema(input.schema);
+    requireUsableExamples(input.type, input.examples ?? []);
+    const { schema } = input;
+    if (schema !== undefined) {
+      requireSchemaWithinLimits(schema);
+      requireMatchingExamples(input, compileSchema(schema));
+    }
     // Last, so that a dry run checks the schema also for a topic that does not exist yet.
     const topic = await this.topics.find(input.topic);
     if (topic === undefined) {
-      requireDecidable(input.compatibility ?? 'NONE', input.schema);
+      if (schema !== undefined) requireDecidable(input.compatibility ?? 'NONE', schema);
       throw new TopicNotFound(input.topic);
     }
     const put = (tx: UnitOfWorkTransaction) => this.put(tx, principal, topic.uid, input);
@@ -91,58 +101,65 @@ export class PutSchema {
     const checking = schemaCheckingOf(topic);
     if (subject !== undefined && (input.version ?? subject.newest) < subject.newest)
       return { ...(await this.repeat(tx, subject, input)), checking };
-    const registered = await this.revise(tx, subject, topicUid, input);
-    if (registered.subject !== subject) {
-      const details = { eventType: input.type, version: registered.subject.newest };
+    const identity = { uid: newUid(), topicUid, topic: topic.name, type: input.type };
+    const current = subject ?? blankSubject({ ...identity, createdAt: this.clock.now() });
+    const revised = nextRevision(current, input, fits);
+    if (revised !== current) {
+      await this.checkExamples(tx, revised);
+      await this.save(tx, current, revised);
+      const fields = changedDocumentation(current, input);
+      const details = {
+        eventType: input.type,
+        version: revised.newest,
+        ...(fields.length > 0 && { fields }),
+      };
       recordAction(tx, auditEntry(principal, 'schema.changed', topicSubject(topic), details));
     }
-    return { ...registered, checking };
+    const version = await this.schemas.findVersion(revised.uid, revised.newest, tx.manager);
+    return { subject: revised, version, checking, created: revised.newest !== subject?.newest };
   }
 
-  private async revise(
-    tx: UnitOfWorkTransaction,
-    subject: SchemaSubject | undefined,
-    topicUid: string,
-    input: PutSchemaInput,
-  ): Promise<Registered> {
-    const createdAt = this.clock.now();
-    const { topic, type } = input;
-    const revised = subject
-      ? nextRevision(subject, input, fits)
-      : firstRevision({ uid: newUid(), topicUid, topic, type, createdAt }, input);
-    if (subject === undefined) await this.schemas.insert(tx.manager, revised);
-    else if (revised !== subject) await this.schemas.update(tx.manager, revised);
-    const { uid, newest, schema, version } = revised;
-    const created = newest !== subject?.newest;
-    if (created)
-      await this.schemas.addVersion(tx.manager, {
-        subjectUid: uid,
-        number: newest,
-        schema,
-        createdAt,
-      });
-    if (revised !== subject) tx.publishState(schemasState, uid, version, schemaStateOf(revised));
-    return { subject: revised, version: await this.version(tx, revised, newest), created };
+  /** Examples must match the schema that publishing would use: their type's, or else that of `*`. */
+  private async checkExamples({ manager }: UnitOfWorkTransaction, subject: SchemaSubject) {
+    const { topicUid, type } = subject;
+    const schema = subject.schema ?? (await this.schemas.find(topicUid, ANY_TYPE, manager))?.schema;
+    if (schema === undefined || schema === null) return;
+    const affected =
+      type === ANY_TYPE ? await this.schemas.withoutSchema(manager, topicUid) : [subject];
+    if (affected.every(({ examples }) => examples.length === 0)) return;
+    const validate = compileSchema(schema);
+    for (const each of affected) requireMatchingExamples(each, validate);
+  }
+
+  private async save(tx: UnitOfWorkTransaction, current: SchemaSubject, revised: SchemaSubject) {
+    if (current.version === 0) await this.schemas.insert(tx.manager, revised);
+    else await this.schemas.update(tx.manager, revised);
+    const { uid, newest: number, schema, version } = revised;
+    if (schema === null) return;
+    if (number !== current.newest) {
+      const createdAt = this.clock.now();
+      await this.schemas.addVersion(tx.manager, { subjectUid: uid, number, schema, createdAt });
+    }
+    // Also if only the documentation has changed, because the state has the version of the row.
+    tx.publishState(schemasState, uid, version, schemaStateOf(revised));
   }
 
   /** Earlier versions never change, so a request for one must contain the same schema. */
   private async repeat(
-    tx: UnitOfWorkTransaction,
-    subject: SchemaSubject,
-    { schema, version: number = subject.newest }: PutSchemaInput,
-  ): Promise<Registered> {
-    const version = await this.version(tx, subject, number);
-    if (!jsonEqual(version.schema, schema)) throw versionConflict(number, subject.newest);
-    return { subject, version, created: false };
-  }
-
-  private async version(
     { manager }: UnitOfWorkTransaction,
     subject: SchemaSubject,
-    number: number,
-  ) {
+    input: PutSchemaInput,
+  ): Promise<Registered> {
+    const { newest } = subject;
+    const { schema, version: number = newest } = input;
     const version = await this.schemas.findVersion(subject.uid, number, manager);
-    if (version === undefined) throw versionConflict(number, subject.newest);
-    return version;
+    if (!jsonEqual(version?.schema, schema)) throw versionConflict(number, newest);
+    const [field] = changedDocumentation(subject, input);
+    if (field !== undefined)
+      throw new SchemaVersionConflict(
+        `Version ${number} is not the newest one, so this request cannot change "${field}".`,
+        { version: number, newest },
+      );
+    return { subject, version, created: false };
   }
 }

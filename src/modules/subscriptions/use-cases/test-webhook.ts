@@ -4,13 +4,11 @@ import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { TestDelivery } from '#kafka/contracts/delivery-shapes.js';
 import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
+import { testTimeoutMs } from '#kafka/contracts/webhooks.contracts.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { completeTestEvent } from '../domain/webhook/test-event.js';
 import { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import { GetSubscription } from './get-subscription.js';
-
-/** Time for Kafka and the connection, in addition to the endpoint's timeout. */
-const AROUND_MS = 10_000;
 
 /** Sends one event to the endpoint now, and returns the result. */
 @Injectable()
@@ -37,7 +35,6 @@ export class TestWebhook {
     const complete = event === undefined ? null : completeTestEvent(event, defaults);
     const request = { subscriptionUid: uid, event: complete };
     const seconds = subscription.kind === 'webhook' ? subscription.settings.timeoutSeconds : 0;
-    const timeoutMs = seconds * 1_000 + AROUND_MS;
-    return this.kinds.ask(kind, 'test', request, { timeoutMs });
+    return this.kinds.ask(kind, 'test', request, { timeoutMs: testTimeoutMs(seconds) });
   }
 }

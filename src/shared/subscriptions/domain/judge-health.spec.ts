@@ -22,7 +22,12 @@ class Checked {
 
   constructor(more: object = {}) {
     const state = { kind: 'queue', status: 'active', since: iso(0), settings: {}, start: {} };
-    this.state = { ...state, kafkaTopicId: 'log', tenant: null, ...more } as unknown as SubscriptionState;
+    this.state = {
+      ...state,
+      kafkaTopicId: 'log',
+      tenant: null,
+      ...more,
+    } as unknown as SubscriptionState;
   }
 
   moveTo(offset: number): void {

@@ -27,6 +27,7 @@ const ACTIONS: Record<Entry['action'], string> = {
   'topic.changed': 'Changed a topic',
   'topic.deleted': 'Deleted a topic',
   'schema.changed': 'Changed a schema',
+  'schema.deleted': 'Deleted a schema',
   'subscription.created': 'Created a subscription',
   'subscription.changed': 'Changed a subscription',
   'subscription.paused': 'Paused a subscription',

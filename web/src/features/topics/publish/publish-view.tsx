@@ -62,7 +62,7 @@ export function PublishView() {
   const lookup = useSchema(topic, draft.type || topic);
   const { schema } = lookup;
   const faults = useMemo(
-    () => (schema ? schemaFaults(schema.schema, draft.payload) : []),
+    () => (schema?.schema === undefined ? [] : schemaFaults(schema.schema, draft.payload)),
     [schema, draft.payload],
   );
   const publish = useMutation({ mutationFn: () => send(topic, draft) });

@@ -12,7 +12,9 @@ async function typesWithSchemas(topic: string, signal: AbortSignal): Promise<str
       query,
       signal,
     });
-    types.push(...page.data.map(({ type }) => type));
+    types.push(
+      ...page.data.filter(({ newestVersion }) => newestVersion > 0).map(({ type }) => type),
+    );
     cursor = page.nextCursor ?? undefined;
   } while (cursor);
   return types;

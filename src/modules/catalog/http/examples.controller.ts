@@ -1,0 +1,36 @@
+import { Controller, HttpCode, Param, Post } from '@nestjs/common';
+import { ApiResponse, ApiTags } from '@nestjs/swagger';
+
+import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { testDeliverySchema, type TestDelivery } from '#kafka/contracts/delivery-shapes.js';
+import { messageId } from '#kafka/contracts/samples.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { SendExample } from '../use-cases/send-example.js';
+
+/** Tests of webhooks with the examples of the catalogue. */
+@ApiTags('subscriptions')
+@PathExamples({ id: 'shop-hook', type: 'order.created' })
+@Controller('subscriptions/:id/test')
+export class ExamplesController {
+  constructor(private readonly sendExample: SendExample) {}
+
+  @Post(':type')
+  @HttpCode(200)
+  @RequireScope('manage')
+  @Explain({
+    summary: "Test a webhook with a type's example",
+    description:
+      'Sends an event of this type at once, with its first example as payload, and returns the result. Millrace does not store or retry it.',
+    response: { delivered: true, messageId, status: 204, durationMs: 38, error: null },
+  })
+  @ApiResponse({ status: 200, schema: testDeliverySchema })
+  send(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Param('type') type: string,
+  ): Promise<TestDelivery> {
+    return this.sendExample.execute(principal, id, type);
+  }
+}

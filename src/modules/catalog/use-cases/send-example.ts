@@ -1,0 +1,47 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import { newUid } from '#common/entities/ids.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { TestDelivery } from '#kafka/contracts/delivery-shapes.js';
+import { testTimeoutMs, testWebhook } from '#kafka/contracts/webhooks.contracts.js';
+import { RequestClient } from '#kafka/transport/client/request-client.js';
+import { InjectRequestClient } from '#kafka/transport/tokens.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { ExampleNotFound, SchemaNotFound } from '../domain/catalog.errors.js';
+import { SchemaStore } from '../persistence/schema.store.js';
+
+/** Tests a webhook with the first example of an event type of its topic (ADR 189). */
+@Injectable()
+export class SendExample {
+  constructor(
+    private readonly webhooks: SubscriptionDirectory<'webhook'>,
+    private readonly schemas: SchemaStore,
+    @InjectRequestClient('catalog') private readonly requests: RequestClient,
+    @Inject(CLOCK) private readonly clock: Clock,
+  ) {}
+
+  /** @throws SubscriptionNotFound, SchemaNotFound, ExampleNotFound, RequestTimedOut, RemoteError */
+  async execute(principal: Principal, id: string, type: string): Promise<TestDelivery> {
+    const { uid, topic, topicUid, tenant, settings } = await this.webhooks.requireVisible(
+      principal,
+      id,
+    );
+    const subject = await this.schemas.find(topicUid, type);
+    if (subject === undefined) throw new SchemaNotFound(topic, type);
+    if (subject.examples.length === 0)
+      throw new ExampleNotFound(`The type "${type}" has no example to send.`);
+    const event = {
+      specversion: '1.0',
+      // As in the default test event.
+      id: `test-${newUid()}`,
+      source: '/millrace/test',
+      type,
+      time: this.clock.now().toISOString(),
+      ...(tenant !== null && { tenant }),
+      data: subject.examples[0],
+    };
+    const timeoutMs = testTimeoutMs(settings.timeoutSeconds);
+    return this.requests.request(testWebhook, { subscriptionUid: uid, event }, { timeoutMs });
+  }
+}
