@@ -1,22 +1,14 @@
 import { fileURLToPath } from 'node:url';
-import { defineConfig, type Plugin } from 'vite';
+import { defineConfig } from 'vite';
+import { plotsInEnglish, reactAria } from './vite-plugins.js';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const target = process.env['MILLRACE_URL'] ?? 'http://127.0.0.1:8080';
 
-/** uPlot fails to load if the browser's language is no valid tag, as with the POSIX locale. */
-const plotsInEnglish: Plugin = {
-  name: 'plots-in-english',
-  transform: {
-    filter: { id: /uPlot\.esm\.js/ },
-    handler: (code) => code.replace('nav.language', "'en'"),
-  },
-};
-
 export default defineConfig({
   root: here('.'),
   base: '/console/',
-  plugins: [plotsInEnglish],
+  plugins: [plotsInEnglish, reactAria],
   resolve: { alias: { '@millrace/client': here('../packages/client/src/index.ts') } },
   build: {
     outDir: 'dist',

@@ -4,6 +4,7 @@ import { uniqueName } from '../support/client.js';
 import { foreignKafka, stuckConsumer } from '../support/kafka-groups.js';
 import { untilMatches } from '../support/until-passes.js';
 import {
+  choose,
   expectGoodLooks,
   expectHostileAsText,
   expectText,
@@ -46,7 +47,7 @@ describe('the page Cluster', () => {
     await expectGoodLooks(page, 'cluster-topics');
     await page.getByRole('link', { name: topic }).click();
     await expectText(page.getByRole('table', { name: 'Partitions' }), 'healthy');
-    await page.getByLabel('State').selectOption('offline');
+    await choose(page, 'State', 'Offline');
     await page.waitForURL(/state=offline/);
     await page.reload();
     await expectText(page, 'No partition matches.');

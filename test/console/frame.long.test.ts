@@ -30,7 +30,7 @@ describe('frame', () => {
     await enterByTabs(button('New topic'));
     await focused(page.getByLabel('Name', { exact: true })).waitFor();
     await page.keyboard.press('Escape');
-    await page.locator('dialog').waitFor({ state: 'detached' });
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
     await focused(button('New topic')).waitFor();
     await page.keyboard.press('Enter');
     await focused(page.getByLabel('Name', { exact: true })).waitFor();

@@ -6,6 +6,7 @@ import { eventually } from '../support/eventually.js';
 import { expire } from '../support/expire.js';
 import { Receiver } from '../support/receiver.js';
 import {
+  choose,
   expectGoodLooks,
   expectHostileAsText,
   expectText,
@@ -103,7 +104,7 @@ describe('the start page', () => {
         'No longer listed',
       );
 
-      await page.getByLabel('Time range').selectOption('3h');
+      await choose(page, 'Time range', 'Last 3 hours');
       await page.waitForURL(/range=3h/);
       await page.getByRole('button', { name: 'Show as table' }).press('Enter');
       await page.waitForURL(/range=3h&plots=table/);

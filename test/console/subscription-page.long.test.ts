@@ -5,9 +5,11 @@ import { expire } from '../support/expire.js';
 import { latch } from '../support/labelled-receiver.js';
 import { S3StandIn } from '../support/s3-stand-in.js';
 import {
+  choose,
   expectGoodLooks,
   expectHostileAsText,
   expectText,
+  fillTime,
   githubEvents,
   HOSTILE,
   publishAll,
@@ -98,14 +100,14 @@ describe('subscription page: deliveries', () => {
     await page.getByText('The receiver answered 500.').first().click();
     await expectHostileAsText(page);
     await expectGoodLooks(page, 'subscription-attempts');
-    await page.getByLabel('Status').selectOption('failed');
+    await choose(page, 'Status', 'Failed');
     await press(page, 'Search');
     await expectRows(page, 'Attempts', 4);
     await page.getByLabel('Partition').fill('0');
     await page.getByLabel('Offset').fill('2');
     await press(page, 'Search');
     await expectRows(page, 'Attempts', 1);
-    await page.getByLabel('Until').fill('2020-01-01T00:00');
+    await fillTime(page, 'Until', '2020-01-01T00:00');
     await press(page, 'Search');
     await expectText(page, 'No attempt matches.');
     await page.goBack();
@@ -260,7 +262,7 @@ describe('subscription page: actions', () => {
     await press(page, 'Seek');
     await press(page, 'Preview');
     await expectText(page, 'This seek replays 1 event.');
-    await page.getByLabel('Continue at').selectOption('latest');
+    await choose(page, 'Continue at', 'The end of the topic');
     await page.getByRole('button', { name: 'Move to these offsets', disabled: true }).waitFor();
     await press(page, 'Preview');
     await expectText(page, 'This seek skips 2 events.');

@@ -3,9 +3,11 @@ import type { Page } from 'playwright-core';
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import {
+  choose,
   expectGoodLooks,
   expectHostileAsText,
   expectText,
+  fillTime,
   githubEvents,
   HOSTILE,
   publishAll,
@@ -115,8 +117,8 @@ describe('subscription form', () => {
   it('creates a stream from a time, with a key that may not read events', async () => {
     const page = await openNew('stream', await harness.millrace.createKey({ scopes: ['manage'] }));
     await expectText(page, 'needs the scope consume');
-    await field(page, 'Start').selectOption('time');
-    await fill(page, { 'Start time': '2020-01-02T03:04' });
+    await choose(page, 'Start', 'A time');
+    await fillTime(page, 'Start time', '2020-01-02T03:04');
     expect(await read(await create(page))).toMatchObject({
       kind: 'stream',
       start: { time: '2020-01-02T03:04:00.000Z' },
@@ -131,14 +133,14 @@ describe('subscription form', () => {
       'Access key id': 'key',
       'Secret access key': 'secret',
     });
-    await field(page, 'Format').selectOption('ndjson');
+    await choose(page, 'Format', 'NDJSON');
     const id = await create(page);
     await page.goto(`/console/subscriptions/${id}/edit`);
     await fill(page, { Destination: 's3://other/events' });
     await expectFault(page, 'Secret access key', 'only to the same URL');
     await expectGoodLooks(page, 'change-batch');
     await fill(page, { Destination: 's3://lake/events' });
-    await field(page, 'Format').selectOption('parquet');
+    await choose(page, 'Format', 'Parquet');
     expect(await save(page)).toEqual(['{"batch":{"files":{"format":"parquet"}}}', 200]);
     await page.close();
     await harness.millrace.must('DELETE', `/v1/subscriptions/${id}`);
@@ -212,9 +214,9 @@ describe('subscription list', () => {
     await expectRows(page, [queue, stream, webhook]);
     await expectGoodLooks(page, 'subscriptions');
 
-    await page.getByLabel('Health').selectOption('failing');
+    await choose(page, 'Health', 'Failing');
     await expectRows(page, [webhook]);
-    await page.getByLabel('Kind').selectOption('queue');
+    await choose(page, 'Kind', 'Queue');
     await expectText(page, 'No subscription matches.');
     await page.getByRole('link', { name: 'Show all subscriptions' }).click();
     await rowsOf(page).first().waitFor();

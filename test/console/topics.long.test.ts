@@ -5,9 +5,11 @@ import { eventually } from '../support/eventually.js';
 import { reachesFate } from '../support/fate.js';
 import { untilMatches } from '../support/until-passes.js';
 import {
+  choose,
   expectGoodLooks,
   expectHostileAsText,
   expectText,
+  fillTime,
   githubEvents,
   HOSTILE,
   publishAll,
@@ -106,14 +108,14 @@ describe('topics', () => {
     await expectText(page, 'scanned 62 events and found 2.');
     await expectGoodLooks(page, 'topic-search');
     await field(page, 'Filter').fill('');
-    await field(page, 'Start at').selectOption('offset');
+    await choose(page, 'Start at', 'An offset');
     await field(page, 'Offset').fill('59');
     await field(page, 'Partition').fill('0');
     await press(page, 'Search');
     await expectText(page, 'found 3.');
     expect(await types(page)).toEqual(['n57', 'n58', 'n59']);
-    await field(page, 'Start at').selectOption('time');
-    await field(page, 'Local time').fill('2020-01-01T00:00');
+    await choose(page, 'Start at', 'A time');
+    await fillTime(page, 'Local time', '2020-01-01T00:00');
     await press(page, 'Search');
     await expectText(page, 'Not searched yet: 12 newer events.');
   });
@@ -303,7 +305,7 @@ async function fill(page: Page, texts: Record<string, string>): Promise<void> {
 
 async function confirm(page: Page, action: string): Promise<void> {
   await press(page, action);
-  await page.locator('dialog').waitFor({ state: 'detached' });
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
 }
 
 // Deduplication, scheduled events, schedules and sources.
@@ -340,7 +342,7 @@ describe('the ways into a topic', () => {
     const own = await harness.open(`/topics/${topic}/scheduled`, { key });
     await press(rowsOf(own, 'Scheduled events').filter({ hasText: 'reminder' }), 'Move…');
     const year = new Date().getUTCFullYear() + 2;
-    await fill(own, { 'Publish at': `${year}-03-01T09:30` });
+    await fillTime(own, 'Publish at', `${year}-03-01T09:30`);
     await confirm(own, 'Change the time');
     await expectText(own, `${year}-03-01 09:30:00`);
 
@@ -413,7 +415,7 @@ describe('the ways into a topic', () => {
     const id = uniqueName('shop');
     const page = await harness.open('/sources', { allowErrors: /status of 404/ });
     await press(page, 'New source');
-    await field(page, 'Provider').selectOption('token');
+    await choose(page, 'Provider', 'A token, without a signature');
     await fill(page, {
       Id: id,
       Topic: topic,

@@ -1,17 +1,31 @@
 import './styles/index.css';
+import './app/frame.css';
 import { QueryClientProvider } from '@tanstack/react-query';
 import { RouterProvider } from '@tanstack/react-router';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
+import { MillraceError } from './api/client';
+import { explain } from './api/explain';
 import { queryClient } from './api/query-client';
 import { router } from './app/router';
+import { Wording } from './components';
 import { followTheme } from './hooks/use-theme';
+
+const words = {
+  product: 'Millrace',
+  explain: (error: unknown) => ({
+    text: explain(error),
+    code: error instanceof MillraceError ? error.code : undefined,
+  }),
+};
 
 followTheme();
 createRoot(document.getElementById('root')!).render(
   <StrictMode>
     <QueryClientProvider client={queryClient}>
-      <RouterProvider router={router} />
+      <Wording value={words}>
+        <RouterProvider router={router} />
+      </Wording>
     </QueryClientProvider>
   </StrictMode>,
 );

@@ -29,7 +29,7 @@ export async function saveScreenshot(page: Page, name: string): Promise<void> {
   const folder = process.env['MILLRACE_TEST_SCREENSHOTS'];
   if (!folder) return;
   const path = join(folder, `${name.replaceAll(/\W+/g, '-').slice(0, 120)}.png`);
-  const fullPage = (await page.locator('dialog[open]').count()) === 0;
+  const fullPage = (await page.getByRole('dialog').count()) === 0;
   await page.screenshot({ path, fullPage, caret: 'initial' });
 }
 

@@ -1,20 +1,29 @@
 import type { ComponentProps } from 'react';
+import { classes } from '../lib/classes';
+import { Icon, type IconName } from './icon';
 
 interface ButtonProps extends ComponentProps<'button'> {
   variant?: 'primary' | 'danger' | 'quiet';
+  /** Without children, the button needs an `aria-label`. */
+  icon?: IconName;
+  small?: boolean;
   /** Ignores clicks while the action runs. Unlike `disabled`, it keeps the focus. */
   busy?: boolean;
 }
 
 /** A button. It submits a form only with `type="submit"`. */
-export function Button({ variant, busy, onClick, className, ...rest }: ButtonProps) {
+export function Button(props: ButtonProps) {
+  const { variant, icon, small, busy, onClick, className, children, ...rest } = props;
   return (
     <button
       type="button"
-      className={['button', variant, className].filter(Boolean).join(' ')}
+      className={classes('button', variant, small && 'small', !children && 'square', className)}
       aria-disabled={busy || undefined}
       onClick={busy ? (event) => event.preventDefault() : onClick}
       {...rest}
-    />
+    >
+      {icon && <Icon name={icon} />}
+      {children}
+    </button>
   );
 }

@@ -1,5 +1,4 @@
-import { useMutation } from '@tanstack/react-query';
-import { queryClient } from '../api/query-client';
+import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { Confirm, type ConfirmProps } from './dialog';
 
 interface Props extends Omit<ConfirmProps, 'onConfirm' | 'busy' | 'error'> {
@@ -10,6 +9,7 @@ interface Props extends Omit<ConfirmProps, 'onConfirm' | 'busy' | 'error'> {
 
 /** A `Confirm` that sends one request, and closes when it has succeeded. */
 export function ConfirmRequest({ send, changes, onClose, ...confirm }: Props) {
+  const queryClient = useQueryClient();
   // The cache must not keep a secret after the dialog has closed.
   const request = useMutation({ mutationFn: send, gcTime: 0 });
   // Not earlier: the row that has opened the dialog may go, and take the failure with it.

@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import { Button } from './button';
-import { Icon } from './icon';
+
+const COPIED = 'Copied';
 
 /** Copies a text. `label` names the button: "Copy the secret". */
 export function CopyButton({ text, label = 'Copy' }: { text: string; label?: string }) {
@@ -8,7 +9,7 @@ export function CopyButton({ text, label = 'Copy' }: { text: string; label?: str
   async function copy() {
     try {
       await navigator.clipboard.writeText(text);
-      setOutcome('Copied');
+      setOutcome(COPIED);
     } catch {
       setOutcome('The browser refused. Select the text to copy it.');
     }
@@ -17,14 +18,25 @@ export function CopyButton({ text, label = 'Copy' }: { text: string; label?: str
     <span className="copy">
       <Button
         variant="quiet"
+        icon={outcome === COPIED ? 'check' : 'copy'}
         aria-label={label}
         title={label}
         onClick={copy}
         onBlur={() => setOutcome('')}
-      >
-        <Icon name="copy" />
-      </Button>
+      />
       <span aria-live="polite">{outcome}</span>
+    </span>
+  );
+}
+
+/** An id or an address on one line, with a button that copies it. */
+export function Id({ value, label = 'Copy the id' }: { value: string; label?: string }) {
+  return (
+    <span className="id">
+      <code className="truncate" title={value}>
+        {value}
+      </code>
+      <CopyButton text={value} label={label} />
     </span>
   );
 }

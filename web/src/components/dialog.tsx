@@ -1,6 +1,7 @@
-import { useId, useLayoutEffect, useRef, type ReactNode } from 'react';
+import { useEffect, useRef, type ReactNode } from 'react';
+import { Dialog as Content, Heading, Modal, ModalOverlay } from 'react-aria-components/Modal';
+import { classes } from '../lib/classes';
 import { Button } from './button';
-import { Icon } from './icon';
 import { Failure } from './states';
 
 interface DialogProps {
@@ -10,29 +11,81 @@ interface DialogProps {
   children: ReactNode;
 }
 
+const FIELDS = ':is(input, textarea, .select, .date-part[tabindex]):not(:disabled, .payload *)';
+
+interface OverlayProps {
+  className?: string;
+  onClose: () => void;
+  /** Whether a click beside it closes it. That must not happen to a half-filled form. */
+  dismissable?: boolean;
+  /** For content without a `Heading`. */
+  label?: string;
+  children: ReactNode;
+}
+
+/** Content above the page, open while it is rendered. It holds the focus, and Escape closes it. */
+export function Overlay({ className, onClose, dismissable, label, children }: OverlayProps) {
+  return (
+    <ModalOverlay className="backdrop" isOpen isDismissable={dismissable} onOpenChange={onClose}>
+      <Modal className={className}>
+        <Content className="overlay-content" aria-label={label}>
+          {children}
+        </Content>
+      </Modal>
+    </ModalOverlay>
+  );
+}
+
+function Body({ children }: { children: ReactNode }) {
+  const body = useRef<HTMLDivElement>(null);
+  useEffect(() => body.current?.querySelector<HTMLElement>(FIELDS)?.focus(), []);
+  return (
+    <div ref={body} className="stack">
+      {children}
+    </div>
+  );
+}
+
+const Close = ({ onClose }: { onClose: () => void }) => (
+  <Button variant="quiet" icon="close" aria-label="Close" onClick={onClose} />
+);
+
 /** A modal dialog, open while it is rendered. Put its buttons in a `div.dialog-actions`. */
 export function Dialog({ title, onClose, wide, children }: DialogProps) {
-  const ref = useRef<HTMLDialogElement>(null);
-  const titleId = useId();
-  useLayoutEffect(() => {
-    const dialog = ref.current!;
-    dialog.showModal();
-    // Closing before the element goes returns the focus to the opener.
-    return () => dialog.close();
-  }, []);
   return (
-    <dialog
-      ref={ref}
-      className={wide ? 'dialog wide' : 'dialog'}
-      aria-labelledby={titleId}
-      onClose={() => ref.current?.open === false && onClose()}
-    >
-      <h2 id={titleId}>{title}</h2>
+    <Overlay className={classes('dialog', wide && 'wide')} onClose={onClose}>
+      <div className="overlay-header">
+        <Heading slot="title">{title}</Heading>
+        <Close onClose={onClose} />
+      </div>
+      <Body>{children}</Body>
+    </Overlay>
+  );
+}
+
+interface SidePanelProps extends Omit<DialogProps, 'wide'> {
+  subtitle?: ReactNode;
+  badges?: ReactNode;
+  actions?: ReactNode;
+}
+
+/** The details of a row, beside its list. It is open while it is rendered. */
+export function SidePanel({ title, subtitle, badges, actions, onClose, children }: SidePanelProps) {
+  return (
+    <Overlay className="side-panel" onClose={onClose} dismissable>
+      <div className="overlay-header">
+        <div>
+          <div className="row">
+            <Heading slot="title">{title}</Heading>
+            {badges}
+          </div>
+          {subtitle && <div className="muted small">{subtitle}</div>}
+        </div>
+        {actions && <div className="row overlay-actions">{actions}</div>}
+        <Close onClose={onClose} />
+      </div>
       <div className="stack">{children}</div>
-      <Button variant="quiet" className="dialog-close" aria-label="Close" onClick={onClose}>
-        <Icon name="close" />
-      </Button>
-    </dialog>
+    </Overlay>
   );
 }
 
@@ -56,6 +109,8 @@ export function Confirm(props: ConfirmProps) {
         className="stack"
         onSubmit={(event) => {
           event.preventDefault();
+          // React would pass it on to a form around the dialog's opener.
+          event.stopPropagation();
           onConfirm();
         }}
       >

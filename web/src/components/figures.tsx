@@ -12,14 +12,19 @@ interface StatProps {
   value: ReactNode;
   hint?: ReactNode;
   tone?: Tone;
+  /** A `Sparkline`. */
+  chart?: ReactNode;
 }
 
 /** One large figure, inside `Stats`. */
-export function Stat({ label, value, hint, tone }: StatProps) {
+export function Stat({ label, value, hint, tone, chart }: StatProps) {
   return (
     <div className={tone && tone !== 'neutral' ? `stat tone-${tone}` : 'stat'}>
       <dt>{label}</dt>
-      <dd className="stat-value">{value}</dd>
+      <dd className="stat-value">
+        {value}
+        {chart}
+      </dd>
       {hint && <dd className="muted small">{hint}</dd>}
     </div>
   );

@@ -1,19 +1,7 @@
-export { Badge, type Tone } from './badge';
-export { Button } from './button';
-export { CopyButton } from './copy-button';
-export { ConfirmRequest } from './confirm-request';
-export { Confirm, Dialog } from './dialog';
-export { DialogButton, type Closable } from './dialog-button';
+export * from './portable';
 export { EventLink } from './event-link';
-export { Facts, Progress, Stat, Stats } from './figures';
-export { Checkbox, ChoiceField, Field, SearchField, SelectField, TextField } from './fields';
 export { FilterEditor } from './filter-editor';
-export { Icon } from './icon';
-export { JsonEditor } from './json-editor';
-export { PageHeader, Panel, Tabs } from './page';
 export { ListChanged, Pager } from './pager';
-export { JsonView, TextView } from './payload';
-export { Empty, Failure, Loaded, Loading, Notice } from './states';
-export { Table, type Column } from './table';
-export { Time } from './time';
 export { TopicLink } from './topic-link';
+// This `Table` hides the portable one.
+export { ChoiceField, SearchField, Table } from './url-controls';

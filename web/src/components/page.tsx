@@ -1,4 +1,5 @@
-import { useEffect, useId, type ReactNode } from 'react';
+import { use, useEffect, useId, type ReactNode } from 'react';
+import { Wording } from './wording';
 
 interface PageHeaderProps {
   title: string;
@@ -11,9 +12,10 @@ interface PageHeaderProps {
 
 /** The heading of a page. It also sets the window's title. */
 export function PageHeader({ title, crumbs, badges, description, actions }: PageHeaderProps) {
+  const { product } = use(Wording);
   useEffect(() => {
-    document.title = `${title} · Millrace`;
-  }, [title]);
+    document.title = product ? `${title} · ${product}` : title;
+  }, [title, product]);
   return (
     <div className="page-header spread">
       <div>
@@ -56,6 +58,19 @@ export function Panel({ title, description, actions, children }: PanelProps) {
         </div>
       )}
       {children}
+    </section>
+  );
+}
+
+/** A part of a side panel, a dialog or a `Panel`: a heading without a box. */
+export function Section(props: { title: string; actions?: ReactNode; children: ReactNode }) {
+  return (
+    <section className="section">
+      <div className="spread">
+        <h3>{props.title}</h3>
+        {props.actions && <div className="row small">{props.actions}</div>}
+      </div>
+      {props.children}
     </section>
   );
 }

@@ -20,11 +20,15 @@ export function Pager({
   }
   return (
     <div className="pager row">
-      <Button busy={!cursor} onClick={() => setCursor(undefined)}>
+      <Button small busy={!cursor} onClick={() => setCursor(undefined)}>
         First page
       </Button>
-      {previous && <Button onClick={() => setCursor(previous)}>Previous page</Button>}
-      <Button busy={!nextCursor} onClick={next}>
+      {previous && (
+        <Button small onClick={() => setCursor(previous)}>
+          Previous page
+        </Button>
+      )}
+      <Button small busy={!nextCursor} onClick={next}>
         Next page
       </Button>
     </div>
@@ -35,7 +39,7 @@ export function Pager({
 export function ListChanged({ changed, update }: { changed: boolean; update: () => void }) {
   return (
     changed && (
-      <Button className="list-changed" onClick={update}>
+      <Button small className="list-changed" onClick={update}>
         Show changes
       </Button>
     )

@@ -1,8 +1,9 @@
-import type { ReactNode } from 'react';
-import { MillraceError } from '../api/client';
-import { explain } from '../api/explain';
+import { use, type ReactNode } from 'react';
 import type { Tone } from './badge';
 import { Button } from './button';
+import { CodeBlock, type Code } from './code-block';
+import { Icon, type IconName } from './icon';
+import { Wording } from './wording';
 
 /** A message in a coloured box. Screen readers announce it. */
 export function Notice(props: {
@@ -23,13 +24,24 @@ export function Notice(props: {
   );
 }
 
+interface EmptyProps {
+  title: string;
+  icon?: IconName;
+  action?: ReactNode;
+  /** The code that fills the page. */
+  code?: Code;
+  children?: ReactNode;
+}
+
 /** Says why there is nothing to show, and what to do. */
-export function Empty(props: { title: string; action?: ReactNode; children?: ReactNode }) {
+export function Empty({ title, icon, action, code, children }: EmptyProps) {
   return (
     <div className="empty">
-      <strong>{props.title}</strong>
-      {props.children && <div className="muted">{props.children}</div>}
-      {props.action}
+      {icon && <Icon name={icon} />}
+      <strong>{title}</strong>
+      {children && <div className="muted">{children}</div>}
+      {action}
+      {code && <CodeBlock label="Example" code={code} />}
     </div>
   );
 }
@@ -43,11 +55,11 @@ export function Loading({ what }: { what: string }) {
 export function Failure(props: { error: unknown; title?: string; onRetry?: () => unknown }) {
   const { error, title, onRetry } = props;
   if (!error) return null;
+  const { text, code } = use(Wording).explain(error);
   const retry = onRetry && <Button onClick={() => onRetry()}>Try again</Button>;
   return (
     <Notice tone="bad" title={title} action={retry}>
-      {explain(error)}{' '}
-      {error instanceof MillraceError && <code className="muted">{error.code}</code>}
+      {text} {code && <code className="muted">{code}</code>}
     </Notice>
   );
 }

@@ -1,47 +1,49 @@
-import type { ReactNode } from 'react';
-import { useParam } from '../hooks/use-param';
+import type { MouseEvent, ReactNode } from 'react';
+import { classes } from '../lib/classes';
 import { Icon } from './icon';
 
 /** A column of a `Table`. */
 export interface Column<Row> {
   header: string;
   cell: (row: Row) => ReactNode;
-  /** Makes the header a button that writes `name` or `-name` (descending) to the URL. */
+  /** Makes the header a button that sorts by `name` or `-name` (descending). */
   sort?: string;
   /** Aligns to the right, and sorts the largest first. */
   numeric?: boolean;
   /** For a column of buttons or checkboxes. */
   hideHeader?: boolean;
+  /** Takes the spare width, and cuts a longer text off. */
+  wide?: boolean;
+  /** Absent on a phone. */
+  secondary?: boolean;
 }
 
 interface Sorting {
-  /** Default: `sort`. */
-  sortParam?: string;
-  /** The order of the rows when the URL names none. */
-  defaultSort?: string;
+  sort?: string;
+  onSort?: (sort: string) => void;
 }
 
-interface TableProps<Row> extends Sorting {
+/** The properties of `Table`. */
+export interface TableProps<Row> extends Sorting {
   label: string;
   columns: readonly Column<Row>[];
-  /** In their final order: Millrace sorts them, or `sortRows`. */
+  /** In their final order: the server sorts them, or `sortRows`. */
   rows: readonly Row[];
   rowKey: (row: Row) => string | number;
   /** Replaces a table without rows; usually an `Empty`. */
   empty?: ReactNode;
+  /** Makes the first cell a button. Without it, a click on a row follows the row's first link. */
+  onRowClick?: (row: Row) => void;
+  /** The row that a side panel shows. */
+  selectedKey?: string | number;
 }
 
-const classOf = (column: { numeric?: boolean; hideHeader?: boolean }) =>
-  column.numeric ? 'numeric' : column.hideHeader ? 'controls' : undefined;
+const classOf = <Row,>({ numeric, hideHeader, wide, secondary }: Column<Row>) =>
+  classes(numeric && 'numeric', hideHeader && 'controls', wide && 'wide', secondary && 'secondary');
 
-function Header<Row>({
-  column,
-  sortParam = 'sort',
-  defaultSort,
-}: Sorting & { column: Column<Row> }) {
-  const [current = defaultSort, setSort] = useParam(sortParam);
+function Header<Row>({ column, sort: current, onSort }: Sorting & { column: Column<Row> }) {
   const { header, sort, numeric, hideHeader } = column;
-  if (!sort)
+  if (!sort || !onSort)
     return (
       <th scope="col" className={classOf(column)}>
         <span className={hideHeader ? 'visually-hidden' : undefined}>{header}</span>
@@ -51,7 +53,7 @@ function Header<Row>({
   const descendNext = order ? order === 'ascending' : numeric;
   return (
     <th scope="col" className={classOf(column)} aria-sort={order}>
-      <button type="button" onClick={() => setSort(descendNext ? `-${sort}` : sort)}>
+      <button type="button" onClick={() => onSort(descendNext ? `-${sort}` : sort)}>
         {header}
         <Icon name={order ?? 'unsorted'} />
       </button>
@@ -59,8 +61,22 @@ function Header<Row>({
   );
 }
 
-/** A table. On a phone, each row becomes a card. */
-export function Table<Row>({ label, columns, rows, rowKey, empty, ...sorting }: TableProps<Row>) {
+/** Passes a click on a row's free space to its button or first link, which the keyboard uses. */
+function openRow({ currentTarget: row, target, ctrlKey, metaKey }: MouseEvent<HTMLElement>): void {
+  const clicked = target as Element;
+  // React also passes on the clicks in a row's dialogs and menus.
+  if (!row.contains(clicked) || clicked.closest('a, button, input, label, summary, pre')) return;
+  if (getSelection()?.isCollapsed === false) return;
+  const click = new PointerEvent('click', { bubbles: true, cancelable: true, ctrlKey, metaKey });
+  const opener = row.querySelector<HTMLElement>('.row-button, a[href]');
+  // A side panel returns the focus to where it was.
+  opener?.focus({ preventScroll: true, focusVisible: false });
+  opener?.dispatchEvent(click);
+}
+
+/** A dense table. On a phone, each row becomes a card. */
+export function Table<Row>(props: TableProps<Row>) {
+  const { label, columns, rows, rowKey, empty, onRowClick, selectedKey, sort, onSort } = props;
   if (rows.length === 0 && empty) return empty;
   return (
     <div className="table">
@@ -68,16 +84,26 @@ export function Table<Row>({ label, columns, rows, rowKey, empty, ...sorting }: 
         <thead>
           <tr>
             {columns.map((column) => (
-              <Header key={column.header} column={column} {...sorting} />
+              <Header key={column.header} column={column} sort={sort} onSort={onSort} />
             ))}
           </tr>
         </thead>
         <tbody>
           {rows.map((row) => (
-            <tr key={rowKey(row)}>
-              {columns.map((column) => (
+            <tr
+              key={rowKey(row)}
+              aria-current={rowKey(row) === selectedKey || undefined}
+              onClick={openRow}
+            >
+              {columns.map((column, index) => (
                 <td key={column.header} className={classOf(column)} data-label={column.header}>
-                  {column.cell(row)}
+                  {onRowClick && index === 0 ? (
+                    <button type="button" className="row-button" onClick={() => onRowClick(row)}>
+                      {column.cell(row)}
+                    </button>
+                  ) : (
+                    column.cell(row)
+                  )}
                 </td>
               ))}
             </tr>
@@ -85,5 +111,14 @@ export function Table<Row>({ label, columns, rows, rowKey, empty, ...sorting }: 
         </tbody>
       </table>
     </div>
+  );
+}
+
+/** The cell that names a row, with a muted id or address after it. */
+export function Name({ title, detail }: { title: ReactNode; detail?: ReactNode }) {
+  return (
+    <span className="name">
+      <span>{title}</span> {detail && <span className="name-detail">{detail}</span>}
+    </span>
   );
 }

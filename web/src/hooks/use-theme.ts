@@ -8,8 +8,17 @@ const listeners = new Set<() => void>();
 const { dataset } = document.documentElement;
 const systemTheme = (): Theme => (systemIsDark.matches ? 'dark' : 'light');
 
+function chosenTheme(): string | null {
+  try {
+    return localStorage.getItem(STORED);
+  } catch {
+    // A browser may deny storage, above all in a frame. Then nobody has chosen a theme.
+    return null;
+  }
+}
+
 function apply(): void {
-  dataset['theme'] = localStorage.getItem(STORED) ?? systemTheme();
+  dataset['theme'] = chosenTheme() ?? systemTheme();
   for (const listener of listeners) listener();
 }
 

@@ -89,8 +89,8 @@ function Entries() {
     <Panel title="Entries" description="Newest first. You see those about what your key may see.">
       <div className="toolbar">
         <ChoiceField label="Action" param="action" options={ACTIONS} />
-        <SearchField label="Key" param="keyId" placeholder="Its whole id" />
-        <SearchField label="Subject" param="subject" placeholder="Its whole id" />
+        <SearchField label="Key" param="keyId" placeholder="A key’s whole id" />
+        <SearchField label="Subject" param="subject" placeholder="A subject’s whole id" />
       </div>
       <Loaded query={entries} what="the audit log">
         {({ data }) => (

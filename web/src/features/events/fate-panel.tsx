@@ -76,13 +76,14 @@ export function FatePanel({ position, view: typed }: { position: EventPosition; 
           label="Show"
           value={view.match ?? ''}
           onChange={(match) => setParams({ match })}
-        >
-          <option value="">All subscriptions</option>
-          <option value="matched">Matched</option>
-          <option value="before-start">Started later</option>
-          <option value="filtered">Filtered out</option>
-          <option value="other-tenant">Other tenants</option>
-        </SelectField>
+          options={{
+            '': 'All subscriptions',
+            matched: 'Matched',
+            'before-start': 'Started later',
+            filtered: 'Filtered out',
+            'other-tenant': 'Other tenants',
+          }}
+        />
         <SearchField label="Subscription id" param="subscription" />
       </div>
       <Loaded query={fate} what="the event's fate">

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { Button, TextField } from '../../components';
+import { Button, DateTimeField, TextField } from '../../components';
 import { fromLocalInput, toLocalInput } from '../../lib/format';
 import { useSession } from '../session/session';
 import type { Search } from './queries';
@@ -61,20 +61,8 @@ export function FindForm({
       />
       <div className="columns">
         <TextField label="Topic" hint="Default: all. One topic is faster." {...field('topic')} />
-        <TextField
-          label="From"
-          type="datetime-local"
-          step={1}
-          hint="Default: 24 hours before the end."
-          {...field('from')}
-        />
-        <TextField
-          label="Until"
-          type="datetime-local"
-          step={1}
-          hint="Default: now."
-          {...field('to')}
-        />
+        <DateTimeField label="From" hint="Default: 24 hours before the end." {...field('from')} />
+        <DateTimeField label="Until" hint="Default: now." {...field('to')} />
       </div>
       <div>
         <Button type="submit" variant="primary">

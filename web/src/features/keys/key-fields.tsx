@@ -1,4 +1,4 @@
-import { Checkbox, Notice, TextField } from '../../components';
+import { Checkbox, Notice, DateTimeField, TextField } from '../../components';
 import type { Scope } from '../session/session';
 import { idFault, type KeyDraft } from './key-draft';
 
@@ -74,9 +74,8 @@ export function KeyFields({
           />
         </>
       )}
-      <TextField
+      <DateTimeField
         label="Expires"
-        type="datetime-local"
         hint="In your time zone. Without a time, the key works until you revoke it."
         {...text('expires')}
       />

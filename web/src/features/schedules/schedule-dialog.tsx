@@ -109,13 +109,7 @@ export function ScheduleDialog({
           hint="Such as Europe/Berlin."
           {...field('timezone')}
         />
-        <SelectField label="After a downtime" {...field('missed')}>
-          {Object.entries(MISSED).map(([name, text]) => (
-            <option key={name} value={name}>
-              {text}
-            </option>
-          ))}
-        </SelectField>
+        <SelectField label="After a downtime" {...field('missed')} options={MISSED} />
       </div>
       <JsonEditor
         label="Event"

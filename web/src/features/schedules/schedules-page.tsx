@@ -171,7 +171,11 @@ function Schedules() {
   return (
     <Panel>
       <div className="toolbar">
-        <SearchField label="Of the topic" param="topic" placeholder="Its whole name" />
+        <SearchField
+          label="Of the topic"
+          param="topic"
+          placeholder="Filter by a topic’s whole name"
+        />
       </div>
       <Loaded query={schedules} what="the schedules">
         {({ data }) => (

@@ -89,13 +89,7 @@ export function SourceDialog(props: Closable & { stored?: { body: Source; etag: 
       onClose={props.onClose}
     >
       <div className="columns">
-        <SelectField label="Provider" {...field('provider')}>
-          {Object.entries(PROVIDERS).map(([name, text]) => (
-            <option key={name} value={name}>
-              {text}
-            </option>
-          ))}
-        </SelectField>
+        <SelectField label="Provider" {...field('provider')} options={PROVIDERS} />
         <TextField label="Topic" required {...field('topic')} />
         <TextField label="Name" placeholder="None" {...field('name')} />
       </div>

@@ -61,7 +61,11 @@ function Sources() {
   return (
     <Panel>
       <div className="toolbar">
-        <SearchField label="Of the topic" param="topic" placeholder="Its whole name" />
+        <SearchField
+          label="Of the topic"
+          param="topic"
+          placeholder="Filter by a topic’s whole name"
+        />
       </div>
       <Loaded query={sources} what="the sources">
         {({ data }) => (

@@ -1,6 +1,15 @@
 import { useQuery } from '@tanstack/react-query';
 import { CatchBoundary } from '@tanstack/react-router';
-import { Button, Empty, Failure, ListChanged, Loaded, Panel, Table } from '../../components';
+import {
+  Button,
+  Empty,
+  Failure,
+  ListChanged,
+  Loaded,
+  Panel,
+  SelectField,
+  Table,
+} from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { useSteadyRows } from '../../hooks/use-steady-rows';
 import { useSession } from '../session/session';
@@ -83,18 +92,13 @@ export function ActivityPlots({ topic, subscription }: { topic?: string; subscri
   const View = asTable ? Minutes : Plots;
   const actions = (
     <>
-      <select
-        className="plot-range"
-        aria-label="Time range"
+      <SelectField
+        hideLabel
+        label="Time range"
         value={range.name}
-        onChange={({ target }) => setRange(target.value)}
-      >
-        {RANGES.map((each) => (
-          <option key={each.name} value={each.name}>
-            {each.label}
-          </option>
-        ))}
-      </select>
+        onChange={setRange}
+        options={Object.fromEntries(RANGES.map((each) => [each.name, each.label]))}
+      />
       <Button onClick={() => setView(asTable ? undefined : 'table')}>
         {asTable ? 'Show plots' : 'Show as table'}
       </Button>

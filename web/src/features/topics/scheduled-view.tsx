@@ -12,7 +12,7 @@ import {
   Pager,
   Panel,
   Table,
-  TextField,
+  DateTimeField,
   Time,
   type Closable,
   type Column,
@@ -46,10 +46,8 @@ function TimeDialog({ event, onClose }: Closable & { event: Scheduled }) {
       changes={QUERY_KEY}
       onClose={onClose}
     >
-      <TextField
+      <DateTimeField
         label="Publish at"
-        type="datetime-local"
-        step={1}
         required
         hint="In your time zone. A time in the last 5 minutes means now."
         value={time}

@@ -1,4 +1,4 @@
-import { SelectField, TextField } from '../../../components';
+import { DateTimeField, SelectField, TextField } from '../../../components';
 import { textOf, type Setting } from './model/setting';
 import type { Form } from './use-form';
 
@@ -7,7 +7,6 @@ const INPUTS = {
   secret: { type: 'password', autoComplete: 'new-password' },
   url: { inputMode: 'url' },
   number: { inputMode: 'decimal' },
-  time: { type: 'datetime-local', step: 1 },
 } as const;
 
 /** The default of an empty setting, as the dry run has returned it. */
@@ -31,6 +30,7 @@ export function SettingField({
   const onChange = (text: string) => form.edit(setting, text);
   const field = { label, hint, value, onChange, error: form.faults[path] };
   const fallback = defaultOf(form, setting);
+  if (type === 'time') return <DateTimeField {...field} />;
   if (!choices) {
     const input = INPUTS[type as keyof typeof INPUTS];
     return (
@@ -47,13 +47,5 @@ export function SettingField({
     '': choices[fallback] ? `${choices[fallback]} (default)` : 'Default',
     ...choices,
   };
-  return (
-    <SelectField {...field}>
-      {Object.entries(options).map(([choice, text]) => (
-        <option key={choice} value={choice}>
-          {text}
-        </option>
-      ))}
-    </SelectField>
-  );
+  return <SelectField {...field} options={options} />;
 }

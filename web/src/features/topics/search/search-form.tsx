@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { Button, FilterEditor, SelectField, TextField } from '../../../components';
+import { Button, FilterEditor, SelectField, DateTimeField, TextField } from '../../../components';
 import { fromLocalInput, toLocalInput } from '../../../lib/format';
 import { readJson } from '../../../lib/json';
 
@@ -46,21 +46,17 @@ export function SearchForm({
       }}
     >
       <div className="toolbar">
-        <SelectField label="Start at" {...field('start')}>
-          <option value="newest">The newest</option>
-          <option value="earliest">The oldest</option>
-          <option value="time">A time</option>
-          <option value="offset">An offset</option>
-        </SelectField>
-        {draft.start === 'time' && (
-          <TextField
-            label="Local time"
-            type="datetime-local"
-            step={1}
-            required
-            {...field('time')}
-          />
-        )}
+        <SelectField
+          label="Start at"
+          {...field('start')}
+          options={{
+            newest: 'The newest',
+            earliest: 'The oldest',
+            time: 'A time',
+            offset: 'An offset',
+          }}
+        />
+        {draft.start === 'time' && <DateTimeField label="Local time" required {...field('time')} />}
         {byOffset && (
           <TextField label="Offset" type="number" min={0} required {...field('offset')} />
         )}

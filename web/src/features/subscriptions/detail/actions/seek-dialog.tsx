@@ -6,7 +6,7 @@ import {
   Confirm,
   JsonEditor,
   SelectField,
-  TextField,
+  DateTimeField,
   type Closable,
 } from '../../../../components';
 import { fromLocalInput, toLocalInput } from '../../../../lib/format';
@@ -34,18 +34,17 @@ function TargetFields({ draft, change }: { draft: Draft; change: (part: Partial<
         label="Continue at"
         value={draft.position}
         onChange={(position) => change({ position })}
-      >
-        <option value="time">A time</option>
-        <option value="earliest">The oldest event</option>
-        <option value="latest">The end of the topic</option>
-        <option value="offsets">Offsets</option>
-      </SelectField>
+        options={{
+          time: 'A time',
+          earliest: 'The oldest event',
+          latest: 'The end of the topic',
+          offsets: 'Offsets',
+        }}
+      />
       {draft.position === 'time' && (
-        <TextField
+        <DateTimeField
           label="Time"
           hint="In your time zone."
-          type="datetime-local"
-          step={1}
           value={draft.time}
           onChange={(time) => change({ time })}
         />

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { Button, SelectField, TextField } from '../../../../components';
+import { Button, SelectField, DateTimeField, TextField } from '../../../../components';
 import { useSetParams } from '../../../../hooks/use-param';
 import { fromLocalInput, toLocalInput } from '../../../../lib/format';
 import { useSubscription } from '../use-subscription';
@@ -35,15 +35,19 @@ export function AttemptFilters({ chosen }: { chosen: Filters }) {
         setEdits({});
       }}
     >
-      <SelectField label="Status" {...field('status')}>
-        <option value="">Any</option>
-        <option value="delivered">Delivered</option>
-        <option value="failed">Failed</option>
-        {kind !== 'batch' && <option value="dead-lettered">Dead-lettered</option>}
-        {kind === 'queue' && <option value="released">Released</option>}
-      </SelectField>
-      <TextField label="Since" type="datetime-local" step={1} {...field('since')} />
-      <TextField label="Until" type="datetime-local" step={1} {...field('until')} />
+      <SelectField
+        label="Status"
+        {...field('status')}
+        options={{
+          '': 'Any',
+          delivered: 'Delivered',
+          failed: 'Failed',
+          ...(kind !== 'batch' && { 'dead-lettered': 'Dead-lettered' }),
+          ...(kind === 'queue' && { released: 'Released' }),
+        }}
+      />
+      <DateTimeField label="Since" {...field('since')} />
+      <DateTimeField label="Until" {...field('until')} />
       <TextField label="Partition" {...position} {...field('partition')} />
       <TextField label="Offset" {...position} {...field('offset')} />
       <Button type="submit">Search</Button>

@@ -79,14 +79,10 @@ function RotateDialog({ onClose, onRotated }: Closable & { onRotated: () => void
       </p>
       <SelectField
         label="The old secret expires"
-        value={seconds}
+        value={String(seconds)}
         onChange={(value) => setSeconds(Number(value))}
-      >
-        <option value={0}>Now</option>
-        <option value={3_600}>In 1 hour</option>
-        <option value={86_400}>In 1 day</option>
-        <option value={604_800}>In 7 days</option>
-      </SelectField>
+        options={{ '0': 'Now', '3600': 'In 1 hour', '86400': 'In 1 day', '604800': 'In 7 days' }}
+      />
     </Confirm>
   );
 }

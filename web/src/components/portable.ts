@@ -1,0 +1,24 @@
+// The components that need neither the router nor the console's client. The portal uses only these.
+export { setAccent } from './accent';
+export { Badge, Chip, type Tone } from './badge';
+export { Button } from './button';
+export { CodeBlock, type Code } from './code-block';
+export { ConfirmRequest } from './confirm-request';
+export { CopyButton, Id } from './copy-button';
+export { DateTimeField } from './date-time-field';
+export { Confirm, Dialog, SidePanel } from './dialog';
+export { DialogButton, type Closable } from './dialog-button';
+export { Checkbox, Field, SearchInput, TextField } from './fields';
+export { Facts, Progress, Stat, Stats } from './figures';
+export { Icon, type IconName } from './icon';
+export { JsonEditor } from './json-editor';
+export { Menu, type Action } from './menu';
+export { PageHeader, Panel, Section, Tabs } from './page';
+export { JsonView, TextView } from './payload';
+export { SelectField } from './select';
+export { Sparkline } from './sparkline';
+export { Empty, Failure, Loaded, Loading, Notice } from './states';
+export { TabPanels } from './tab-panels';
+export { Name, Table, type Column } from './table';
+export { Time } from './time';
+export { Wording } from './wording';
