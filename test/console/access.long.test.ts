@@ -9,6 +9,7 @@ import {
   expectGoodLooks,
   expectHostileAsText,
   expectText,
+  fillTime,
   HOSTILE,
   useConsole,
 } from './support/index.js';
@@ -123,6 +124,11 @@ describe('the page Keys', () => {
     await press('Create the key');
     await expectText(dialog, '"what?" is not a topic name.');
     await fill('Topics', 'orders, shop.refunds');
+    // Half a date must not pass for a key that never expires. A date alone means midnight.
+    await fillTime(dialog, 'Expires', '2099-03');
+    await press('Create the key');
+    await expectText(dialog, 'Enter the year, the month and the day.');
+    await fillTime(dialog, 'Expires', '2099-03-01');
     await press('Create the key');
     const key = await dialog.getByText(/^mr_/).innerText();
     await expectGoodLooks(page, 'keys-created');
@@ -135,6 +141,10 @@ describe('the page Keys', () => {
       subscriptions: null,
     });
 
+    expect(await harness.millrace.must('GET', `/v1/keys/${id}`)).toMatchObject({
+      expiresAt: '2099-03-01T00:00:00.000Z',
+    });
+
     await press('Done');
     const row = page.getByRole('row', { name: id });
     await row.waitFor();
@@ -143,9 +153,13 @@ describe('the page Keys', () => {
     await expectText(page.getByRole('region', { name: 'Encryption' }), 'have only the key');
     await expectGoodLooks(page, 'keys');
 
-    await press(`Revoke ${id}`);
+    await row.getByText('consume').click();
+    await page.waitForURL(`**/keys?key=${id}`);
+    await expectText(dialog, 'orders, shop.refunds');
+    await expectGoodLooks(page, 'key');
+    await press('Revoke');
     await press('Revoke the key');
-    await dialog.waitFor({ state: 'detached' });
+    await dialog.first().waitFor({ state: 'detached' });
     await row.waitFor({ state: 'detached' });
     await eventually(use, ({ status }) => status === 401);
 

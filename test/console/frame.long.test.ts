@@ -1,7 +1,14 @@
 import type { Locator } from 'playwright-core';
 
 import { uniqueName } from '../support/client.js';
-import { expectGoodLooks, expectText, useConsole } from './support/index.js';
+import {
+  expectGoodLooks,
+  expectHostileAsText,
+  expectText,
+  HOSTILE,
+  publishAll,
+  useConsole,
+} from './support/index.js';
 
 const harness = useConsole();
 
@@ -42,6 +49,52 @@ describe('frame', () => {
     expect(await page.title()).toBe(`${topic} · Millrace`);
   });
 
+  it('finds everything from one search', async () => {
+    const { millrace } = harness;
+    const name = uniqueName('sought');
+    await millrace.createTopic({}, name);
+    const stream = await millrace.createStream(name);
+    await millrace.must('PUT', `/v1/tenants/${name}`, { json: { name: HOSTILE } });
+    await millrace.must('POST', '/v1/keys', { json: { id: name, scopes: ['publish'] } });
+    const id = uniqueName('evt');
+    const [event] = await publishAll(millrace, name, [{ id, type: 'order.paid', data: {} }]);
+    const page = await harness.open('/nowhere');
+    const group = (title: string) => page.getByRole('group', { name: title, exact: true });
+    async function search(text: string) {
+      await page.getByRole('dialog').waitFor({ state: 'detached' });
+      await page.keyboard.press('Control+k');
+      await focused(page.getByRole('textbox', { name: 'Search' })).fill(text);
+    }
+    async function enter(option: string) {
+      await page.getByRole('option', { name: option }).waitFor();
+      await page.keyboard.press('Enter');
+    }
+    await expectText(page, 'Page not found');
+    await search(name);
+    await expectText(group('Topics'), name);
+    await expectText(group('Subscriptions'), stream);
+    await expectText(group('Keys'), name);
+    await expectHostileAsText(page);
+    await expectGoodLooks(page, 'search');
+    await page.keyboard.press('Escape');
+    await search(id);
+    await enter('Find the event with the id');
+    await enter('order.paid');
+    await page.waitForURL(`**/topics/${name}/events/${event!.partition}/${event!.offset}`);
+    await search(event!.messageId);
+    await expectText(group('Events'), `in ${name}`);
+  });
+
+  it('folds its navigation on a phone', async () => {
+    const page = await harness.open('/nowhere');
+    await page.setViewportSize({ width: 375, height: 740 });
+    const navigation = page.getByRole('navigation', { name: 'Main' });
+    await page.getByRole('button', { name: 'Navigation' }).click();
+    await navigation.getByRole('link', { name: 'Keys' }).click();
+    await expectText(page.getByRole('heading', { level: 1 }), 'Keys');
+    await navigation.waitFor({ state: 'hidden' });
+  });
+
   it('explains an unknown address, and remembers the theme', async () => {
     const page = await harness.open('/nowhere');
     await expectText(page, 'The console has no page at this address.');
@@ -54,7 +107,7 @@ describe('frame', () => {
   it('loads its plots in a browser with the POSIX locale', async () => {
     const script = "Object.defineProperty(navigator, 'language', { value: 'en-US@posix' })";
     const page = await harness.open('/', { prepare: (blank) => blank.addInitScript(script) });
-    await expectText(page.getByRole('heading', { level: 1 }), 'Start');
+    await expectText(page.getByRole('heading', { level: 1 }), 'Overview');
   });
 
   it('keeps the page when its plots cannot be drawn', async () => {

@@ -38,8 +38,8 @@ const HOUR = Array.from({ length: 60 }, (_, minute) => {
   };
 });
 
-// The start page. Keys with limits keep the other tests' figures out.
-describe('the start page', () => {
+// The overview. Keys with limits keep the other tests' figures out.
+describe('the overview', () => {
   it('guides a newcomer, and shows the first events without a reload', async () => {
     const { millrace } = harness;
     const topic = uniqueName('github');
@@ -49,9 +49,9 @@ describe('the start page', () => {
     await expectText(panel(page, 'First steps'), 'Create a topic');
     await millrace.createTopic({}, topic);
     await publishAll(millrace, topic, githubEvents('push').slice(0, 3));
-    await link(page, '3 in').waitFor();
+    await link(page, '3 published').waitFor();
     await expectGoodLooks(page, 'start-new');
-    await link(page, '3 in').click();
+    await link(page, '3 published').click();
     await page.waitForURL(/#flows$/);
     await panel(page, 'Busiest topics').getByRole('link', { name: topic }).click();
     await page.getByRole('heading', { name: topic, level: 1 }).waitFor();
@@ -92,15 +92,15 @@ describe('the start page', () => {
       );
       const page = await harness.open('/', { key });
       await expectHostileAsText(page);
-      await expectText(panel(page, 'Not healthy'), 'It may begin to lose events');
+      await expectText(panel(page, 'Needs attention'), 'May lose events');
       await expectText(panel(page, 'Lost events'), 'Events: expired');
       expect(await page.getByText(foreign).count()).toBe(0);
       await page.getByRole('figure', { name: 'Events per minute' }).locator('canvas').waitFor();
-      expect(await page.getByRole('figure', { name: 'Lag' }).count()).toBe(0);
+      expect(await page.getByRole('figure', { name: 'Backlog' }).count()).toBe(0);
       await expectGoodLooks(page, 'start');
       await tenant.must('DELETE', `/v1/subscriptions/${stream}`);
       await expectText(
-        panel(page, 'Not healthy').getByRole('row', { name: stream }),
+        panel(page, 'Needs attention').getByRole('row', { name: stream }),
         'No longer listed',
       );
 
@@ -110,7 +110,7 @@ describe('the start page', () => {
       await page.waitForURL(/range=3h&plots=table/);
       await page.reload();
       await page.getByRole('table', { name: 'Minutes with activity' }).waitFor();
-      await link(page, '2 dead letters').click();
+      await panel(page, 'Dead letters').getByRole('cell', { name: '2', exact: true }).click();
       await page.waitForURL(`**/subscriptions/${webhook}/dead-letters`);
       await page.goBack();
       await link(page, '1 failing').click();
@@ -135,9 +135,11 @@ describe('the start page', () => {
     });
     await expectText(panel(page, 'Activity'), 'Could not load the activity.');
     await expectText(page, 'The module queues does not answer');
-    await expectText(page, 'not known now');
+    await expectText(page, 'Not known now');
     await panel(page, 'Busiest topics').waitFor();
     series = { json: { data: HOUR } };
+    const published = HOUR.reduce((sum, minute) => sum + minute.published, 0);
+    await link(page, `${(published / 1e6).toFixed(2)}M published`).waitFor();
     const rates = page.getByRole('figure', { name: 'Events per minute' });
     await eventually(
       () =>

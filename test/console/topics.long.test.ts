@@ -6,6 +6,7 @@ import { reachesFate } from '../support/fate.js';
 import { untilMatches } from '../support/until-passes.js';
 import {
   choose,
+  chooseAction,
   expectGoodLooks,
   expectHostileAsText,
   expectText,
@@ -342,7 +343,7 @@ describe('the ways into a topic', () => {
     const own = await harness.open(`/topics/${topic}/scheduled`, { key });
     await press(rowsOf(own, 'Scheduled events').filter({ hasText: 'reminder' }), 'Move…');
     const year = new Date().getUTCFullYear() + 2;
-    await fillTime(own, 'Publish at', `${year}-03-01T09:30`);
+    await fillTime(own, 'Publish at', `${year}-03-01T09:30:00`);
     await confirm(own, 'Change the time');
     await expectText(own, `${year}-03-01 09:30:00`);
 
@@ -393,19 +394,19 @@ describe('the ways into a topic', () => {
     await expectText(page, 'exists already');
     await confirm(page, 'Cancel');
 
-    await press(page, 'Edit');
+    await chooseAction(page, 'Edit', `Actions of ${id}`);
     await fill(page, { 'Cron expression': '45 9 29 2 *' });
     await harness.millrace.must('POST', `/v1/schedules/${id}/pause?tenant=acme`);
     await press(page, 'Save the schedule');
     await expectText(page, 'REQUEST.PRECONDITION_FAILED');
     await confirm(page, 'Cancel');
-    await press(page, 'Edit');
+    await chooseAction(page, 'Edit', `Actions of ${id}`);
     await fill(page, { 'Cron expression': '45 9 29 2 *' });
     await confirm(page, 'Save the schedule');
-    await press(page, 'Resume');
+    await chooseAction(page, 'Resume', `Actions of ${id}`);
     await confirm(page, 'Resume the schedule');
     await expectText(page, /-02-29 09:45:00/);
-    await press(page, 'Delete');
+    await chooseAction(page, 'Delete', `Actions of ${id}`);
     await confirm(page, 'Delete the schedule');
     await expectText(page, 'There are no such schedules.');
   });
@@ -450,7 +451,7 @@ describe('the ways into a topic', () => {
       ({ health }) => health.state === 'healthy',
     );
     expect(await read()).toMatchObject({ name: 'The shop', typeFrom: 'body:kind' });
-    await press(page, 'Delete');
+    await chooseAction(page, 'Delete');
     await confirm(page, 'Delete the source');
     await expectText(page, 'There are no sources yet.');
   });

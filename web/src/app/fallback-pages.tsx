@@ -7,7 +7,7 @@ export function UnknownPage() {
     <>
       <PageHeader title="Page not found" />
       <Empty title="The console has no page at this address.">
-        Check the link, or go to the <Link to="/">start page</Link>.
+        Check the link, or go to the <Link to="/">overview</Link>.
       </Empty>
     </>
   );

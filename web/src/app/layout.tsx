@@ -1,6 +1,7 @@
 import { Link, Outlet, useRouter } from '@tanstack/react-router';
-import { useEffect, useRef } from 'react';
-import { Button, Icon } from '../components';
+import { useEffect, useRef, useState } from 'react';
+import { Button } from '../components';
+import { SearchButton } from '../features/search/search-button';
 import { SignOutButton } from '../features/session/sign-out-button';
 import { setTheme, useTheme } from '../hooks/use-theme';
 import logo from './logo.svg';
@@ -10,6 +11,8 @@ import { Navigation } from './navigation';
 export function Layout() {
   const main = useRef<HTMLElement>(null);
   const router = useRouter();
+  // Only a phone hides the navigation.
+  const [expanded, setExpanded] = useState(false);
   const otherTheme = useTheme() === 'dark' ? 'light' : 'dark';
   useEffect(
     () =>
@@ -27,23 +30,33 @@ export function Layout() {
           Skip to the content
         </a>
         <Link to="/" className="brand" activeOptions={{ exact: true }}>
-          <img src={logo} alt="" width={28} height={28} />
+          <img src={logo} alt="" width={24} height={24} />
           Millrace
         </Link>
-        <Navigation />
+        <SearchButton />
+        <Button
+          className="navigation-toggle"
+          icon="menu"
+          aria-label="Navigation"
+          aria-expanded={expanded}
+          onClick={() => setExpanded(!expanded)}
+        />
+        <Navigation onNavigate={() => setExpanded(false)} />
         <div className="sidebar-foot">
           <SignOutButton />
           <Button
             variant="quiet"
             aria-label={`Use the ${otherTheme} theme`}
             onClick={() => setTheme(otherTheme)}
-          >
-            <Icon name={otherTheme} />
-          </Button>
+            icon={otherTheme}
+            title={`Use the ${otherTheme} theme`}
+          />
         </div>
       </header>
-      <main id="main" className="page" ref={main} tabIndex={-1}>
-        <Outlet />
+      <main id="main" ref={main} tabIndex={-1}>
+        <div className="page">
+          <Outlet />
+        </div>
       </main>
     </div>
   );

@@ -16,6 +16,10 @@ export function Badge({ tone = 'neutral', ...span }: Props) {
 }
 
 /** A status, in a word or two. */
-export function Chip({ tone = 'neutral', ...span }: Props) {
-  return <span className={`badge chip tone-${tone}`} {...span} />;
+export function Chip({ tone = 'neutral', title, children }: Props) {
+  return (
+    <span className={`badge chip tone-${tone}`} title={title}>
+      <span>{children}</span>
+    </span>
+  );
 }

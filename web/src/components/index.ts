@@ -1,4 +1,5 @@
 export * from './portable';
+export { CommandPalette, type Command } from './command-palette';
 export { EventLink } from './event-link';
 export { FilterEditor } from './filter-editor';
 export { ListChanged, Pager } from './pager';

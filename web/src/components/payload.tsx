@@ -1,4 +1,4 @@
-import { useDeferredValue, useMemo, useState, type ReactNode } from 'react';
+import { useDeferredValue, useMemo, useState, type CSSProperties, type ReactNode } from 'react';
 import { formatCount, plural } from '../lib/format';
 import { compactJson } from '../lib/json';
 import { foldedAtFirst, jsonLines, searchLines, unfoldedLines } from '../lib/json-lines';
@@ -51,9 +51,21 @@ function Line(props: { line: JsonLine; search: string; folded: boolean; onFold?:
       {marked(text, search)}
     </span>
   ));
-  if (!onFold) return <span className="json-line">{tokens}</span>;
+  const style = { '--depth': line.depth } as CSSProperties;
+  if (!onFold)
+    return (
+      <span className="json-line" style={style}>
+        {tokens}
+      </span>
+    );
   return (
-    <button type="button" className="json-line" aria-expanded={!folded} onClick={onFold}>
+    <button
+      type="button"
+      className="json-line"
+      style={style}
+      aria-expanded={!folded}
+      onClick={onFold}
+    >
       <Icon name={folded ? 'right' : 'down'} />
       {tokens}
       {folded && (

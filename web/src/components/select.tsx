@@ -52,7 +52,7 @@ export function SelectField(props: SelectFieldProps) {
     >
       <Label className={inline || hideLabel ? 'visually-hidden' : 'field-label'}>{label}</Label>
       <Button className="select">
-        {inline && <span className="muted">{label}</span>}
+        {inline && <span className="inline-label" data-label={label} />}
         <SelectValue className="truncate">
           {({ selectedText }) => selectedText || value}
         </SelectValue>

@@ -1,14 +1,18 @@
 import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
 import {
   ChoiceField,
   Empty,
+  JsonView,
   Loaded,
+  Name,
   PageHeader,
   Pager,
-  Panel,
   SearchField,
+  SidePanel,
   Table,
   Time,
+  type Closable,
   type Column,
 } from '../../components';
 import { useParam } from '../../hooks/use-param';
@@ -32,7 +36,7 @@ const ACTIONS: Record<Entry['action'], string> = {
   'subscription.changed': 'Changed a subscription',
   'subscription.paused': 'Paused a subscription',
   'subscription.resumed': 'Resumed a subscription',
-  'subscription.sought': 'Moved a subscription (seek)',
+  'subscription.sought': 'Replayed or skipped events',
   'subscription.purged': 'Purged a queue',
   'subscription.redriven': 'Redrove dead letters',
   'subscription.resent': 'Resent events',
@@ -64,29 +68,53 @@ const detailsOf = ({ details }: Entry): string =>
     .join('; ');
 
 const COLUMNS: Column<Entry>[] = [
-  { header: 'Time', cell: ({ at }) => <Time value={at} /> },
+  {
+    header: 'Time',
+    cell: ({ at }) => (
+      <span className="muted">
+        <Time value={at} />
+      </span>
+    ),
+  },
   {
     header: 'Key',
     cell: ({ actor }) => (
-      <span className={actor ? 'whole-words' : 'muted'}>{actor?.keyId ?? 'The operator'}</span>
+      <span className={actor ? undefined : 'muted'}>{actor?.keyId ?? 'The operator'}</span>
     ),
   },
   { header: 'Action', cell: ({ action }) => ACTIONS[action] },
-  { header: 'Subject', cell: ({ subject }) => <strong>{subject.id}</strong> },
+  { header: 'Subject', cell: ({ subject }) => <Name title={subject.id} /> },
   { header: 'Tenant', cell: ({ subject }) => subject.tenant },
-  { header: 'Details', cell: (entry) => <span className="muted">{detailsOf(entry)}</span> },
+  {
+    header: 'Details',
+    wide: true,
+    cell: (entry) => (
+      <span className="muted" title={detailsOf(entry)}>
+        {detailsOf(entry)}
+      </span>
+    ),
+  },
 ];
+
+function EntryPanel({ entry, onClose }: Closable & { entry: Entry }) {
+  return (
+    <SidePanel title={ACTIONS[entry.action]} subtitle={entry.subject.id} onClose={onClose}>
+      <JsonView label="The entry" value={entry} />
+    </SidePanel>
+  );
+}
 
 function Entries() {
   const [action] = useParam('action');
   const [keyId] = useParam('keyId');
   const [subject] = useParam('subject');
   const [cursor] = useParam('cursor');
+  const [opened, open] = useState<Entry>();
   const entries = useQuery(
     auditQuery({ action: action as Entry['action'] | undefined, keyId, subject, cursor }),
   );
   return (
-    <Panel title="Entries" description="Newest first. You see those about what your key may see.">
+    <>
       <div className="toolbar">
         <ChoiceField label="Action" param="action" options={ACTIONS} />
         <SearchField label="Key" param="keyId" placeholder="A key’s whole id" />
@@ -99,12 +127,15 @@ function Entries() {
             columns={COLUMNS}
             rows={data}
             rowKey={({ id }) => id}
-            empty={<Empty title="There are no such entries." />}
+            onRowClick={open}
+            selectedKey={opened?.id}
+            empty={<Empty title="There are no such entries." icon="list" />}
           />
         )}
       </Loaded>
       <Pager nextCursor={entries.data?.nextCursor} />
-    </Panel>
+      {opened && <EntryPanel entry={opened} onClose={() => open(undefined)} />}
+    </>
   );
 }
 

@@ -1,4 +1,4 @@
-import { Badge, Notice, type Tone } from '../../components';
+import { Chip, Notice, type Tone } from '../../components';
 import { formatBytes, formatCount } from '../../lib/format';
 import type { Cluster } from './queries';
 
@@ -26,7 +26,7 @@ export const bytes = (value: number | null) => (value === null ? none : formatBy
 /** The state of a broker, a node, a partition or a group. */
 export function State({ state }: { state: string }) {
   const words = state.replaceAll(/\B[A-Z]/g, ' $&').toLowerCase();
-  return <Badge tone={TONES[words] ?? 'warn'}>{words}</Badge>;
+  return <Chip tone={TONES[words] ?? 'warn'}>{words}</Chip>;
 }
 
 /** A group's lag, which may lack some partitions. */

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { Loaded, Notice, Panel, Stat, Stats, Time } from '../../components';
+import { Loaded, Notice, Stat, Stats, Time } from '../../components';
 import { formatCount, plural } from '../../lib/format';
 import { Brokers } from './brokers';
 import { clusterQuery, type Cluster } from './queries';
@@ -34,14 +34,7 @@ const COUNTS = [
 function Health({ brokers, partitions, topicCount, warnings, observedAt }: Cluster) {
   const up = brokers.filter(({ state }) => state === 'up').length;
   return (
-    <Panel
-      title="Health"
-      description={
-        <>
-          {plural(topicCount, 'topic')}, as of <Time value={observedAt} />
-        </>
-      }
-    >
+    <>
       <Stats>
         <Stat
           label="Brokers up"
@@ -66,6 +59,9 @@ function Health({ brokers, partitions, topicCount, warnings, observedAt }: Clust
           ),
         )}
       </Stats>
+      <p className="muted small">
+        {plural(topicCount, 'topic')}, as of <Time value={observedAt} />
+      </p>
       {warnings.length > 0 && (
         <Notice
           tone="warn"
@@ -82,7 +78,7 @@ function Health({ brokers, partitions, topicCount, warnings, observedAt }: Clust
           </div>
         </Notice>
       )}
-    </Panel>
+    </>
   );
 }
 

@@ -15,10 +15,9 @@ export function KeysPage() {
     <>
       <PageHeader
         title="Keys"
-        description="Give each program and each person a key with only the rights that they need."
         actions={
           isAdmin && (
-            <Button variant="primary" onClick={() => setCreating(true)}>
+            <Button variant="primary" icon="plus" onClick={() => setCreating(true)}>
               New key
             </Button>
           )
@@ -29,19 +28,21 @@ export function KeysPage() {
       ) : (
         <Notice>Only a key with the scope admin can list, create and revoke keys.</Notice>
       )}
-      <Panel title="Your key">
-        <Facts
-          facts={{
-            Id: session.keyId,
-            Scopes: <Scopes scopes={session.scopes} />,
-            Tenant: <Limit names={session.tenant} />,
-            Topics: <Limit names={session.topics} />,
-            Subscriptions: <Limit names={session.subscriptions} />,
-            'Session ends': <Time value={session.expiresAt} />,
-          }}
-        />
-      </Panel>
-      {isAdmin && <EncryptionPanel />}
+      <div className="columns">
+        <Panel title="Your key">
+          <Facts
+            facts={{
+              Id: session.keyId,
+              Scopes: <Scopes scopes={session.scopes} />,
+              Tenant: <Limit names={session.tenant} />,
+              Topics: <Limit names={session.topics} />,
+              Subscriptions: <Limit names={session.subscriptions} />,
+              'Session ends': <Time value={session.expiresAt} />,
+            }}
+          />
+        </Panel>
+        {isAdmin && <EncryptionPanel />}
+      </div>
       {creating && <CreateKeyDialog onClose={() => setCreating(false)} />}
     </>
   );

@@ -1,12 +1,23 @@
 import { queryOptions } from '@tanstack/react-query';
-import { api } from '../../api/client';
+import { api, type Schemas } from '../../api/client';
 import { queryClient } from '../../api/query-client';
+
+/** A key without its secret. */
+export type Key = Schemas['KeyView'];
 
 /** One page of the keys, sorted by id. */
 export const keysQuery = (cursor: string | undefined) =>
   queryOptions({
     queryKey: ['keys', cursor],
     queryFn: ({ signal }) => api('GET', '/v1/keys', { query: { cursor, limit: 50 }, signal }),
+  });
+
+/** One key. */
+export const keyQuery = (id: string) =>
+  queryOptions({
+    queryKey: ['key', id],
+    queryFn: ({ signal }) => api('GET', '/v1/keys/{id}', { params: { id }, signal }),
+    gcTime: 0,
   });
 
 /** The stage of a rotation of the encryption key. Each request asks every process. */

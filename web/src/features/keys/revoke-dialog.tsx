@@ -4,8 +4,15 @@ import { Confirm, Notice } from '../../components';
 import { useSession } from '../session/session';
 import { refreshKeys } from './queries';
 
+interface Props {
+  id: string;
+  onClose: () => void;
+  /** Default: `onClose`. */
+  onRevoked?: () => void;
+}
+
 /** Revokes a key after a confirmation. */
-export function RevokeDialog({ id, onClose }: { id: string; onClose: () => void }) {
+export function RevokeDialog({ id, onClose, onRevoked = onClose }: Props) {
   const { keyId } = useSession();
   const revoke = useMutation({
     mutationFn: () => api('DELETE', '/v1/keys/{id}', { params: { id } }),
@@ -18,7 +25,7 @@ export function RevokeDialog({ id, onClose }: { id: string; onClose: () => void 
       danger
       busy={revoke.isPending}
       error={revoke.error}
-      onConfirm={() => revoke.mutate(undefined, { onSuccess: onClose })}
+      onConfirm={() => revoke.mutate(undefined, { onSuccess: onRevoked })}
       onClose={onClose}
     >
       <p>

@@ -1,13 +1,11 @@
-import { Badge } from '../../components';
-import { formatCount } from '../../lib/format';
+import { Badge, Chip, Time } from '../../components';
 import type { Session } from '../session/session';
-
-const MAX_INLINE = 3;
+import type { Key } from './queries';
 
 /** The scopes of a key. */
 export function Scopes({ scopes }: Pick<Session, 'scopes'>) {
   return (
-    <span className="row">
+    <span className="badges">
       {scopes.map((scope) => (
         <Badge key={scope} tone={scope === 'admin' ? 'warn' : 'neutral'}>
           {scope}
@@ -20,12 +18,22 @@ export function Scopes({ scopes }: Pick<Session, 'scopes'>) {
 /** A limit of a key; null: it has none. */
 export function Limit({ names }: { names: string | readonly string[] | null }) {
   if (names === null) return <span className="muted">All</span>;
-  if (typeof names === 'string') return names;
-  if (names.length <= MAX_INLINE) return names.join(', ') || 'None';
+  return [names].flat().join(', ') || 'None';
+}
+
+/** The topics of a key. One that names only subscriptions can read no topic. */
+export function Topics({ topics, subscriptions, scopes }: Key) {
+  if (topics !== null || subscriptions === null) return <Limit names={topics} />;
+  return scopes.includes('publish') ? 'All, only to publish' : 'None';
+}
+
+/** When a key expires, with a warning if that is soon or past. */
+export function Expiry({ expiresAt, status }: Key) {
+  if (expiresAt === null) return <span className="muted">Never</span>;
   return (
-    <details>
-      <summary>{formatCount(names.length)} names</summary>
-      {names.join(', ')}
-    </details>
+    <>
+      <Time value={expiresAt} relative />{' '}
+      {status !== 'active' && <Chip tone={status === 'expired' ? 'bad' : 'warn'}>{status}</Chip>}
+    </>
   );
 }

@@ -7,7 +7,7 @@ export const keyRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
     path: '/keys',
-    validateSearch: textParams('cursor'),
+    validateSearch: textParams('cursor', 'key'),
     component: lazyRouteComponent(() => import('./keys-page'), 'KeysPage'),
   }),
 ] as const;

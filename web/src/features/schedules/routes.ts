@@ -7,7 +7,7 @@ export const scheduleRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
     path: '/schedules',
-    validateSearch: textParams('topic', 'cursor'),
+    validateSearch: textParams('topic', 'cursor', 'schedule'),
     component: lazyRouteComponent(() => import('./schedules-page'), 'SchedulesPage'),
   }),
 ] as const;

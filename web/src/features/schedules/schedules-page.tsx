@@ -2,22 +2,29 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { api } from '../../api/client';
 import {
-  Badge,
+  Chip,
   ConfirmRequest,
   DialogButton,
   Empty,
+  Facts,
   Loaded,
+  Menu,
+  Name,
   PageHeader,
   Pager,
-  Panel,
   SearchField,
+  Section,
+  SidePanel,
   Table,
   Time,
   TopicLink,
+  type Action,
+  type Closable,
   type Column,
   type Tone,
 } from '../../components';
-import { useParam } from '../../hooks/use-param';
+import { useParam, useSetParams } from '../../hooks/use-param';
+import { curl } from '../../lib/curl';
 import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { addressOf, QUERY_KEY, Runs, type Schedule } from './schedule';
@@ -37,127 +44,169 @@ const SKIPPED: Record<NonNullable<Schedule['lastSkipped']>['reason'], string> = 
 
 const QUESTIONS = {
   Pause: {
+    icon: 'pause',
     method: 'POST',
     path: '/v1/schedules/{id}/pause',
     text: 'It has no runs until you resume it.',
   },
   Resume: {
+    icon: 'play',
     method: 'POST',
     path: '/v1/schedules/{id}/resume',
     text: 'It continues with its next run, and does not make up for the pause.',
   },
   Delete: {
+    icon: 'trash',
     method: 'DELETE',
     path: '/v1/schedules/{id}',
     text: 'A run that is already due is still published. You cannot undo this.',
   },
 } as const;
 
-function Ask({ verb, schedule }: { verb: keyof typeof QUESTIONS; schedule: Schedule }) {
+function ask(verb: keyof typeof QUESTIONS, schedule: Schedule): Action {
   const question = QUESTIONS[verb];
   const send = () =>
     question.method === 'POST'
       ? api('POST', question.path, addressOf(schedule))
       : api('DELETE', question.path, addressOf(schedule));
-  return (
-    <DialogButton
-      dialog={(close) => (
-        <ConfirmRequest
-          title={`${verb} ${schedule.id}?`}
-          action={`${verb} the schedule`}
-          danger={verb === 'Delete'}
-          send={send}
-          changes={QUERY_KEY}
-          onClose={close}
-        >
-          <p>{question.text}</p>
-        </ConfirmRequest>
-      )}
-    >
-      {verb}
-    </DialogButton>
-  );
+  return {
+    label: verb,
+    icon: question.icon,
+    danger: verb === 'Delete',
+    dialog: (close) => (
+      <ConfirmRequest
+        title={`${verb} ${schedule.id}?`}
+        action={`${verb} the schedule`}
+        danger={verb === 'Delete'}
+        send={send}
+        changes={QUERY_KEY}
+        onClose={close}
+      >
+        <p>{question.text}</p>
+      </ConfirmRequest>
+    ),
+  };
 }
 
 function Actions({ schedule }: { schedule: Schedule }) {
-  return (
-    <div className="row">
-      {useSession().can('publish') && (
-        <DialogButton
-          dialog={(close) => <EditScheduleDialog schedule={schedule} onClose={close} />}
-        >
-          Edit
-        </DialogButton>
-      )}
-      <Ask verb={schedule.status === 'paused' ? 'Resume' : 'Pause'} schedule={schedule} />
-      <Ask verb="Delete" schedule={schedule} />
-    </div>
-  );
+  const edit: Action = {
+    label: 'Edit',
+    icon: 'edit',
+    dialog: (close) => <EditScheduleDialog schedule={schedule} onClose={close} />,
+  };
+  const pause = ask(schedule.status === 'paused' ? 'Resume' : 'Pause', schedule);
+  const items = [useSession().can('publish') && edit, pause, ask('Delete', schedule)];
+  return <Menu label={`Actions of ${schedule.id}`} items={items} />;
 }
 
-function NextRuns({ status, nextRuns, timezone }: Schedule) {
-  if (status === 'paused') return <Badge tone="warn">paused</Badge>;
+function NextRuns({ status, nextRuns, timezone, most }: Schedule & { most?: number }) {
+  if (status === 'paused') return <Chip tone="warn">paused</Chip>;
   if (nextRuns.length === 0) return <span className="muted">None</span>;
-  return (
-    <div className="small">
-      <Runs times={nextRuns} timezone={timezone} />
-    </div>
-  );
+  return <Runs times={nextRuns.slice(0, most)} timezone={timezone} />;
 }
 
-function LastRun({ lastRun, lastSkipped, topic }: Schedule) {
+function LastRun({ lastRun, lastSkipped }: Schedule) {
   return (
     <>
       {lastRun ? (
-        <span className="nowrap">
-          <Badge tone={TONES[lastRun.status]}>{lastRun.status}</Badge>{' '}
+        <>
+          <Chip tone={TONES[lastRun.status]} title={lastRun.error?.message}>
+            {lastRun.status}
+          </Chip>{' '}
           <Time value={lastRun.at} relative />
-        </span>
+        </>
       ) : (
         <span className="muted">None yet</span>
-      )}
-      {lastRun?.error && (
-        <div className="muted small">
-          {lastRun.error.message}{' '}
-          <Link to="/topics/$topic/scheduled" params={{ topic }} search={{ status: 'failed' }}>
-            See the failed events
-          </Link>
-        </div>
-      )}
-      {lastSkipped && (
-        <div className="muted small">
-          It skipped runs <Time value={lastSkipped.until} relative />: {SKIPPED[lastSkipped.reason]}
-          .
-        </div>
-      )}
+      )}{' '}
+      {lastSkipped && <Chip tone="warn">skipped runs</Chip>}
     </>
+  );
+}
+
+function SchedulePanel({ schedule, onClose }: Closable & { schedule: Schedule }) {
+  const { id, topic, tenant, cron, timezone, lastRun, lastSkipped } = schedule;
+  return (
+    <SidePanel
+      title={id}
+      subtitle="Schedule"
+      actions={<Actions schedule={schedule} />}
+      onClose={onClose}
+    >
+      <Facts
+        facts={{
+          Topic: <TopicLink topic={topic} />,
+          Tenant: tenant,
+          When: <Name title={<code>{cron}</code>} detail={timezone} />,
+          'Last run': <LastRun {...schedule} />,
+          Failure: lastRun?.error && (
+            <p>
+              {lastRun.error.message}{' '}
+              <Link to="/topics/$topic/scheduled" params={{ topic }} search={{ status: 'failed' }}>
+                See the failed events
+              </Link>
+            </p>
+          ),
+          Skipped: lastSkipped && (
+            <>
+              <Time value={lastSkipped.until} relative />: {SKIPPED[lastSkipped.reason]}.
+            </>
+          ),
+        }}
+      />
+      <Section title="Next runs, in its zone">
+        <div className="small">
+          <NextRuns {...schedule} />
+        </div>
+      </Section>
+    </SidePanel>
   );
 }
 
 const COLUMNS: Column<Schedule>[] = [
   {
-    header: 'Id',
-    cell: ({ id, tenant }) => (
-      <>
-        <strong className="whole-words">{id}</strong>
-        {tenant && <div className="muted small">of {tenant}</div>}
-      </>
+    header: 'Schedule',
+    wide: true,
+    cell: ({ uid, id, tenant }) => (
+      <Name
+        title={
+          <Link
+            to="/schedules"
+            search={(old: object) => ({ ...old, schedule: uid })}
+            resetScroll={false}
+          >
+            {id}
+          </Link>
+        }
+        detail={tenant}
+      />
     ),
   },
   { header: 'Topic', cell: ({ topic }) => <TopicLink topic={topic} /> },
   {
     header: 'When',
-    cell: ({ cron, timezone }) => (
-      <div className="whole-words">
-        <code>{cron}</code>
-        <div className="muted small">{timezone}</div>
-      </div>
-    ),
+    cell: ({ cron, timezone }) => <Name title={<code>{cron}</code>} detail={timezone} />,
   },
-  { header: 'Next runs, in its zone', cell: (schedule) => <NextRuns {...schedule} /> },
+  { header: 'Next run, in its zone', cell: (schedule) => <NextRuns {...schedule} most={1} /> },
   { header: 'Last run', cell: (schedule) => <LastRun {...schedule} /> },
   { header: 'Actions', hideHeader: true, cell: (schedule) => <Actions schedule={schedule} /> },
 ];
+
+const EXAMPLE = {
+  topic: 'orders',
+  cron: '0 9 * * *',
+  timezone: 'UTC',
+  event: { type: 'report.due' },
+};
+
+const NoSchedules = () => (
+  <Empty
+    title="There are no schedules yet."
+    icon="clock"
+    code={curl('PUT', '/v1/schedules/daily-report', EXAMPLE)}
+  >
+    A schedule publishes an event again and again, at the times of a cron expression.
+  </Empty>
+);
 
 function Schedules() {
   const [topic] = useParam('topic');
@@ -168,8 +217,11 @@ function Schedules() {
       api('GET', '/v1/schedules', { query: { topic, cursor, limit: 25 }, signal }),
     placeholderData: keepPreviousData,
   });
+  const [openedUid] = useParam('schedule');
+  const setParams = useSetParams();
+  const opened = schedules.data?.data.find(({ uid }) => uid === openedUid);
   return (
-    <Panel>
+    <>
       <div className="toolbar">
         <SearchField
           label="Of the topic"
@@ -184,18 +236,21 @@ function Schedules() {
             columns={COLUMNS}
             rows={data}
             rowKey={({ uid }) => uid}
+            selectedKey={openedUid}
             empty={
-              <Empty
-                title={
-                  topic || cursor ? 'There are no such schedules.' : 'There are no schedules yet.'
-                }
-              />
+              topic || cursor ? <Empty title="There are no such schedules." /> : <NoSchedules />
             }
           />
         )}
       </Loaded>
       <Pager nextCursor={schedules.data?.nextCursor} />
-    </Panel>
+      {opened && (
+        <SchedulePanel
+          schedule={opened}
+          onClose={() => setParams({ schedule: undefined, cursor })}
+        />
+      )}
+    </>
   );
 }
 
@@ -206,11 +261,14 @@ export function SchedulesPage() {
     <>
       <PageHeader
         title="Schedules"
-        description="A schedule publishes an event again and again, at the times of a cron expression."
         actions={
           can('manage') &&
           can('publish') && (
-            <DialogButton variant="primary" dialog={(close) => <ScheduleDialog onClose={close} />}>
+            <DialogButton
+              variant="primary"
+              icon="plus"
+              dialog={(close) => <ScheduleDialog onClose={close} />}
+            >
               New schedule
             </DialogButton>
           )

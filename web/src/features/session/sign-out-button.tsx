@@ -22,9 +22,14 @@ export function SignOutButton() {
           </span>
         )}
       </div>
-      <Button variant="quiet" busy={signOut.isPending} onClick={() => signOut.mutate()}>
-        Sign out
-      </Button>
+      <Button
+        variant="quiet"
+        icon="leave"
+        aria-label="Sign out"
+        title="Sign out"
+        busy={signOut.isPending}
+        onClick={() => signOut.mutate()}
+      />
       {signOut.error && (
         <Dialog title="You are still signed in" onClose={signOut.reset}>
           <Failure error={signOut.error} onRetry={signOut.mutate} />

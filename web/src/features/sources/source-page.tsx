@@ -9,6 +9,7 @@ import {
   Empty,
   Facts,
   Loaded,
+  Menu,
   Notice,
   PageHeader,
   Pager,
@@ -22,7 +23,7 @@ import { useParam } from '../../hooks/use-param';
 import { formatBytes, formatCount, plural } from '../../lib/format';
 import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
-import { PROVIDERS, QUERY_KEY, SourceBadge, SourceUrl, type Source } from './source';
+import { PROVIDERS, QUERY_KEY, SourceChip, SourceUrl, type Source } from './source';
 import { SourceDialog } from './source-dialog';
 
 const route = getRouteApi('/app/sources/$id');
@@ -30,11 +31,7 @@ const route = getRouteApi('/app/sources/$id');
 const COLUMNS: Column<Schemas['RefusalView']>[] = [
   {
     header: 'Time',
-    cell: ({ at }) => (
-      <span className="nowrap">
-        <Time value={at} />
-      </span>
-    ),
+    cell: ({ at }) => <Time value={at} />,
   },
   { header: 'Reason', cell: ({ reason }) => <code className="nowrap">{reason}</code> },
   { header: 'Detail', cell: ({ detail }) => detail },
@@ -112,30 +109,43 @@ function Actions({ stored }: { stored: { body: Source; etag: string } }) {
   }
   return (
     <>
-      <Button onClick={() => queryClient.invalidateQueries({ queryKey: [QUERY_KEY] })}>
+      <Button
+        icon="replay"
+        onClick={() => queryClient.invalidateQueries({ queryKey: [QUERY_KEY] })}
+      >
         Refresh
       </Button>
       {useSession().can('publish') && (
-        <DialogButton dialog={(close) => <SourceDialog stored={stored} onClose={close} />}>
+        <DialogButton
+          variant="primary"
+          dialog={(close) => <SourceDialog stored={stored} onClose={close} />}
+        >
           Edit
         </DialogButton>
       )}
-      <DialogButton
-        dialog={(close) => (
-          <ConfirmRequest
-            title={`Delete ${id}?`}
-            action="Delete the source"
-            danger
-            send={remove}
-            changes={QUERY_KEY}
-            onClose={close}
-          >
-            <p>Its URL stops working, and its secrets are deleted. The topic keeps its events.</p>
-          </ConfirmRequest>
-        )}
-      >
-        Delete
-      </DialogButton>
+      <Menu
+        items={[
+          {
+            label: 'Delete',
+            icon: 'trash',
+            danger: true,
+            dialog: (close) => (
+              <ConfirmRequest
+                title={`Delete ${id}?`}
+                action="Delete the source"
+                danger
+                send={remove}
+                changes={QUERY_KEY}
+                onClose={close}
+              >
+                <p>
+                  Its URL stops working, and its secrets are deleted. The topic keeps its events.
+                </p>
+              </ConfirmRequest>
+            ),
+          },
+        ]}
+      />
     </>
   );
 }
@@ -161,7 +171,7 @@ export function SourcePage() {
             Sources
           </Link>
         }
-        badges={stored && <SourceBadge {...stored.body} />}
+        badges={stored && <SourceChip {...stored.body} />}
         description={stored?.body.name}
         actions={stored && <Actions stored={stored} />}
       />

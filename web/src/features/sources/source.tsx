@@ -1,5 +1,5 @@
 import type { Schemas } from '../../api/client';
-import { Badge, CopyButton, type Tone } from '../../components';
+import { Chip, Id, type Tone } from '../../components';
 
 /** A source with its health, and without its secrets. */
 export type Source = Schemas['SourceView'];
@@ -27,15 +27,15 @@ const TONES: Record<Source['health']['state'], Tone> = {
 };
 
 /** The state in one word. */
-export function SourceBadge({ health: { state } }: Source) {
-  return <Badge tone={TONES[state]}>{state}</Badge>;
+export function SourceChip({ health: { state, message } }: Source) {
+  return (
+    <Chip tone={TONES[state]} title={message ?? undefined}>
+      {state}
+    </Chip>
+  );
 }
 
 /** The URL to give to the provider. */
 export function SourceUrl({ id, url }: Source) {
-  return (
-    <>
-      <code>{url}</code> <CopyButton text={url} label={`Copy the URL of ${id}`} />
-    </>
-  );
+  return <Id value={url} label={`Copy the URL of ${id}`} />;
 }

@@ -5,9 +5,9 @@ import {
   DialogButton,
   Empty,
   Loaded,
+  Name,
   PageHeader,
   Pager,
-  Panel,
   SearchField,
   Table,
   Time,
@@ -15,39 +15,47 @@ import {
   type Column,
 } from '../../components';
 import { useParam } from '../../hooks/use-param';
+import { curl } from '../../lib/curl';
 import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
-import { QUERY_KEY, SourceBadge, SourceUrl, type Source } from './source';
+import { PROVIDERS, QUERY_KEY, SourceChip, SourceUrl, type Source } from './source';
 import { SourceDialog } from './source-dialog';
 
 const COLUMNS: Column<Source>[] = [
   {
     header: 'Source',
-    cell: ({ id, name, provider, tenant }) => (
-      <div className="whole-words">
-        <Link to="/sources/$id" params={{ id }}>
-          {name ?? id}
-        </Link>
-        <div className="muted small">{tenant ? `${provider}, of ${tenant}` : provider}</div>
-      </div>
+    cell: ({ id, name, tenant }) => (
+      <Name
+        title={
+          <Link to="/sources/$id" params={{ id }}>
+            {name ?? id}
+          </Link>
+        }
+        detail={tenant}
+      />
     ),
   },
+  { header: 'Health', cell: (source) => <SourceChip {...source} /> },
+  { header: 'Provider', cell: ({ provider }) => PROVIDERS[provider] },
   { header: 'Topic', cell: ({ topic }) => <TopicLink topic={topic} /> },
-  {
-    header: 'Health',
-    cell: (source) => (
-      <>
-        <SourceBadge {...source} />
-        <div className="muted small">{source.health.message}</div>
-      </>
-    ),
-  },
   {
     header: 'Last accepted',
     cell: ({ lastAcceptedAt }) => <Time value={lastAcceptedAt} relative />,
   },
-  { header: 'URL', cell: (source) => <SourceUrl {...source} /> },
+  { header: 'URL', wide: true, cell: (source) => <SourceUrl {...source} /> },
 ];
+
+const EXAMPLE = { provider: 'stripe', topic: 'payments', secrets: ['whsec_…'] };
+
+const NoSources = () => (
+  <Empty
+    title="There are no sources yet."
+    icon="inbound"
+    code={curl('PUT', '/v1/sources/stripe', EXAMPLE)}
+  >
+    A source receives the webhooks of a provider such as Stripe, and stores them in a topic.
+  </Empty>
+);
 
 function Sources() {
   const [topic] = useParam('topic');
@@ -59,7 +67,7 @@ function Sources() {
     placeholderData: keepPreviousData,
   });
   return (
-    <Panel>
+    <>
       <div className="toolbar">
         <SearchField
           label="Of the topic"
@@ -74,16 +82,12 @@ function Sources() {
             columns={COLUMNS}
             rows={data}
             rowKey={({ uid }) => uid}
-            empty={
-              <Empty
-                title={topic || cursor ? 'There are no such sources.' : 'There are no sources yet.'}
-              />
-            }
+            empty={topic || cursor ? <Empty title="There are no such sources." /> : <NoSources />}
           />
         )}
       </Loaded>
       <Pager nextCursor={sources.data?.nextCursor} />
-    </Panel>
+    </>
   );
 }
 
@@ -94,11 +98,14 @@ export function SourcesPage() {
     <>
       <PageHeader
         title="Sources"
-        description="A source receives the webhooks of a provider such as Stripe, and stores them in a topic."
         actions={
           can('manage') &&
           can('publish') && (
-            <DialogButton variant="primary" dialog={(close) => <SourceDialog onClose={close} />}>
+            <DialogButton
+              variant="primary"
+              icon="plus"
+              dialog={(close) => <SourceDialog onClose={close} />}
+            >
               New source
             </DialogButton>
           )

@@ -1,29 +1,13 @@
-import { useQuery } from '@tanstack/react-query';
 import { CatchBoundary } from '@tanstack/react-router';
-import {
-  Button,
-  Empty,
-  Failure,
-  ListChanged,
-  Loaded,
-  Panel,
-  SelectField,
-  Table,
-} from '../../components';
+import { Button, Empty, Failure, ListChanged, Loaded, Panel, Table } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { useSteadyRows } from '../../hooks/use-steady-rows';
 import { useSession } from '../session/session';
 import { clockTime, show, subscriptionCharts, topicCharts, type Chart } from './charts';
 import { Plot } from './plot';
-import { seriesQuery, type Point } from './queries';
+import type { Point } from './queries';
+import { RangeSelect, useSeries } from './range';
 import './start.css';
-
-const RANGES = [
-  { name: '15m', label: 'Last 15 minutes', seconds: 900 },
-  { name: '1h', label: 'Last hour', seconds: 3600 },
-  { name: '3h', label: 'Last 3 hours', seconds: 10_800 },
-  { name: '12h', label: 'Last 12 hours', seconds: 43_200 },
-] as const;
 
 interface ViewProps {
   charts: readonly Chart[];
@@ -37,7 +21,7 @@ const NoPlots = ({ error }: { error: unknown }) => (
 function Plots({ charts, points }: ViewProps) {
   return (
     <CatchBoundary getResetKey={() => points.length} errorComponent={NoPlots}>
-      <div className="columns plots">
+      <div className="plots">
         {charts.map((chart) => (
           <Plot key={chart.title} chart={chart} points={points} />
         ))}
@@ -72,18 +56,22 @@ function Minutes({ charts, points }: ViewProps) {
   );
 }
 
+interface ActivityProps {
+  topic?: string;
+  subscription?: string;
+  /** The page has a `RangeSelect` of its own, above its figures. */
+  rangeAbove?: boolean;
+}
+
 /**
- * The panel "Activity": rates, latency and lag of a subscription, a topic, or everything. It uses
- * the search parameters `range` and `plots`, and is absent for a key without the scope `manage`.
+ * The panel "Activity": rates, latency and backlog of a subscription, a topic, or everything.
+ * It uses the search parameters `range` and `plots`, and is absent for a key without the scope `manage`.
  */
-export function ActivityPlots({ topic, subscription }: { topic?: string; subscription?: string }) {
+export function ActivityPlots({ topic, subscription, rangeAbove }: ActivityProps) {
   const { can, tenant } = useSession();
   const enabled = can('manage');
-  const [name, setRange] = useParam('range');
   const [view, setView] = useParam('plots');
-  const range = RANGES.find((each) => each.name === name) ?? RANGES[1];
-  const filter = subscription ? { subscription } : { topic };
-  const series = useQuery({ ...seriesQuery({ ...filter, rangeSeconds: range.seconds }), enabled });
+  const series = useSeries({ topic, subscription });
   if (!enabled) return null;
   const charts = (subscription ? subscriptionCharts : topicCharts).filter(
     ({ lines }) => tenant === null || lines.every(({ field }) => field !== 'lag'),
@@ -92,14 +80,8 @@ export function ActivityPlots({ topic, subscription }: { topic?: string; subscri
   const View = asTable ? Minutes : Plots;
   const actions = (
     <>
-      <SelectField
-        hideLabel
-        label="Time range"
-        value={range.name}
-        onChange={setRange}
-        options={Object.fromEntries(RANGES.map((each) => [each.name, each.label]))}
-      />
-      <Button onClick={() => setView(asTable ? undefined : 'table')}>
+      {!rangeAbove && <RangeSelect />}
+      <Button variant="quiet" onClick={() => setView(asTable ? undefined : 'table')}>
         {asTable ? 'Show plots' : 'Show as table'}
       </Button>
     </>

@@ -30,8 +30,8 @@ const ofEvents = { format: formatCount, formatAxis: formatCompact, leastTop: 4 }
 const rates: Chart = {
   title: 'Events per minute',
   lines: [
-    { field: 'published', label: 'In', tone: 'info', pattern: 'dashed' },
-    { field: 'delivered', label: 'Out', tone: 'good' },
+    { field: 'published', label: 'Published', tone: 'info', pattern: 'dashed' },
+    { field: 'delivered', label: 'Delivered', tone: 'good' },
     { field: 'failed', label: 'Failed', tone: 'bad', pattern: 'dotted' },
   ],
   ...ofEvents,
@@ -52,10 +52,10 @@ const latency: Chart = {
 };
 
 const lag: Chart = {
-  title: 'Lag',
-  lines: [{ field: 'lag', label: 'Events behind', tone: 'warn' }],
+  title: 'Backlog',
+  lines: [{ field: 'lag', label: 'Events that wait', tone: 'warn' }],
   ...ofEvents,
-  empty: 'No lag before this minute.',
+  empty: 'No backlog before this minute.',
 };
 
 /** The plots of all topics, or of one. */

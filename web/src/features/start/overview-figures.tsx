@@ -1,13 +1,16 @@
 import { Link } from '@tanstack/react-router';
-import { Badge, Notice, Stat, Stats } from '../../components';
+import { Chip, Notice, Stat, Stats } from '../../components';
 import { formatCompact, formatCount, plural } from '../../lib/format';
 import { HEALTH, type Health } from '../subscriptions/health';
 import type { Overview } from './queries';
+import { useRange, useSeries } from './range';
 
 const MODULES = { stream: 'streams', queue: 'queues', webhook: 'webhooks', batch: 'batches' };
+const percent = new Intl.NumberFormat('en', { style: 'percent', maximumSignificantDigits: 2 });
 
 /** A figure that links to the list of its causes. */
-function figure(count: number, what: string, hash: string) {
+function figure(count: number | undefined, what: string, hash: string) {
+  if (count === undefined) return '–';
   const text = count < 1e6 ? formatCount(count) : formatCompact(count);
   return (
     <Link
@@ -24,68 +27,87 @@ function figure(count: number, what: string, hash: string) {
 }
 
 /** Each count leads to the list of exactly these subscriptions. */
-function HealthCounts({ counts }: { counts: Overview['health'] }) {
+export function HealthCounts({ counts }: { counts: Overview['health'] }) {
   const states = (Object.keys(HEALTH) as Health['state'][]).filter((state) => counts[state] > 0);
   if (states.length === 0) return null;
   return (
-    <p className="row">
+    <div className="row small">
       <span className="muted">Subscriptions</span>
       {states.map((health) => (
         <Link key={health} to="/subscriptions" search={{ health }}>
-          <Badge tone={HEALTH[health].tone}>
+          <Chip tone={HEALTH[health].tone}>
             {formatCount(counts[health])} {health}
-          </Badge>
+          </Chip>
         </Link>
       ))}
-    </p>
+    </div>
+  );
+}
+
+/** The sums of the very minutes that the plots show. */
+function Flows() {
+  const range = useRange();
+  const series = useSeries();
+  const points = series.isPlaceholderData ? undefined : series.data?.data;
+  const [published, delivered, failed] = (['published', 'delivered', 'failed'] as const).map(
+    (field) => points?.reduce((sum, point) => sum + point[field], 0),
+  );
+  const share = failed ? `${percent.format(failed / (failed + delivered!))} of all attempts` : '';
+  return (
+    <>
+      <Stat label="Published" value={figure(published, 'published', 'flows')} hint={range.label} />
+      <Stat label="Delivered" value={figure(delivered, 'delivered', 'flows')} hint={range.label} />
+      <Stat
+        label="Failed attempts"
+        value={figure(failed, 'failed', 'unhealthy')}
+        hint={share || range.label}
+      />
+    </>
   );
 }
 
 /** The totals, and the parts that they lack. */
 export function OverviewFigures({ overview }: { overview: Overview }) {
-  const { published, delivered, failed, deadLetters, lag, withGaps, withDeadLetters } = overview;
+  const { deadLetters, lag, withGaps, withDeadLetters } = overview;
   // While a module is away, a zero would read as good news.
   const partial = overview.unavailable.some((part) => part !== 'kafka');
   const unknownIfZero = (count: number) =>
-    partial && count === 0 && { value: '–', hint: 'not known now' };
+    partial && count === 0 && { value: '–', hint: 'Not known now' };
   return (
     <>
       <Stats>
-        <Stat label="Events in" value={figure(published, 'in', 'flows')} hint="last 15 minutes" />
-        <Stat
-          label="Events out"
-          value={figure(delivered, 'out', 'flows')}
-          hint={plural(failed, 'failed attempt')}
-        />
-        <Stat
-          label="Subscriptions with losses"
-          value={figure(withGaps.total, 'with gaps', 'gaps')}
-          hint="last 7 days"
-          tone={withGaps.total > 0 ? 'bad' : 'neutral'}
-          {...unknownIfZero(withGaps.total)}
-        />
-        <Stat
-          label="Dead letters"
-          value={figure(deadLetters, 'dead', 'dead-letters')}
-          hint={`in ${plural(withDeadLetters.total, 'subscription')}`}
-          tone={deadLetters > 0 ? 'bad' : 'neutral'}
-          {...unknownIfZero(deadLetters)}
-        />
+        <Flows />
         {lag !== undefined && (
           <Stat
-            label="Lag"
+            label="Backlog"
             value={figure(lag, 'waiting', 'unhealthy')}
-            hint="events that wait"
+            hint="Now"
             {...unknownIfZero(lag)}
           />
         )}
+        <Stat
+          label="Dead letters"
+          value={figure(deadLetters, 'dead', 'dead-letters')}
+          hint={
+            deadLetters > 0 ? `Now, in ${plural(withDeadLetters.total, 'subscription')}` : 'Now'
+          }
+          tone={deadLetters > 0 ? 'bad' : 'neutral'}
+          {...unknownIfZero(deadLetters)}
+        />
+        {withGaps.total > 0 && (
+          <Stat
+            label="With lost events"
+            value={figure(withGaps.total, 'with gaps', 'gaps')}
+            hint="Last 7 days"
+            tone="bad"
+          />
+        )}
       </Stats>
-      <HealthCounts counts={overview.health} />
       {overview.unavailable.map((part) => (
         <Notice key={part} tone="warn">
           {part === 'kafka'
             ? 'Kafka does not answer, so the newest events are missing here.'
-            : `The module ${MODULES[part]} does not answer, so its lag, health and dead letters are missing here.`}
+            : `The module ${MODULES[part]} does not answer, so its backlog, health and dead letters are missing here.`}
         </Notice>
       ))}
     </>

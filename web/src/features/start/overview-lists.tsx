@@ -1,91 +1,82 @@
 import { Link } from '@tanstack/react-router';
-import { Time, type Column } from '../../components';
-import { formatCount, plural } from '../../lib/format';
+import { Chip, Name, Time, type Column } from '../../components';
+import { formatCount, formatTime } from '../../lib/format';
 import { useSession } from '../session/session';
-import { HealthSummary, lossText } from '../subscriptions/health';
+import { HEALTH, lossText } from '../subscriptions/health';
 import { FailingPublishers } from './failing-publishers';
 import type { Concern, Overview } from './queries';
 import { TopList } from './top-list';
 
 type Flow = Overview['flows']['data'][number];
 
-const subscription: Column<Concern> = {
+/** A row leads to the view of the subscription that has the cause. */
+const subscription = (
+  to: '/subscriptions/$id' | '/subscriptions/$id/gaps' | '/subscriptions/$id/dead-letters',
+): Column<Concern> => ({
   header: 'Subscription',
-  cell: ({ id, name, kind, topic, tenant }) => (
-    <div>
-      <Link to="/subscriptions/$id" params={{ id }}>
-        {name ?? id}
-      </Link>
-      {name && <div className="list-note muted small">{id}</div>}
-      <div className="muted small">
-        {kind} of {topic}
-        {tenant && `, tenant ${tenant}`}
-      </div>
-    </div>
+  cell: ({ id, name, topic, tenant }) => (
+    <Name
+      title={
+        <Link to={to} params={{ id }}>
+          {name ?? id}
+        </Link>
+      }
+      detail={tenant ?? topic}
+    />
   ),
-};
+});
+
+const count = (value = 0) => (value > 0 ? formatCount(value) : <span className="muted">–</span>);
 
 const healthColumns: Column<Concern>[] = [
-  subscription,
-  { header: 'Health', cell: ({ health }) => <HealthSummary health={health} /> },
+  subscription('/subscriptions/$id'),
   {
-    header: 'Lag',
-    numeric: true,
-    cell: ({ id, lag, waiting, failed }) => (
-      <div>
-        {lag === undefined ? '–' : formatCount(lag)}
-        {waiting > 0 && (
-          <div className="small">
-            <Link to="/subscriptions/$id/waiting" params={{ id }}>
-              {plural(waiting, 'waiting event')}
-            </Link>
-          </div>
+    header: 'Health',
+    cell: ({ health: { state, losesAt } }) => (
+      <>
+        <Chip tone={HEALTH[state].tone}>{HEALTH[state].label}</Chip>{' '}
+        {losesAt && (
+          <Chip
+            tone="bad"
+            title={`Retention may delete waiting events from ${formatTime(losesAt)}.`}
+          >
+            May lose events
+          </Chip>
         )}
-        {failed > 0 && (
-          <div className="small">
-            <Link to="/subscriptions/$id/attempts" params={{ id }}>
-              {plural(failed, 'failed attempt')}
-            </Link>
-          </div>
-        )}
-      </div>
+      </>
     ),
   },
+  {
+    header: 'Reason',
+    wide: true,
+    cell: ({ health: { message } }) => (
+      <span className="muted" title={message ?? undefined}>
+        {message}
+      </span>
+    ),
+  },
+  {
+    header: 'Since',
+    secondary: true,
+    cell: ({ health }) => <Time value={health.since} relative />,
+  },
+  { header: 'Backlog', numeric: true, cell: ({ lag }) => count(lag) },
+  { header: 'Retrying', numeric: true, secondary: true, cell: ({ waiting }) => count(waiting) },
 ];
 
 const gapColumns: Column<Concern>[] = [
-  subscription,
+  subscription('/subscriptions/$id/gaps'),
   {
     header: 'Last loss',
-    cell: ({ id, health: { lastGap } }) =>
-      lastGap && (
-        <div>
-          <Link to="/subscriptions/$id/gaps" params={{ id }}>
-            {lossText(lastGap)}
-          </Link>
-          <div className="muted small">
-            <Time value={lastGap.at} relative />
-          </div>
-        </div>
-      ),
+    wide: true,
+    cell: ({ health: { lastGap } }) => lastGap && lossText(lastGap),
   },
+  { header: 'When', cell: ({ health: { lastGap } }) => <Time value={lastGap?.at} relative /> },
 ];
 
 const deadLetterColumns: Column<Concern>[] = [
-  subscription,
-  {
-    header: 'Dead letters',
-    numeric: true,
-    cell: ({ id, deadLetters }) => (
-      <Link
-        to="/subscriptions/$id/dead-letters"
-        params={{ id }}
-        aria-label={plural(deadLetters, 'dead letter')}
-      >
-        {formatCount(deadLetters)}
-      </Link>
-    ),
-  },
+  { ...subscription('/subscriptions/$id/dead-letters'), wide: true },
+  { header: 'Dead letters', numeric: true, cell: ({ deadLetters }) => count(deadLetters) },
 ];
 
 /** A key that is limited to subscriptions may not open their topics. */
@@ -102,20 +93,8 @@ function TopicName({ topic }: { topic: string }) {
 
 const flowColumns: Column<Flow>[] = [
   { header: 'Topic', cell: ({ topic }) => <TopicName topic={topic} /> },
-  { header: 'In', numeric: true, cell: ({ published }) => formatCount(published) },
-  {
-    header: 'Out',
-    numeric: true,
-    cell: ({ topic, delivered }) => (
-      <Link
-        to="/subscriptions"
-        search={{ topic }}
-        aria-label={`${formatCount(delivered)} to subscriptions`}
-      >
-        {formatCount(delivered)}
-      </Link>
-    ),
-  },
+  { header: 'Published', numeric: true, cell: ({ published }) => count(published) },
+  { header: 'Delivered', numeric: true, cell: ({ delivered }) => count(delivered) },
 ];
 
 const idOf = ({ id }: Concern) => id;
@@ -129,21 +108,26 @@ export function OverviewLists({ overview }: { overview: Overview }) {
     <>
       <TopList
         id="unhealthy"
-        title="Not healthy"
+        title="Needs attention"
+
         list={unhealthy}
-        columns={healthColumns}
+        columns={healthColumns.filter(
+          ({ header }) => header !== 'Backlog' || overview.lag !== undefined,
+        )}
         rowKey={idOf}
         empty={none('All subscriptions are healthy.')}
       />
+      <TopList id="gaps" title="Lost events" list={withGaps} columns={gapColumns} rowKey={idOf} />
       <FailingPublishers />
       <div className="columns">
         <TopList
-          id="gaps"
-          title="Lost events"
-          list={withGaps}
-          columns={gapColumns}
-          rowKey={idOf}
-          empty={none('No subscription has lost events in the last 7 days.')}
+          id="flows"
+          title="Busiest topics"
+          actions={<span className="muted small">Last 15 minutes</span>}
+          list={flows}
+          columns={flowColumns}
+          rowKey={({ topic }) => topic}
+          empty="No events."
         />
         <TopList
           id="dead-letters"
@@ -154,14 +138,6 @@ export function OverviewLists({ overview }: { overview: Overview }) {
           empty={none('No subscription has dead letters.')}
         />
       </div>
-      <TopList
-        id="flows"
-        title="Busiest topics"
-        list={flows}
-        columns={flowColumns}
-        rowKey={({ topic }) => topic}
-        empty="No events in the last 15 minutes."
-      />
     </>
   );
 }

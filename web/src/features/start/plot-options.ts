@@ -3,6 +3,8 @@ import { clockTime, type Chart } from './charts';
 import type { Point } from './queries';
 
 const TICK_SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360].map((minutes) => minutes * 60);
+/** Follows a colour `#rrggbb`. */
+const FILL_ALPHA = '14';
 const DASHES = { solid: [], dashed: [6, 4], dotted: [2, 2] };
 
 /**
@@ -41,6 +43,7 @@ function seriesOf(stroke: string, pattern: keyof typeof DASHES = 'solid'): uPlot
       stroke,
       dash,
       width: 1.75,
+      fill: pattern === 'solid' ? stroke + FILL_ALPHA : undefined,
       points: { show: false, filter: loneValues, size: 5, fill: stroke },
     },
     { stroke, points: { show: true, width: 1.5, ...dot } },
@@ -74,7 +77,7 @@ export function plotOptions(
       {
         ...axis,
         size: 24,
-        space: 48,
+        space: 72,
         incrs: TICK_SECONDS,
         grid: { show: false },
         values: (_, ticks) => ticks.map((seconds) => clockTime(seconds * 1000)),
@@ -82,7 +85,7 @@ export function plotOptions(
       {
         ...axis,
         size: 48,
-        space: 28,
+        space: 36,
         grid: { stroke: colour('border'), width: 1 },
         values: (_, ticks) => ticks.map(formatAxis),
       },

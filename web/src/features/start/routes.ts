@@ -3,7 +3,7 @@ import { appRoute } from '../../app/root-route';
 import { textParams } from '../../lib/search-params';
 import { StartPage } from './start-page';
 
-/** The start page. Most visits begin here, so its code does not wait for another round trip. */
+/** The overview. Most visits begin here, so its code does not wait for another round trip. */
 export const startRoutes = [
   createRoute({
     getParentRoute: () => appRoute,

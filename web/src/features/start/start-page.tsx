@@ -5,9 +5,10 @@ import { ClusterNotice } from '../cluster/notices';
 import { useSession } from '../session/session';
 import { ActivityPlots } from './activity-plots';
 import { FirstSteps } from './first-steps';
-import { OverviewFigures } from './overview-figures';
+import { HealthCounts, OverviewFigures } from './overview-figures';
 import { OverviewLists } from './overview-lists';
 import { overviewQuery } from './queries';
+import { RangeSelect } from './range';
 
 function Panels() {
   const query = useQuery(overviewQuery);
@@ -16,25 +17,36 @@ function Panels() {
   if (isNew && data.topics === 0 && !query.error) return <FirstSteps overview={data} />;
   return (
     <>
-      <Panel>
-        <Loaded query={query} what="the overview">
-          {(overview) => <OverviewFigures overview={overview} />}
-        </Loaded>
-      </Panel>
+      <Loaded query={query} what="the overview">
+        {(overview) => <OverviewFigures overview={overview} />}
+      </Loaded>
       {isNew && <FirstSteps overview={data} />}
-      <ActivityPlots />
+      <ActivityPlots rangeAbove />
       {data && <OverviewLists overview={data} />}
     </>
+  );
+}
+
+function Actions() {
+  const { data } = useQuery(overviewQuery);
+  return (
+    <div className="overview-actions row">
+      {data && <HealthCounts counts={data.health} />}
+      <RangeSelect />
+    </div>
   );
 }
 
 /** What flows in and out, what fails and what lags. */
 export function StartPage() {
   const { can, tenant } = useSession();
-  const whose = tenant === null ? '' : ` for the tenant ${tenant}`;
   return (
     <>
-      <PageHeader title="Start" description={`What flows, fails and lags${whose}.`} />
+      <PageHeader
+        title="Overview"
+        description={tenant !== null && `Of the tenant ${tenant}`}
+        actions={can('manage') && <Actions />}
+      />
       {can('admin') && <ClusterNotice />}
       {can('manage') ? (
         <Panels />

@@ -1,3 +1,4 @@
+import type { ReactNode } from 'react';
 import { ListChanged, Panel, Table, type Column } from '../../components';
 import { useSteadyRows } from '../../hooks/use-steady-rows';
 import { formatCount } from '../../lib/format';
@@ -6,15 +7,17 @@ interface TopListProps<Row> {
   /** The anchor that the figures link to. */
   id: string;
   title: string;
+  actions?: ReactNode;
   list: { total: number; data: readonly Row[] };
   columns: readonly Column<Row>[];
   rowKey: (row: Row) => string;
-  /** What an empty list means. */
-  empty: string;
+  /** What an empty list means. Without it, an empty list is absent. */
+  empty?: string;
 }
 
 /** A panel with the first entries of a list. Their order holds while the figures refresh. */
-export function TopList<Row>({ id, title, list, empty, columns, rowKey }: TopListProps<Row>) {
+export function TopList<Row>(props: TopListProps<Row>) {
+  const { id, title, actions, list, empty, columns, rowKey } = props;
   const steady = useSteadyRows(list.data, rowKey);
   const { total, data } = list;
   // A row that has left the list keeps its place and its name, but its figures are out of date.
@@ -27,13 +30,22 @@ export function TopList<Row>({ id, title, list, empty, columns, rowKey }: TopLis
         <span className="muted">{index === 1 ? 'No longer listed' : '–'}</span>
       ),
   }));
+  if (!empty && steady.rows.length === 0) return null;
   return (
     <div id={id} className="start-list">
-      <Panel title={title} actions={<ListChanged {...steady} />}>
+      <Panel
+        title={title}
+        actions={
+          <>
+            <ListChanged {...steady} />
+            {actions}
+          </>
+        }
+      >
         <Table
           label={title}
           rows={steady.rows}
-          empty={<p className="muted">{empty}</p>}
+          empty={<p className="muted small">{empty}</p>}
           columns={current}
           rowKey={rowKey}
         />

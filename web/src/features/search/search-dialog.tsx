@@ -1,0 +1,106 @@
+import { useQueries, useQuery } from '@tanstack/react-query';
+import { useNavigate } from '@tanstack/react-router';
+import { useState } from 'react';
+import { explain } from '../../api/explain';
+import { CommandPalette, type Closable, type Command } from '../../components';
+import { useDebounced } from '../../hooks/use-debounced';
+import { useSession } from '../session/session';
+import { byEventId, FINDERS, MESSAGE_ID, type Found } from './finders';
+import { pageGroupsFor } from './pages';
+
+const TYPING_MS = 120;
+
+/** What each finder has for the text. It is empty while the text changes, so Enter opens nothing stale. */
+function useFound(text: string) {
+  const session = useSession();
+  const settled = useDebounced(text, TYPING_MS);
+  const finders = text && text === settled ? FINDERS.filter(({ allowed }) => allowed(session)) : [];
+  const results = useQueries({
+    queries: finders.map(({ title, find }) => ({
+      queryKey: ['search', title, text],
+      queryFn: ({ signal }: { signal: AbortSignal }) => find(text, signal),
+      gcTime: 0,
+    })),
+  });
+  // A group waits for those above it, so that no entry moves.
+  const firstPending = results.findIndex(({ isPending }) => isPending);
+  const ready = firstPending < 0 ? finders : finders.slice(0, firstPending);
+  return {
+    groups: ready.map(({ title }, index) => [title, results[index]!.data ?? []] as const),
+    failed: finders.filter((_, index) => results[index]!.error).map(({ title }) => title),
+    isPending: text !== settled || firstPending >= 0,
+  };
+}
+
+/** The search by a publisher's id. It reads events, so it runs only when asked. */
+function useEventScan(text: string) {
+  const [asked, ask] = useState<string>();
+  const isAsked = asked === text;
+  const { data, error } = useQuery({
+    queryKey: ['search', 'event id', text],
+    queryFn: ({ signal }) => byEventId(text, signal),
+    enabled: isAsked,
+    gcTime: 0,
+  });
+  function status() {
+    if (error) return explain(error);
+    if (!data) return 'Reading the newest events…';
+    if (data.found.length > 0) return undefined;
+    return data.isComplete
+      ? 'No event has this id.'
+      : 'Not among the newest events. A topic’s search goes further back.';
+  }
+  return { isAsked, start: () => ask(text), found: data?.found ?? [], status: isAsked && status() };
+}
+
+/** Finds pages, topics, tenants, subscriptions, keys and events. */
+export function SearchDialog({ onClose }: Closable) {
+  const { can } = useSession();
+  const navigate = useNavigate();
+  const [typed, setTyped] = useState('');
+  const text = typed.trim();
+  const { groups, failed, isPending } = useFound(text);
+  const scan = useEventScan(text);
+  const open = ({ link, ...entry }: Found): Command => ({
+    ...entry,
+    run() {
+      onClose();
+      void navigate(link);
+    },
+  });
+  const pages = pageGroupsFor(can)
+    .flatMap((group) => group.pages)
+    .filter(({ label }) => label.toLowerCase().startsWith(text.toLowerCase()))
+    .map(({ to, label, icon }) => open({ id: to, title: label, icon, link: { to } }));
+  const entry = { id: 'more', detail: text, icon: 'search' } as const;
+  const further = MESSAGE_ID.test(text)
+    ? open({
+        ...entry,
+        title: 'Search further back for',
+        link: { to: '/events', search: { messageId: text } },
+      })
+    : { ...entry, title: 'Find the event with the id', run: scan.start };
+  const offersEvents = text !== '' && !isPending && can('consume');
+  const commands = {
+    Pages: pages,
+    ...Object.fromEntries(groups.map(([title, found]) => [title, found.map(open)])),
+    'Events by id': offersEvents ? (scan.isAsked ? scan.found.map(open) : [further]) : [],
+  };
+  function status() {
+    if (isPending) return 'Searching…';
+    if (scan.status) return scan.status;
+    if (failed.length > 0) return `Could not search: ${failed.join(', ').toLowerCase()}.`;
+    return Object.values(commands).flat().length === 0 && 'Nothing matches.';
+  }
+  return (
+    <CommandPalette
+      label="Search"
+      placeholder="A topic, subscription, tenant, key or event id"
+      text={typed}
+      onType={setTyped}
+      groups={commands}
+      status={status()}
+      onClose={onClose}
+    />
+  );
+}
