@@ -258,6 +258,8 @@ tests:
         values: '0+5x20'
       - series: 'millrace_keys_expiring'
         values: '1x20'
+      - series: 'millrace_tenant_deletion_wait_seconds'
+        values: '600+60x20'
       - series: 'millrace_log_unreadable_ranges'
         values: '1x20'
       - series: 'millrace_outbox_oldest_age_seconds'
@@ -274,6 +276,7 @@ tests:
           - { value: 1, labels: '{alertname="MillracePublishingFails"}' }
           - { value: 1, labels: '{alertname="MillraceEventsUnreadable"}' }
           - { value: 1, labels: '{alertname="MillraceKeysExpireSoon"}' }
+          - { value: 1, labels: '{alertname="MillraceTenantDeletionStuck"}' }
           - { value: 1, labels: '{alertname="MillraceOutboxStuck"}' }
           - { value: 1, labels: '{alertname="MillraceModuleDeadLetters"}' }
           - { value: 1, labels: '{alertname="MillraceCommandsUnanswered"}' }

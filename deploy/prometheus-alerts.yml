@@ -396,6 +396,16 @@ groups:
             Their programs will get 401. GET /v1/keys shows each key's `expiresAt`. Create a new key,
             give it to the program, and revoke the old one.
 
+      - alert: MillraceTenantDeletionStuck
+        expr: max by (namespace, job, module) (millrace_tenant_deletion_wait_seconds) > 900
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The deletion of a tenant waits for the module {{ $labels.module }}.'
+          description: >-
+            GET /v1/tenants?status=deleting names the tenants, and GET /v1/tenants/{id}/deletion the
+            error. Start the module that it names. The deletion then continues by itself.
+
       - alert: MillraceOutboxStuck
         expr: max by (namespace, job, module) (millrace_outbox_oldest_age_seconds) > 60
         for: 2m

@@ -93,7 +93,9 @@ const ROUTES = [
   'POST GET /v1/keys',
   'GET DELETE /v1/keys/{id}',
   'GET /v1/tenants',
-  'PUT GET /v1/tenants/{id}',
+  'PUT GET DELETE /v1/tenants/{id}',
+  'GET /v1/tenants/{id}/deletion',
+  'POST /v1/tenants/{id}/release',
   'GET /v1/encryption',
   'POST /v1/encryption/reencrypt',
 ];

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: aae89a425ec87c4c3971824f44f8c460bf34ea544d859c14cf38c6eb00d0241a
+ * Source: 8a7fc5a632156c03cf1c3652ad2ad47e3b6236bec574e38a5fdd56c528e73ce0
  */
 export interface paths {
     "/livez": {
@@ -277,6 +277,50 @@ export interface paths {
          */
         put: operations["TenantsController_put"];
         post?: never;
+        /**
+         * Delete a tenant
+         * @description Revokes its keys and refuses its id at once. Then deletes its subscriptions with their dead letters, its batch jobs, scheduled events, schedules and sources. Its events stay until retention ends. The tenant need not be registered, and a repeat returns the same operation.
+         */
+        delete: operations["TenantDeletionController_delete"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/tenants/{id}/deletion": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the progress of a tenant's deletion
+         * @description Returns the progress of each module, and why one fails. It is kept until the id is released.
+         */
+        get: operations["TenantDeletionController_read"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/tenants/{id}/release": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Release the id of a deleted tenant
+         * @description The id then works like a new one. Returns 409 while the deletion runs, and without `force` while a topic has events from before its end.
+         */
+        post: operations["TenantDeletionController_release"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2042,6 +2086,13 @@ export interface components {
             /** @description A limit that is missing or null does not apply. */
             limits?: components["schemas"]["TenantLimitsBody"] | null;
         };
+        ReleaseTenantBody: {
+            /**
+             * @description Releases the id although topics may still have the tenant's events. The id's next owner can read them.
+             * @default false
+             */
+            force?: boolean;
+        };
         TopicBody: {
             /**
              * @description Can only grow.
@@ -3077,6 +3128,25 @@ export interface components {
             /** Format: date-time */
             createdAt: string;
         };
+        TenantDeletionView: {
+            tenant: string;
+            tenantUid: string;
+            /** @enum {string} */
+            status: "running" | "done";
+            /** Format: date-time */
+            createdAt: string;
+            /** Format: date-time */
+            finishedAt: string | null;
+            modules: {
+                module: string;
+                /** @enum {string} */
+                status: "running" | "done";
+                /** @description Things that it has deleted so far. A crash can make this too low. */
+                deleted: number;
+                /** @description Why its last try has failed. Millrace tries again. */
+                error: string | null;
+            }[];
+        };
         TopicView: {
             /** Format: uuid */
             uid: string;
@@ -3943,7 +4013,7 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
                 /** @description `admin` for the installation's admin key. */
@@ -3984,6 +4054,8 @@ export interface components {
                 formerKeys?: string[];
                 /** @description Whether an encryption key was retired with `now`. */
                 now?: boolean;
+                /** @description Whether a tenant's id was released with `force`. */
+                force?: boolean;
                 /** @description Whether a new job writes files. */
                 isExport?: boolean;
             };
@@ -5182,6 +5254,154 @@ export interface operations {
             };
         };
     };
+    TenantDeletionController_delete: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example acme */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            202: {
+                headers: {
+                    /** @description URL of the operation, relative to the request's URL. */
+                    location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "tenant": "acme",
+                     *       "tenantUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "running",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null,
+                     *       "modules": [
+                     *         {
+                     *           "module": "access",
+                     *           "status": "done",
+                     *           "deleted": 2,
+                     *           "error": null
+                     *         },
+                     *         {
+                     *           "module": "subscriptions",
+                     *           "status": "running",
+                     *           "deleted": 0,
+                     *           "error": null
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TenantDeletionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TenantDeletionController_read: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example acme */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "tenant": "acme",
+                     *       "tenantUid": "019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "status": "running",
+                     *       "createdAt": "2026-03-02T09:30:00.000Z",
+                     *       "finishedAt": null,
+                     *       "modules": [
+                     *         {
+                     *           "module": "access",
+                     *           "status": "done",
+                     *           "deleted": 2,
+                     *           "error": null
+                     *         },
+                     *         {
+                     *           "module": "subscriptions",
+                     *           "status": "running",
+                     *           "deleted": 0,
+                     *           "error": null
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["TenantDeletionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TenantDeletionController_release: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example acme */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "force": false
+                 *     }
+                 */
+                "application/json": components["schemas"]["ReleaseTenantBody"];
+            };
+        };
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     TopicsController_list: {
         parameters: {
             query?: {
@@ -6280,7 +6500,7 @@ export interface operations {
                     };
                 };
             };
-            /** @description Another scheduled event has the id, or the tenant has too many. */
+            /** @description Another scheduled event has the id, or the tenant has too many or is deleted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9929,6 +10149,31 @@ export interface operations {
                     };
                 };
             };
+            /** @description An event's tenant is deleted. */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": {
+                        /** @example urn:millrace:error:REQUEST.UNKNOWN_FIELD */
+                        type: string;
+                        /** @example Unknown field */
+                        title: string;
+                        /** @example 400 */
+                        status: number;
+                        /** @description A message for people; may change. */
+                        detail: string;
+                        /**
+                         * @description Stable.
+                         * @example REQUEST.UNKNOWN_FIELD
+                         */
+                        code: string;
+                        /** @description The id of the request in the log. */
+                        requestId?: string;
+                    };
+                };
+            };
             /** @description An event, the batch or the body is too large. */
             413: {
                 headers: {
@@ -10453,7 +10698,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only about the key, topic, subscription or job with this id. */

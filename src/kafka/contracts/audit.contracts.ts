@@ -6,7 +6,7 @@ import * as sample from './samples.js';
 /** What the audit log records. docs/audit.md explains each action. */
 export const auditActions = [
   ...(['key.created', 'key.revoked'] as const),
-  ...(['tenant.created', 'tenant.changed'] as const),
+  ...(['tenant.created', 'tenant.changed', 'tenant.deleted', 'tenant.released'] as const),
   ...(['encryption-key.rotated', 'encryption-key.retired'] as const),
   ...(['topic.created', 'topic.rejected', 'topic.changed', 'topic.deleted'] as const),
   ...(['schema.changed', 'schema.deleted'] as const),
@@ -62,6 +62,7 @@ const details = s.object({
   deadLetterId: s.optional(s.string()),
   formerKeys: s.optional(s.array(s.string(), 'The encryption keys that a new one replaces.')),
   now: s.optional(s.boolean('Whether an encryption key was retired with `now`.')),
+  force: s.optional(s.boolean("Whether a tenant's id was released with `force`.")),
   isExport: s.optional(s.boolean('Whether a new job writes files.')),
 });
 export type AuditDetails = s.Infer<typeof details>;

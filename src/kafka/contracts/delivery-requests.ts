@@ -196,6 +196,12 @@ export function kindRequests<Stats>(owner: ModuleName, kind: string, stats: Stat
       s.object({ partitions: anyList }),
       OPERATION_TIMEOUT_MS,
     ),
+    forget: request<AboutSubscription, object>(
+      'subscription.forget',
+      `Deletes the rows of a deleted ${kind} subscription, for a caller that must know they are gone.`,
+      aboutSubscription({}),
+      s.object({}),
+    ),
     operation: request<{ readonly operationId: string }, OperationState>(
       'operation.get',
       `Progress of an operation on a ${kind} subscription.`,

@@ -19,6 +19,7 @@ import * as sources from './sources.contracts.js';
 import * as streams from './streams.contracts.js';
 import * as subscriptionCommands from './subscription-commands.contracts.js';
 import * as subscriptions from './subscriptions.contracts.js';
+import * as tenantDeletion from './tenant-deletion.contracts.js';
 import * as tenants from './tenants.contracts.js';
 import * as webhookEndpoints from './webhook-endpoints.contracts.js';
 import * as webhooks from './webhooks.contracts.js';
@@ -40,6 +41,7 @@ export const allContracts: readonly Contract[] = [
   streams,
   subscriptionCommands,
   subscriptions,
+  tenantDeletion,
   tenants,
   webhookEndpoints,
   webhooks,

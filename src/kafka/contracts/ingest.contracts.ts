@@ -38,6 +38,7 @@ export const publishEvents = defineCommand({
   twin: ['POST /v1/topics/{topic}/events'],
   scopes: ['publish'],
   errors: [
+    'ACCESS.TENANT_DELETED',
     'AUTH.TOPIC_FORBIDDEN',
     'CATALOG.TENANT_REQUIRED',
     'CATALOG.TOPIC_NOT_FOUND',

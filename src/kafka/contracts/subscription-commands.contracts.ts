@@ -58,6 +58,7 @@ const definitionErrors = [
   'WEBHOOKS.URL_INVALID',
 ];
 const creationErrors = [
+  'ACCESS.TENANT_DELETED',
   'AUTH.TENANT_FORBIDDEN',
   'AUTH.TOPIC_FORBIDDEN',
   'CATALOG.TOPIC_NOT_FOUND',

@@ -10,6 +10,7 @@ import { keyStateOf } from './domain/api-key-record.js';
 import { tenantStateOf } from './domain/tenant.js';
 import { EncryptionController } from './http/encryption.controller.js';
 import { KeysController } from './http/keys.controller.js';
+import { TenantDeletionController } from './http/tenant-deletion.controller.js';
 import { TenantsController } from './http/tenants.controller.js';
 import { KeysHandlers } from './kafka/keys.handlers.js';
 import { KeyEntity } from './persistence/key.entity.js';
@@ -17,15 +18,20 @@ import { KeyStore } from './persistence/key.store.js';
 import { CreateAccess1798228800010 } from './persistence/migrations/1798228800010-create-access.js';
 import { AddKeyExpiry1798243320000 } from './persistence/migrations/1798243320000-add-key-expiry.js';
 import { AddTenants1798243430000 } from './persistence/migrations/1798243430000-add-tenants.js';
+import { AddTenantDeletions1798243440001 } from './persistence/migrations/1798243440001-add-tenant-deletions.js';
+import { TenantDeletionStore } from './persistence/tenant-deletion.store.js';
 import { TenantEntity } from './persistence/tenant.entity.js';
 import { TenantStore } from './persistence/tenant.store.js';
 import { AnnounceExpiries } from './use-cases/announce-expiries.js';
+import { ClearTenants } from './use-cases/clear-tenants.js';
 import { CreateKey } from './use-cases/create-key.js';
+import { DeleteTenant } from './use-cases/delete-tenant.js';
 import { FindTenants } from './use-cases/find-tenants.js';
 import { GetKey } from './use-cases/get-key.js';
 import { ListKeys } from './use-cases/list-keys.js';
 import { PutTenant } from './use-cases/put-tenant.js';
 import { Reencrypt } from './use-cases/reencrypt.js';
+import { ReleaseTenant } from './use-cases/release-tenant.js';
 import { SaveKeyUses } from './use-cases/save-key-uses.js';
 import { SurveyRotation } from './use-cases/survey-rotation.js';
 
@@ -40,20 +46,31 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
         CreateAccess1798228800010,
         AddKeyExpiry1798243320000,
         AddTenants1798243430000,
+        AddTenantDeletions1798243440001,
       ],
     }),
     TransportModule.forModule({ module: 'access', sendsRequests: true }),
   ],
-  controllers: [EncryptionController, KeysController, KeysHandlers, TenantsController],
+  controllers: [
+    EncryptionController,
+    KeysController,
+    KeysHandlers,
+    TenantsController,
+    TenantDeletionController,
+  ],
   providers: [
     AnnounceExpiries,
+    ClearTenants,
     CreateKey,
+    DeleteTenant,
+    ReleaseTenant,
     ListKeys,
     GetKey,
     Reencrypt,
     SaveKeyUses,
     SurveyRotation,
     KeyStore,
+    TenantDeletionStore,
     tableSource(keysState, KeyEntity, keyStateOf),
     FindTenants,
     PutTenant,

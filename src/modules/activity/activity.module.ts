@@ -3,6 +3,7 @@ import { Module } from '@nestjs/common';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { AttemptLog } from './domain/attempts/attempt.js';
 import { AttemptsController } from './http/attempts.controller.js';
 import { AuditLogController } from './http/audit-log.controller.js';
@@ -15,6 +16,7 @@ import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
 import { TenantActivityHandlers } from './kafka/tenant-activity.handlers.js';
+import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { AttemptStore } from './persistence/attempt.store.js';
 import { AuditStore } from './persistence/audit.store.js';
 import { CounterStore } from './persistence/counter.store.js';
@@ -69,6 +71,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
         NameIncidentSubjects1798243320001,
         AddAuditLog1798243320002,
         AddTenantActivity1798243430001,
+        CreateTenantFence1798243440000,
         NameAttemptedEvents1798243460000,
         AddLastDeliveries1798243510000,
       ],
@@ -85,6 +88,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     ListsController,
     EncryptionHandlers,
     TenantActivityHandlers,
+    TenantDeletionHandlers,
   ],
   providers: [
     // Attempts

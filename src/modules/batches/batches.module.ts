@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import { batchRequests } from '#kafka/contracts/batches.contracts.js';
 import { batchHealthReported } from '#kafka/contracts/health.contracts.js';
 import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
+import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { batchTables } from './persistence/batch-tables.js';
 import { BatchAdapter } from './pipeline/batch-adapter.js';
 
@@ -27,7 +28,7 @@ import { MarkFolders } from './use-cases/mark-folders.js';
       healthReported: batchHealthReported,
       adapter: BatchAdapter,
       tables: batchTables,
-      migrations: [CreateBatches1798228800015],
+      migrations: [CreateBatches1798228800015, CreateTenantFence1798243440000],
       imports: [PipelineModule, JobsModule],
       controllers: [BatchesHandlers],
       providers: [

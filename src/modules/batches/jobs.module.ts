@@ -4,6 +4,7 @@ import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { JobsController } from './http/jobs.controller.js';
 import { JobWorkersController } from './http/workers.controller.js';
 import { JobsHandlers } from './kafka/jobs.handlers.js';
+import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { ExportStore } from './persistence/jobs/export.store.js';
 import { JobStore } from './persistence/jobs/job.store.js';
 import { SliceStore } from './persistence/jobs/slice.store.js';
@@ -22,7 +23,7 @@ import { WorkOnSlice } from './use-cases/jobs/work-on-slice.js';
 /** Batch jobs: a fixed range of a topic, cut into slices for workers or for an export. */
 @Module({
   imports: [PipelineModule],
-  controllers: [JobsController, JobWorkersController, JobsHandlers],
+  controllers: [JobsController, JobWorkersController, JobsHandlers, TenantDeletionHandlers],
   providers: [
     ControlJob,
     CreateJob,

@@ -4,10 +4,12 @@ import { DatabaseModule } from '#common/database/database.module.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { EventRoutes } from '#shared/ingest/event-routes.js';
+import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { PublishHttpRoute } from './http/publish.controller.js';
 import { SchemaFaultsController } from './http/schema-faults.controller.js';
 import { PublishHandlers } from './kafka/publish.handlers.js';
 import { StoreHandlers } from './kafka/store.handlers.js';
+import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { PostgresClaimStore } from './persistence/claim.store.js';
 import { CreateIngest1798228800012 } from './persistence/migrations/1798228800012-create-ingest.js';
 import { AddClaims1798243380000 } from './persistence/migrations/1798243380000-add-claims.js';
@@ -33,11 +35,16 @@ import { StoreOnce } from './use-cases/store-once.js';
     DatabaseModule.forModule({
       module: 'ingest',
       entities: [],
-      migrations: [CreateTransport1798228800001, CreateIngest1798228800012, AddClaims1798243380000],
+      migrations: [
+        CreateTransport1798228800001,
+        CreateIngest1798228800012,
+        AddClaims1798243380000,
+        CreateTenantFence1798243440000,
+      ],
     }),
     TransportModule.forModule({ module: 'ingest' }),
   ],
-  controllers: [PublishHandlers, StoreHandlers, SchemaFaultsController],
+  controllers: [PublishHandlers, StoreHandlers, SchemaFaultsController, TenantDeletionHandlers],
   providers: [
     CompiledSchemas,
     TopicRules,

@@ -5,15 +5,19 @@ import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migra
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { EventRoutes } from '#shared/ingest/event-routes.js';
 import { ingestClientFor } from '#shared/ingest/ingest-client.js';
+import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { SchedulerMetrics } from './dispatching/scheduler-metrics.js';
 import { ScheduleEventsRoute } from './http/schedule-events.controller.js';
 import { ScheduledEventsController } from './http/scheduled-events.controller.js';
 import { SchedulesController } from './http/schedules.controller.js';
+import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { DueEventStore } from './persistence/due-event.store.js';
 import { CreateScheduler1798243400000 } from './persistence/migrations/1798243400000-create-scheduler.js';
+import { IndexTenants1798243440003 } from './persistence/migrations/1798243440003-index-tenants.js';
 import { ScheduleStore } from './persistence/schedule.store.js';
 import { ScheduledEventStore } from './persistence/scheduled-event.store.js';
 import { ChangeScheduledEvent } from './use-cases/change-scheduled-event.js';
+import { ClearTenant } from './use-cases/clear-tenant.js';
 import { ControlSchedule } from './use-cases/control-schedule.js';
 import { DispatchEvents } from './use-cases/dispatch-events.js';
 import { FindScheduledEvents } from './use-cases/find-scheduled-events.js';
@@ -32,11 +36,16 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
     DatabaseModule.forModule({
       module: 'scheduler',
       entities: [],
-      migrations: [CreateTransport1798228800001, CreateScheduler1798243400000],
+      migrations: [
+        CreateTransport1798228800001,
+        CreateScheduler1798243400000,
+        CreateTenantFence1798243440000,
+        IndexTenants1798243440003,
+      ],
     }),
     TransportModule.forModule({ module: 'scheduler', sendsRequests: true }),
   ],
-  controllers: [ScheduledEventsController, SchedulesController],
+  controllers: [ScheduledEventsController, SchedulesController, TenantDeletionHandlers],
   providers: [
     ingestClientFor('scheduler'),
     EventRoutes,
@@ -57,6 +66,7 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
     StoreSteps,
     WarnOfMissingTenants,
     ScheduleStore,
+    ClearTenant,
   ],
 })
 export class SchedulerModule {}

@@ -10,10 +10,12 @@ import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migra
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { ingestClientFor } from '#shared/ingest/ingest-client.js';
+import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { sourceStateOf } from './domain/source.js';
 import { InboundHttpRoute } from './http/inbound.controller.js';
 import { SourcesController } from './http/sources.controller.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
+import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { ActivityStore } from './persistence/activity.store.js';
 import { CreateSources1798243420000 } from './persistence/migrations/1798243420000-create-sources.js';
 import { SourceEntity } from './persistence/source.entity.js';
@@ -35,11 +37,15 @@ import { ReencryptSources } from './use-cases/reencrypt-sources.js';
     DatabaseModule.forModule({
       module: 'sources',
       entities: [SourceEntity],
-      migrations: [CreateTransport1798228800001, CreateSources1798243420000],
+      migrations: [
+        CreateTransport1798228800001,
+        CreateSources1798243420000,
+        CreateTenantFence1798243440000,
+      ],
     }),
     TransportModule.forModule({ module: 'sources', sendsRequests: true }),
   ],
-  controllers: [SourcesController, EncryptionHandlers],
+  controllers: [SourcesController, EncryptionHandlers, TenantDeletionHandlers],
   providers: [
     DeleteSource,
     GetSource,

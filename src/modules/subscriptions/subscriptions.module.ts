@@ -13,6 +13,7 @@ import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { FilesDefinitions } from '#shared/file-settings/files-definitions.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
+import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { subscriptionStateOf, type Subscription } from './domain/subscription.js';
 import { SubscriptionDeadLettersController } from './http/dead-letters.controller.js';
 import { DeliveriesController } from './http/deliveries.controller.js';
@@ -24,17 +25,20 @@ import { SubscriptionViews } from './http/subscription-views.js';
 import { SubscriptionsController } from './http/subscriptions.controller.js';
 import { SubscriptionCommandsHandlers } from './kafka/subscription-commands.handlers.js';
 import { SubscriptionsHandlers } from './kafka/subscriptions.handlers.js';
+import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { BatchDefinitions } from './kinds/batch-definitions.js';
 import { Confirmations } from './kinds/confirmations.js';
 import { DeliveryKinds } from './kinds/delivery-kinds.js';
 import { SubscriptionSettings } from './kinds/subscription-settings.js';
 import { WebhookDefinitions } from './kinds/webhook-definitions.js';
 import { WebhookEncryption } from './kinds/webhook-encryption.js';
+import { ClearedSubscriptions } from './persistence/cleared-subscriptions.js';
 import { DeletedTopics } from './persistence/deleted-topics.js';
 import { CreateSubscriptions1798228800013 } from './persistence/migrations/1798228800013-create-subscriptions.js';
 import { AddStartEpochs1798243210000 } from './persistence/migrations/1798243210000-add-start-epochs.js';
 import { StoreReportedHealth1798243220002 } from './persistence/migrations/1798243220002-store-reported-health.js';
 import { AddSubscriptionName1798243260000 } from './persistence/migrations/1798243260000-add-subscription-name.js';
+import { AddClearedSubscriptions1798243440002 } from './persistence/migrations/1798243440002-add-cleared-subscriptions.js';
 import { AddAllTenants1798243450001 } from './persistence/migrations/1798243450001-add-all-tenants.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
@@ -43,6 +47,7 @@ import { AskDelivery } from './use-cases/ask-delivery.js';
 import { BreakSubscriptions } from './use-cases/break-subscriptions.js';
 import { ChangeStatus } from './use-cases/change-status.js';
 import { ChangeSubscription } from './use-cases/change-subscription.js';
+import { ClearTenant } from './use-cases/clear-tenant.js';
 import { CreateSubscription } from './use-cases/create-subscription.js';
 import { DeleteDeadLetter } from './use-cases/delete-dead-letter.js';
 import { DeleteSubscription } from './use-cases/delete-subscription.js';
@@ -65,6 +70,7 @@ const useCases = [
   BreakSubscriptions,
   ChangeStatus,
   ChangeSubscription,
+  ClearTenant,
   CreateSubscription,
   DeleteDeadLetter,
   DeleteSubscription,
@@ -109,6 +115,8 @@ const fromSettings: Provider[] = [
         AddStartEpochs1798243210000,
         StoreReportedHealth1798243220002,
         AddSubscriptionName1798243260000,
+        CreateTenantFence1798243440000,
+        AddClearedSubscriptions1798243440002,
         AddAllTenants1798243450001,
       ],
     }),
@@ -124,11 +132,13 @@ const fromSettings: Provider[] = [
     OperationsController,
     SubscriptionCommandsHandlers,
     SubscriptionsHandlers,
+    TenantDeletionHandlers,
   ],
   providers: [
     ...useCases,
     ...fromSettings,
     BatchDefinitions,
+    ClearedSubscriptions,
     Confirmations,
     DeletedTopics,
     DeliveryKinds,

@@ -10,7 +10,7 @@ import type { Principal } from '../auth/principal.js';
 
 /** The entry about what a caller does now. A session or a read token acts as its key. */
 export const auditEntry = (
-  { keyId, keyUid, tenant }: Principal,
+  { keyId, keyUid, tenant }: AuditEntry['actor'],
   action: AuditAction,
   subject: AuditSubject,
   details: AuditDetails = {},

@@ -1,6 +1,7 @@
 import { Global, Module } from '@nestjs/common';
 import { APP_GUARD } from '@nestjs/core';
 
+import { TenantFence } from '../tenant-fence/tenant-fence.js';
 import { AuthGuard } from './auth.guard.js';
 import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';
@@ -26,8 +27,17 @@ import { TenantDirectory } from './tenant-directory.js';
     LargeBodyGate,
     SlowClients,
     TenantDirectory,
+    TenantFence,
     { provide: APP_GUARD, useExisting: AuthGuard },
   ],
-  exports: [KeyVerifier, KeyUses, AuthGuard, ReadTokens, RequestVerifier, TenantDirectory],
+  exports: [
+    KeyVerifier,
+    KeyUses,
+    AuthGuard,
+    ReadTokens,
+    RequestVerifier,
+    TenantDirectory,
+    TenantFence,
+  ],
 })
 export class AuthModule {}

@@ -34,4 +34,9 @@ export class TenantDirectory {
     if (id !== null) await this.table.caughtUp();
     return this.get(id);
   }
+
+  /** Whether the id is refused, because its tenant is being deleted or is not released yet. */
+  isDeleted(id: string): boolean {
+    return (this.byId.get(id)?.status ?? 'active') !== 'active';
+  }
 }

@@ -9,6 +9,7 @@ const FINAL_KINDS: ReadonlySet<ErrorKind> = new Set([
 
 /** Too many claims last for hours, and the events of other tenants must not wait behind them. */
 const FINAL_CODES: ReadonlySet<string> = new Set([
+  'ACCESS.TENANT_DELETED',
   'INGEST.SCHEMA_UNUSABLE',
   'INGEST.TOO_MANY_CLAIMS',
 ]);

@@ -7,3 +7,4 @@ import '../batches.test.js';
 import '../sources.test.js';
 import '../scheduling.test.js';
 import '../tenants.test.js';
+import '../tenant-deletion.test.js';

@@ -261,7 +261,13 @@ describe('the plan', () => {
 
 describe('the plan of tenants', () => {
   const limits = { endpoints: 1, eventsPerSecond: null };
-  const tenants = [{ id: 'acme', name: null, metadata: {}, limits }];
+  const tenants = [{ id: 'acme', status: 'active', name: null, metadata: {}, limits }];
+
+  it('refuses a deleted tenant, also if no field differs', () => {
+    const deleted = [{ ...tenants[0]!, status: 'deleted' }];
+    const { refused } = planned({ tenants: { acme: { limits } } }, { tenants: deleted });
+    expect(refused).toContain('It is deleted');
+  });
 
   it.each([
     [1, [], /TOO_MANY_ENDPOINTS/],

@@ -142,7 +142,7 @@ export const isSurplus = (
   { id, tenant }: Dependent,
 ): boolean => tenant === null && isUnlisted(file, `${kind}s`, id);
 
-const refusal = (kind: DependentKind, name: string, reason: string): Part => ({
+const refusal = (kind: DependentKind | 'tenant', name: string, reason: string): Part => ({
   refusals: [{ path: [`${kind}s`, name], message: `${kind}s.${name}: ${reason}` }],
 });
 
@@ -159,6 +159,8 @@ function planTenant(name: string, body: TenantDefinition, state: State): Part {
   const present = state.tenants.get(name);
   const change = { kind: 'tenant', name, body, etag: present?.etag } as const;
   if (present === undefined) return { changes: [{ ...change, action: 'create' }] };
+  if (present.status !== 'active')
+    return refusal('tenant', name, 'It is deleted. Take it out of the file, or release its id.');
   const limits = { endpoints: null, eventsPerSecond: null, ...body.limits };
   const wanted = { ...present, name: body.name ?? null, metadata: body.metadata ?? {}, limits };
   const differences = differencesOf(present, wanted);

@@ -5,6 +5,7 @@ import { unless } from '../failure.js';
 import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
 import { atLeast, jsonObject } from '../values.js';
+import { addTenantDeletion } from './tenant-deletion.js';
 
 type Details = components['schemas']['TenantDetailsView'];
 
@@ -53,6 +54,7 @@ export function addTenants(program: Command, session: () => Session): void {
     .command('show <id>')
     .description('show its limits, health and last activity')
     .action((id) => show(session(), id));
+  addTenantDeletion(tenants, session);
 }
 
 const summaryOf = ({ id, name, status, health, activity }: Details) => ({

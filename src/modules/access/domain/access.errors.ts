@@ -47,3 +47,27 @@ export class TenantNotFound extends errorClass('ACCESS.TENANT_NOT_FOUND', 'not-f
 
 /** The id or the metadata of a tenant breaks a rule. */
 export class TenantInvalid extends errorClass('ACCESS.TENANT_INVALID', 'invalid') {}
+
+/** The id belongs to no deleted tenant. */
+export class TenantNotDeleted extends errorClass('ACCESS.TENANT_NOT_DELETED', 'not-found') {
+  constructor(id: string) {
+    super(`The tenant "${id}" is not deleted, or its id is released already.`, { id });
+  }
+}
+
+/** Some modules may still have things of the tenant. */
+export class DeletionUnfinished extends errorClass('ACCESS.DELETION_UNFINISHED', 'conflict') {
+  constructor(modules: readonly string[]) {
+    super(`The deletion still waits for ${modules.join(', ')}.`, { modules });
+  }
+}
+
+/** The next owner of a tenant's id might read the events of the former one. */
+export class TenantEventsRemain extends errorClass('ACCESS.TENANT_EVENTS_REMAIN', 'conflict') {
+  constructor(topic: string) {
+    super(
+      `The topic "${topic}" may still have events of this tenant, which the id's next owner could read. Wait until they expire, or use force.`,
+      { topic },
+    );
+  }
+}

@@ -9,6 +9,7 @@ import {
   type ExpiringKey,
   type KeyUse,
 } from '#kafka/contracts/access.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
@@ -16,11 +17,19 @@ import { recordAction } from '#shared/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { KeyExists, KeyNotFound } from '../domain/access.errors.js';
 import { keyStateOf, type ApiKeyRecord } from '../domain/api-key-record.js';
+import { requireNotDeleted } from '../domain/tenant-deletion.js';
 import { KeyEntity } from './key.entity.js';
+import { TenantStore } from './tenant.store.js';
 
 const FIRST_VERSION = 1;
 
 const keySubject = (key: ApiKeyRecord) => subjectOf('key', { ...key, topic: null });
+
+async function revoke(tx: UnitOfWorkTransaction, caller: Principal, key: KeyEntity): Promise<void> {
+  await tx.manager.delete(KeyEntity, { uid: key.uid });
+  tx.publishState(keysState, key.uid, key.version + 1, null);
+  recordAction(tx, auditEntry(caller, 'key.revoked', keySubject(key)));
+}
 
 /** Stores keys and publishes them to every process, both in one transaction. */
 @Injectable()
@@ -28,14 +37,16 @@ export class KeyStore {
   constructor(
     @InjectRepository(KeyEntity, 'access') private readonly keys: Repository<KeyEntity>,
     @InjectUnitOfWork('access') private readonly unitOfWork: UnitOfWork,
+    private readonly tenants: TenantStore,
   ) {}
 
   /**
    * Stores a key. Resolves when requests can use it.
-   * @throws KeyExists
+   * @throws KeyExists, TenantDeleted
    */
   async add(creator: Principal, key: ApiKeyRecord): Promise<void> {
     await this.unitOfWork.run(async (tx) => {
+      if (key.tenant !== null) requireNotDeleted(await this.tenants.lockId(tx.manager, key.tenant));
       await tx.manager
         .insert(KeyEntity, { ...key, version: FIRST_VERSION })
         .catch((error: unknown) => {
@@ -56,10 +67,20 @@ export class KeyStore {
         lock: { mode: 'pessimistic_write' },
       });
       if (!key) throw new KeyNotFound(id);
-      await manager.delete(KeyEntity, { uid: key.uid });
-      tx.publishState(keysState, key.uid, key.version + 1, null);
-      recordAction(tx, auditEntry(caller, 'key.revoked', keySubject(key)));
+      await revoke(tx, caller, key);
     });
+  }
+
+  /** Revokes all keys of a tenant whose id the transaction has locked. @returns how many */
+  async removeOfTenant(
+    tx: UnitOfWorkTransaction,
+    caller: Principal,
+    tenant: string,
+  ): Promise<number> {
+    const lock = { mode: 'pessimistic_write' } as const;
+    const keys = await tx.manager.find(KeyEntity, { where: { tenant }, lock });
+    for (const key of keys) await revoke(tx, caller, key);
+    return keys.length;
   }
 
   async find(id: string): Promise<ApiKeyRecord | undefined> {

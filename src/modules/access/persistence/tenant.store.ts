@@ -53,4 +53,10 @@ export class TenantStore {
     await tx.manager.upsert(TenantEntity, { ...tenant }, ['uid']);
     tx.publishState(tenantsState, tenant.uid, tenant.version, tenantStateOf(tenant));
   }
+
+  /** Removes a locked tenant with the record of its deletion, which frees its id. */
+  async remove(tx: UnitOfWorkTransaction, { uid, version }: Tenant): Promise<void> {
+    await tx.manager.delete(TenantEntity, { uid });
+    tx.publishState(tenantsState, uid, version + 1, null);
+  }
 }

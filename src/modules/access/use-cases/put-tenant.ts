@@ -10,6 +10,7 @@ import { auditEntry, tenantSubject } from '#shared/audit/audit-entry.js';
 import { recordAction } from '#shared/audit/record-action.js';
 import { requireUnlimited } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { requireNotDeleted } from '../domain/tenant-deletion.js';
 import {
   changedFields,
   newTenant,
@@ -46,7 +47,7 @@ export class PutTenant {
 
   /**
    * The limits hold on all topics, so a key with any limit cannot set them.
-   * @throws KeyLimited, TenantInvalid, PreconditionFailed
+   * @throws KeyLimited, TenantInvalid, TenantDeleted, PreconditionFailed
    */
   execute(principal: Principal, request: TenantWrite): Promise<PutResult> {
     requireUnlimited(principal);
@@ -62,6 +63,7 @@ export class PutTenant {
     { id, definition, ifMatch }: TenantWrite,
   ): Promise<PutResult> {
     const present = await this.store.lockId(tx.manager, id);
+    requireNotDeleted(present);
     requireIfMatch(ifMatch, present);
     if (present === undefined) {
       const tenant = { ...newTenant(newUid(), id, this.clock.now()), ...definition };

@@ -4,7 +4,10 @@ import { columnsOf } from '#common/database/columns-of.js';
 import { tenantKey, type Increments } from '../domain/counters/counts.js';
 
 /** Adds to the counters. One statement locks the rows in one order, so writers cannot deadlock. */
-export async function addCounts(manager: EntityManager, { rows }: Increments): Promise<void> {
+export async function addCounts(
+  manager: EntityManager,
+  { rows }: Pick<Increments, 'rows'>,
+): Promise<void> {
   if (rows.length === 0) return;
   await manager.query(
     `INSERT INTO counters AS c

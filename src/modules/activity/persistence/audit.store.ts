@@ -28,8 +28,13 @@ export interface AuditPosition {
 
 const DELETED_AT_ONCE = 10_000;
 
-/** A key sees the entries about the entities that it may see: the rules of permissions.ts. */
-const VISIBLE = `(CAST(:ownTenant AS text) IS NULL OR tenant = :ownTenant) AND CASE subject_type
+/**
+ * A key sees the entries about the entities that it may see: the rules of permissions.ts. A tenant
+ * sees nothing of a former owner of its id.
+ */
+const VISIBLE = `(CAST(:ownTenant AS text) IS NULL OR tenant = :ownTenant AND at > coalesce(
+    (SELECT cleared_at FROM tenant_fences fence WHERE fence.id = :ownTenant), '-infinity'))
+  AND CASE subject_type
   WHEN 'key' THEN CAST(:isAdmin AS boolean)
   WHEN 'encryption-key' THEN CAST(:isAdmin AS boolean)
   WHEN 'subscription' THEN

@@ -1,12 +1,16 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource } from 'typeorm';
+import { DataSource, type EntityManager } from 'typeorm';
 
 import { groupBy } from '#common/collections/group-by.js';
 import { DURATION_BOUNDS_MS } from '#kafka/contracts/activity.contracts.js';
+import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import {
+  ALL_TOPICS,
   incrementsOf,
   tenantKey,
+  type CounterRow,
   type Counts,
   type Flow,
   type Selection,
@@ -33,8 +37,13 @@ export class CounterStore {
   constructor(
     @InjectDataSource('activity') private readonly dataSource: DataSource,
     listeners: ReportListeners,
+    tenants: TenantDirectory,
   ) {
-    listeners.add((manager, reports) => addCounts(manager, incrementsOf(reports)));
+    // A report may come after a tenant's counters were removed. The id's next owner would see it.
+    const isKept = ({ tenant }: CounterRow) => tenant === null || !tenants.isDeleted(tenant);
+    listeners.add((manager, reports) =>
+      addCounts(manager, { rows: incrementsOf(reports).rows.filter(isKept) }),
+    );
   }
 
   /** The sums of each minute that has counts. */
@@ -95,5 +104,20 @@ export class CounterStore {
         [beforeMinute, PRUNED_AT_ONCE],
       );
     }
+  }
+
+  /** Removes some counters of a deleted tenant, and its last activity. @returns how many counters */
+  async removeOfTenant(
+    manager: EntityManager,
+    { uid, id }: ClearRequest,
+    topicUids: readonly string[],
+  ): Promise<number> {
+    await manager.query(`DELETE FROM tenant_activity WHERE uid = $1`, [uid]);
+    const [, removed] = await manager.query<[unknown, number]>(
+      `DELETE FROM counters WHERE (subject, tenant, minute) IN (
+         SELECT subject, tenant, minute FROM ${SELECTED} LIMIT ${PRUNED_AT_ONCE})`,
+      [[ALL_TOPICS, ...topicUids], tenantKey(id), 0],
+    );
+    return removed;
   }
 }

@@ -45,8 +45,8 @@ export class TenantActivityStore {
   private async note(manager: EntityManager, reports: readonly ActivityReport[]): Promise<void> {
     const signs: { uid: string; published: number | null; delivered: number | null }[] = [];
     const add = (tenant: string | null, published: number | null, delivered: number | null) => {
-      const uid = this.tenants.get(tenant)?.uid;
-      if (uid !== undefined) signs.push({ uid, published, delivered });
+      const known = this.tenants.get(tenant);
+      if (known?.status === 'active') signs.push({ uid: known.uid, published, delivered });
     };
     for (const { at, published = [], subscriptions = [] } of reports) {
       for (const { tenant } of published) add(tenant, at, null);

@@ -3,6 +3,7 @@ import { toRecord, type EventRecord } from '#common/events/codec/to-record.js';
 import { ownDelayOf } from '#common/events/delay.js';
 import { mapBatch } from '#common/events/event.errors.js';
 import { TenantRequired } from '#common/events/tenant-rule.js';
+import { TenantDeleted } from '#common/events/tenant.errors.js';
 import { checkSchema, type EventFault, type SchemaRules } from './check-schema.js';
 import { BatchTooLarge, DelayInvalid, EventTooLarge, TenantMismatch } from './ingest.errors.js';
 
@@ -12,6 +13,8 @@ export interface Admission {
   readonly tenant: string | null;
   /** Whether the topic refuses an event that has no tenant, or an empty one. */
   readonly requireTenant?: boolean | undefined;
+  /** Whether a tenant's id is refused. */
+  readonly isDeleted?: (tenant: string) => boolean;
   /** Maximum size of key, headers and data together. */
   readonly maxEventBytes: number;
   /** How long the topic keeps events; -1: for ever; undefined: unknown. */
@@ -51,13 +54,16 @@ const completed = (event: CloudEvent, { tenant, receivedAt }: Admission): CloudE
 /**
  * Accepts an event: sets the key's tenant and, if it is missing, the time. Checks the tenant,
  * the delay, the schema and the size.
- * @throws TenantMismatch, TenantRequired, DelayInvalid, SchemaMissing, SchemaMismatch, EventTooLarge
+ * @throws TenantMismatch, TenantRequired, TenantDeleted, DelayInvalid, SchemaMissing,
+ * SchemaMismatch, EventTooLarge
  */
 export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEvent => {
   const { schemas, maxEventBytes } = admission;
   const accepted = completed(event, admission);
   if (admission.requireTenant && !accepted.tenant)
     throw new TenantRequired('The topic requires a tenant, and the event has none.');
+  if (accepted.tenant !== undefined && admission.isDeleted?.(accepted.tenant))
+    throw TenantDeleted.of(accepted.tenant);
   const delay = ownDelayOf(accepted, admission.retentionSeconds);
   if (typeof delay === 'string') throw new DelayInvalid(delay);
   const fault = schemas && checkSchema(accepted, schemas);
@@ -72,7 +78,7 @@ export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEv
   return { event: accepted, record, bytes, fault };
 };
 
-/** Without the rules that a change of the topic can make stricter. */
+/** Without the rules that a change of the topic or the tenant can make stricter. */
 export const withoutTopicRules = ({ tenant, receivedAt }: Admission): Admission => ({
   tenant,
   receivedAt,

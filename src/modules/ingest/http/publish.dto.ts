@@ -34,6 +34,7 @@ export const publishOperation = {
     401: problem('The key is missing or invalid.'),
     403: problem('The key may not publish to this topic, or the event has another tenant.'),
     404: problem('The topic does not exist.'),
+    409: problem("An event's tenant is deleted."),
     413: problem('An event, the batch or the body is too large.'),
     415: problem('The content type is not supported.'),
     422: problem('An earlier request had this Idempotency-Key and other content.'),

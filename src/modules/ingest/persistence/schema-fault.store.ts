@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource } from 'typeorm';
+import { DataSource, type EntityManager } from 'typeorm';
 
 import { faultLimits, type FaultGroup } from '../domain/fault-tally.js';
 
@@ -8,6 +8,9 @@ const EXPIRED = `last_at < now() - interval '${faultLimits.days} days'`;
 
 const ofLastEvent = (column: string): string =>
   `${column} = CASE WHEN f.last_at > excluded.last_at THEN f.${column} ELSE excluded.${column} END`;
+
+/** Processes take turns. Otherwise, they would lock the same rows in different orders. */
+const TAKE_TURN = `SELECT pg_advisory_xact_lock(hashtext('millrace.schema-faults'), 0)`;
 
 const ADD = `
   INSERT INTO schema_faults AS f
@@ -40,8 +43,7 @@ export class SchemaFaultStore {
   /** Adds counts. Removes surplus and expired groups, and so those of deleted topics. */
   async add(groups: readonly FaultGroup[]): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
-      // Processes take turns. Otherwise, they would lock the same rows in different orders.
-      await manager.query(`SELECT pg_advisory_xact_lock(hashtext('millrace.schema-faults'), 0)`);
+      await manager.query(TAKE_TURN);
       await manager.query(`DELETE FROM schema_faults WHERE ${EXPIRED}`);
       await manager.query(ADD, [JSON.stringify(groups)]);
       await manager.query(TRIM, [[...new Set(groups.map(({ topicUid }) => topicUid))]]);
@@ -61,5 +63,15 @@ export class SchemaFaultStore {
        ORDER BY last_at DESC, last_offset DESC`,
       [topicUid, tenant],
     );
+  }
+
+  /** Removes the groups of a deleted tenant, whose details quote its events. @returns how many */
+  async removeOfTenant(manager: EntityManager, tenant: string): Promise<number> {
+    await manager.query(TAKE_TURN);
+    const [, removed] = await manager.query<[unknown, number]>(
+      `DELETE FROM schema_faults WHERE tenant = $1`,
+      [tenant],
+    );
+    return removed;
   }
 }

@@ -11,6 +11,7 @@ import {
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import type { Admission } from '../domain/accept-event.js';
 import { CompiledSchemas } from './compiled-schemas.js';
 
@@ -23,6 +24,7 @@ export class TopicRules {
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly schemas: CompiledSchemas,
+    private readonly tenants: TenantDirectory,
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
   ) {
     this.byName = topics.indexBy(({ name }) => name);
@@ -56,6 +58,7 @@ export class TopicRules {
     return {
       tenant,
       requireTenant: topic.requireTenant,
+      isDeleted: (id) => this.tenants.isDeleted(id),
       maxEventBytes: topic.maxEventBytes,
       retentionSeconds: topic.retentionSeconds,
       receivedAt: () => (receivedAt ??= this.clock.now().toISOString()),

@@ -54,7 +54,7 @@ const operation = {
     401: problem('The key is missing or invalid.'),
     403: problem('The key may not publish to this topic, or the event has another tenant.'),
     404: problem('The topic does not exist.'),
-    409: problem('Another scheduled event has the id, or the tenant has too many.'),
+    409: problem('Another scheduled event has the id, or the tenant has too many or is deleted.'),
     413: problem('An event, the batch or the body is too large.'),
     415: problem('The content type is not supported.'),
     422: problem('The `Idempotency-Key` was used for another request.'),

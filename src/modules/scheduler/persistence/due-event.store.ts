@@ -63,6 +63,19 @@ const REMOVE = `
     count(*) FILTER (WHERE NOT waiting)::integer AS failed, sum(bytes)::float8 AS bytes
   FROM removed GROUP BY lane`;
 
+/** Published events count too: they would keep their ids from the next owner of the tenant's id. */
+const FORGET_OF_TENANT = `
+  WITH forgotten AS (
+    DELETE FROM scheduled_events WHERE message_id = ANY(ARRAY(
+      SELECT message_id FROM scheduled_events WHERE tenant = $1 AND tenant <> ''
+      LIMIT ${BATCH.events} FOR UPDATE))
+    RETURNING seq)
+  SELECT seq::float8 FROM forgotten`;
+
+const FORGET_REQUESTS_OF_TENANT = `
+  WITH bytes AS (DELETE FROM daily_bytes WHERE tenant = $1)
+  DELETE FROM idempotency_keys WHERE answer -> 0 ->> 'tenant' = $1`;
+
 /** An event that is no longer marked has got its outcome from another process. */
 const FAIL = `
   WITH failed AS (
@@ -142,6 +155,38 @@ export class DueEventStore {
     const stored = { ...outcomes, refused: await this.fail(manager, outcomes.refused) };
     await updateLanes(manager, laneChanges(batch, stored, removed));
     return stored;
+  }
+
+  /**
+   * Removes some events of a deleted tenant, also those of a batch that is on its way. When none is
+   * left, it forgets the tenant's requests.
+   * @returns how many events
+   */
+  async removeOfTenant(manager: EntityManager, tenant: string): Promise<number> {
+    const events = await manager.query<{ seq: number }[]>(FORGET_OF_TENANT, [tenant]);
+    if (events.length === 0) {
+      await manager.query(FORGET_REQUESTS_OF_TENANT, [tenant]);
+      return 0;
+    }
+    const lanes = await manager.query<{ lane: string }[]>(
+      `SELECT lane FROM lanes WHERE tenant = $1`,
+      [tenant],
+    );
+    await lockLanes(
+      manager,
+      lanes.map(({ lane }) => lane),
+    );
+    const removed = await manager.query<LaneCounts[]>(REMOVE, [events.map(({ seq }) => seq)]);
+    await updateLanes(
+      manager,
+      removed.map(({ lane, waiting, failed, bytes }) => ({
+        lane,
+        waiting: -waiting,
+        failed: -failed,
+        bytes: -bytes,
+      })),
+    );
+    return events.length;
   }
 
   /** Adds up the lanes, and counts the schedules. It reads no event. */

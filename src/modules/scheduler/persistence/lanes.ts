@@ -1,6 +1,6 @@
 /**
  * The rows of lanes. A change of a lane's events holds its lock until the commit. Locks are
- * taken in this order: idempotency key, scheduled events, lanes by their id, daily bytes.
+ * taken in this order: tenant fences, idempotency key, scheduled events, lanes by their id, daily bytes.
  */
 import type { EntityManager } from 'typeorm';
 

@@ -130,6 +130,14 @@ export class ScheduleStore {
     return schedule;
   }
 
+  /** Locks some schedules of a tenant. It waits for a run that is just starting. */
+  lockByTenant(manager: EntityManager, tenant: string, limit: number): Promise<Schedule[]> {
+    return manager.query(
+      `SELECT ${FIELDS} FROM schedules c WHERE tenant = $1 ORDER BY id LIMIT $2 FOR UPDATE`,
+      [tenant, limit],
+    );
+  }
+
   /**
    * Locks schedules that are due, unless another process has them or an earlier run still waits.
    * @param except each is a uid, a space and a version

@@ -12,6 +12,7 @@ import { recordAction } from '#shared/audit/record-action.js';
 import { requireScope, requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { IngestClient } from '#shared/ingest/ingest-client.js';
+import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
 import { repeatsWithinMinute, requireRecurrence } from '../domain/cron.js';
 import { eventOfRun, requireTemplate } from '../domain/run-event.js';
 import { ScheduleInvalid, TooManySchedules } from '../domain/scheduler.errors.js';
@@ -55,6 +56,7 @@ export class PutSchedule {
     private readonly storeSteps: StoreSteps,
     private readonly runner: RunSchedules,
     private readonly ingest: IngestClient,
+    private readonly fence: TenantFence,
     @InjectUnitOfWork('scheduler') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
   ) {}
@@ -73,6 +75,7 @@ export class PutSchedule {
     await this.check(principal, name, definition);
     const put = async (transaction: UnitOfWorkTransaction) => {
       const { manager } = transaction;
+      await this.fence.pass(manager, [name.tenant]);
       const present = await this.store.lock(manager, name);
       requireIfMatch(ifMatch, present && visible(principal, name.id, present));
       const steps = await (present === undefined

@@ -12,6 +12,7 @@ import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { IdempotencyKeyReused, type Idempotency } from '#shared/ingest/idempotency-key.js';
 import { IngestClient } from '#shared/ingest/ingest-client.js';
+import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
 import {
   laneOf,
   MAX_DAILY_BYTES,
@@ -82,6 +83,7 @@ export class ScheduleEvents {
   constructor(
     private readonly store: ScheduledEventStore,
     private readonly ingest: IngestClient,
+    private readonly fence: TenantFence,
     private readonly dispatcher: DispatchEvents,
     @InjectUnitOfWork('scheduler') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
@@ -154,8 +156,12 @@ export class ScheduleEvents {
     rows: readonly NewScheduledEvent[],
   ): Promise<Accepted[]> {
     const { idempotency } = work;
-    if (idempotency === undefined) return this.add(transaction, work, rows);
     const { manager } = transaction;
+    await this.fence.pass(
+      manager,
+      rows.map(({ event }) => event.tenant),
+    );
+    if (idempotency === undefined) return this.add(transaction, work, rows);
     const { topicUid, event } = rows[0]!;
     const key = `${laneOf(topicUid!, event.tenant ?? null)} ${idempotency.key}`;
     const first = await this.store.takeKey(manager, key, idempotency.fingerprint);

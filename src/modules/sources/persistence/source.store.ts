@@ -61,6 +61,12 @@ export class SourceStore {
       .getMany();
   }
 
+  /** Locks some sources of a tenant, in the same order as `lockAll`. */
+  lockByTenant(manager: EntityManager, tenant: string, take: number): Promise<readonly Source[]> {
+    const lock = { mode: 'pessimistic_write' } as const;
+    return manager.find(SourceEntity, { where: { tenant }, lock, order: { uid: 'ASC' }, take });
+  }
+
   /** Counts the sources of a tenant. No other count ends before this transaction does. */
   async lockAndCount(manager: EntityManager, tenant: string): Promise<number> {
     await lockName(manager, 'sources.tenant', tenant);

@@ -1,11 +1,15 @@
 import { Injectable } from '@nestjs/common';
 
 import { requireIfMatch } from '#common/entities/etag.js';
+import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
 import { recordAction } from '#shared/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { CLEARED_AT_ONCE } from '#shared/tenant-fence/tenant-fence.js';
+import type { Source } from '../domain/source.js';
 import { SourceStore } from '../persistence/source.store.js';
 import { requireVisible } from './get-source.js';
 
@@ -22,8 +26,23 @@ export class DeleteSource {
     await this.unitOfWork.run(async (tx) => {
       const source = requireVisible(principal, await this.store.lockId(tx.manager, id));
       requireIfMatch(ifMatch, source);
-      await this.store.remove(tx, source);
-      recordAction(tx, auditEntry(principal, 'source.deleted', subjectOf('source', source)));
+      await this.remove(tx, principal, source);
     });
+  }
+
+  /** Deletes some sources of a deleted tenant. @returns how many */
+  async ofTenant(tx: UnitOfWorkTransaction, { id, actor }: ClearRequest): Promise<number> {
+    const sources = await this.store.lockByTenant(tx.manager, id, CLEARED_AT_ONCE);
+    for (const source of sources) await this.remove(tx, actor, source);
+    return sources.length;
+  }
+
+  private async remove(
+    tx: UnitOfWorkTransaction,
+    actor: ClearRequest['actor'],
+    source: Source,
+  ): Promise<void> {
+    await this.store.remove(tx, source);
+    recordAction(tx, auditEntry(actor, 'source.deleted', subjectOf('source', source)));
   }
 }

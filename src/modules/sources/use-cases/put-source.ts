@@ -22,6 +22,7 @@ import {
   tenantFor,
 } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
 import { settingsFault } from '../domain/check-settings.js';
 import { noActivity } from '../domain/source-activity.js';
 import {
@@ -64,6 +65,7 @@ export class PutSource {
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly cipher: Cipher,
     private readonly store: SourceStore,
+    private readonly fence: TenantFence,
   ) {
     this.topics = topics.indexBy(({ name }) => name);
   }
@@ -71,7 +73,7 @@ export class PutSource {
   /**
    * @throws ScopeMissing, TopicForbidden, TenantForbidden, IdForbidden, TopicNotFound,
    * SourceNotFound, SourceIdTaken, SourceInvalid, TenantImmutable, TooManySources, PreconditionFailed,
-   * TenantRequired
+   * TenantRequired, TenantDeleted
    */
   async execute(principal: Principal, input: SourceInput, options: PutOptions): Promise<PutResult> {
     const { topic } = input.definition;
@@ -80,6 +82,7 @@ export class PutSource {
     requireTopic(principal, topic);
     const found = await this.topics.lookup(topic);
     const write = async (tx: UnitOfWorkTransaction): Promise<PutResult> => {
+      await this.fence.pass(tx.manager, [principal.tenant ?? input.tenant]);
       const present = await this.lockPresent(tx, principal, options);
       const source = await (present === undefined
         ? this.create(tx, principal, input, options.id)

@@ -25,7 +25,9 @@ export type SubscriptionStats = StreamStats | QueueStats | DeliveryStats | Batch
 
 /** The requests that modules handle about their subscriptions. */
 interface AllRequests
-  extends DeliveryRequests, Omit<KindRequests<SubscriptionStats>, 'deliveryStatuses' | 'backlogs'> {
+  extends
+    DeliveryRequests,
+    Omit<KindRequests<SubscriptionStats>, 'deliveryStatuses' | 'backlogs' | 'forget'> {
   readonly test: typeof testWebhook;
   readonly files: typeof listFiles;
   readonly flush: typeof flushBatches;

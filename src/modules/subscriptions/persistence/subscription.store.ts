@@ -126,6 +126,19 @@ export class SubscriptionStore {
     );
   }
 
+  /** Locks some subscriptions of a tenant, in the same order as `lockByTopic`. */
+  async lockByTenant(
+    manager: EntityManager,
+    tenant: string,
+    take: number,
+  ): Promise<readonly Subscription[]> {
+    const lock = { mode: 'pessimistic_write' } as const;
+    const order = { uid: 'ASC' } as const;
+    return subscriptionsOf(
+      await manager.find(SubscriptionEntity, { where: { tenant }, lock, order, take }),
+    );
+  }
+
   /** Locks those of the subscriptions that exist, in the same order as `lockByTopic`. */
   async lockByUids(
     manager: EntityManager,

@@ -25,6 +25,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { parseStart } from '#shared/subscriptions/positions/start-position.js';
+import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
 import { requireWithinRetention } from '../domain/queue-definition.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
 import { requireKind, type SubscriptionInput } from '../domain/subscription-input.js';
@@ -49,6 +50,7 @@ export class CreateSubscription {
     private readonly deletedTopics: DeletedTopics,
     private readonly store: SubscriptionStore,
     private readonly writer: SubscriptionWriter,
+    private readonly fence: TenantFence,
     private readonly settings: SubscriptionSettings,
     private readonly tenants: TenantDirectory,
   ) {
@@ -88,6 +90,7 @@ export class CreateSubscription {
     principal: Principal,
     subscription: Subscription,
   ): Promise<void> {
+    await this.fence.pass(tx.manager, [subscription.tenant]);
     if (await this.deletedTopics.lockAndAsk(tx.manager, subscription.topicUid))
       throw new TopicNotFound(subscription.topic);
     await this.writer.create(tx, subscription, subscriptionCreated);

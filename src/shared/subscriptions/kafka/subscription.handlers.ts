@@ -3,6 +3,7 @@ import { Ctx, Payload } from '@nestjs/microservices';
 
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
 import type {
+  AboutSubscription,
   GapPage,
   KindRequests,
   PageRequest,
@@ -47,7 +48,13 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
       @Payload() { uid, kind }: SubscriptionLifecycle,
       @Ctx() { manager }: MessageContext,
     ): Promise<void> {
-      if (kind === this.directory.kind) await this.store.forget(manager, uid);
+      if (kind === this.directory.kind) await this.store.forget(uid, manager);
+    }
+
+    @HandlesRequest(requests.forget)
+    async forget(@Payload() { subscriptionUid }: AboutSubscription): Promise<object> {
+      await this.store.forget(subscriptionUid);
+      return {};
     }
 
     @HandlesRequest(requests.stats)

@@ -55,8 +55,9 @@ export class KindStore {
     );
   }
 
-  /** See `forget`. */
-  forget(manager: EntityManager, subscriptionUid: string): Promise<void> {
-    return forget(manager, this.tables, subscriptionUid);
+  /** See `forget`. @param manager of an open transaction; default: it has its own */
+  forget(subscriptionUid: string, manager?: EntityManager): Promise<void> {
+    const work = (within: EntityManager) => forget(within, this.tables, subscriptionUid);
+    return manager ? work(manager) : this.dataSource.transaction(work);
   }
 }

@@ -24,6 +24,8 @@ const ACTIONS: Record<Entry['action'], string> = {
   'key.revoked': 'Revoked a key',
   'tenant.created': 'Registered a tenant',
   'tenant.changed': 'Changed a tenant',
+  'tenant.deleted': 'Deleted a tenant',
+  'tenant.released': "Released a tenant's id",
   'encryption-key.rotated': 'Began to encrypt anew',
   'encryption-key.retired': 'Retired an encryption key',
   'topic.created': 'Created a topic',

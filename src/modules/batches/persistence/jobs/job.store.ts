@@ -5,6 +5,7 @@ import { DataSource, type EntityManager } from 'typeorm';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import { TransportRegistry } from '#kafka/transport/transport-registry.js';
 import { recording } from '#shared/audit/record-action.js';
+import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
 import { JobCancelled, JobNotFound } from '../../domain/jobs/job.errors.js';
 import type { Job, JobProgress, JobStatus } from '../../domain/jobs/job.js';
 import type { PartitionRange } from '../../domain/jobs/slice.js';
@@ -37,15 +38,25 @@ const PROGRESS_COLUMNS = `${JOB_COLUMNS},
    FROM job_slices, jsonb_to_recordset(gaps) AS gap ("from" bigint, "to" bigint)
    WHERE job_uid = uid AND gaps <> '[]') AS gaps`;
 
+async function deleteJobs(manager: EntityManager, condition: string, value: unknown) {
+  const [deleted] = await manager.query<[Job[]]>(
+    `DELETE FROM jobs WHERE ${condition} RETURNING ${JOB_COLUMNS}`,
+    [value],
+  );
+  for (const { uid } of deleted) await forgetMarkers(manager, uid);
+  return deleted;
+}
+
 /** Stores jobs. A change and its entry of the audit log share a transaction. */
 @Injectable()
 export class JobStore {
   constructor(
     @InjectDataSource('batches') private readonly dataSource: DataSource,
     private readonly transports: TransportRegistry,
+    private readonly fence: TenantFence,
   ) {}
 
-  /** Stores a job with all its slices. @returns false if the id is taken */
+  /** Stores a job with all its slices. @returns false if the id is taken @throws TenantDeleted */
   insert(
     job: Pick<Job, 'uid' | 'id' | 'topicId' | 'definition'>,
     slices: readonly PartitionRange[],
@@ -54,6 +65,7 @@ export class JobStore {
     const { uid, id, topicId, definition } = job;
     const { topic, tenant, files } = definition;
     return this.dataSource.transaction(async (manager) => {
+      await this.fence.pass(manager, [tenant]);
       const inserted = await manager.query<unknown[]>(
         `INSERT INTO jobs (uid, id, topic, topic_id, tenant, is_export, definition)
          VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (id) DO NOTHING RETURNING uid`,
@@ -160,6 +172,15 @@ export class JobStore {
     );
   }
 
+  /** Deletes a few jobs of a tenant, in the caller's transaction. */
+  deleteOfTenant(manager: EntityManager, tenant: string): Promise<readonly Job[]> {
+    return deleteJobs(
+      manager,
+      `uid IN (SELECT uid FROM jobs WHERE tenant = $1 LIMIT 10 FOR UPDATE)`,
+      tenant,
+    );
+  }
+
   /** The kit imports the module of jobs, so that one cannot inject the kit's unit of work. */
   private record(manager: EntityManager, audit: AuditEntry): Promise<void> {
     return recording(this.transports.find('batches')!.unitOfWork, audit)(manager);
@@ -167,11 +188,7 @@ export class JobStore {
 
   private deleteWhere(condition: string, value: unknown, audit?: AuditEntry): Promise<number> {
     return this.dataSource.transaction(async (manager) => {
-      const [deleted] = await manager.query<[{ uid: string }[]]>(
-        `DELETE FROM jobs WHERE ${condition} RETURNING uid`,
-        [value],
-      );
-      for (const { uid } of deleted) await forgetMarkers(manager, uid);
+      const deleted = await deleteJobs(manager, condition, value);
       if (deleted.length > 0 && audit) await this.record(manager, audit);
       return deleted.length;
     });

@@ -1,6 +1,9 @@
 import { Injectable } from '@nestjs/common';
 
+import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { Job, JobProgress } from '../../domain/jobs/job.js';
 import { JobStore } from '../../persistence/jobs/job.store.js';
@@ -8,7 +11,7 @@ import { ExportRunner } from '../../pipeline/exporting/export-runner.js';
 
 const jobSubject = ({ uid, id, definition }: Job) => subjectOf('job', { ...definition, uid, id });
 
-/** Changes a job as a whole. Every method throws JobNotFound. */
+/** Changes a job as a whole. A method that takes an id throws JobNotFound. */
 @Injectable()
 export class ControlJob {
   constructor(
@@ -39,5 +42,12 @@ export class ControlJob {
   async delete(principal: Principal, id: string): Promise<void> {
     const job = await this.jobs.require(principal, id);
     await this.jobs.delete(job.uid, auditEntry(principal, 'job.deleted', jobSubject(job)));
+  }
+
+  /** Deletes some jobs of a deleted tenant. @returns how many */
+  async deleteOfTenant(tx: UnitOfWorkTransaction, { id, actor }: ClearRequest): Promise<number> {
+    const jobs = await this.jobs.deleteOfTenant(tx.manager, id);
+    for (const job of jobs) recordAction(tx, auditEntry(actor, 'job.deleted', jobSubject(job)));
+    return jobs.length;
   }
 }

@@ -1,0 +1,68 @@
+import { Injectable } from '@nestjs/common';
+import { InjectDataSource } from '@nestjs/typeorm';
+import { DataSource, type EntityManager } from 'typeorm';
+
+import type { ModuleName } from '#kafka/contracts/module-names.js';
+import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import { LAST_MODULE, type DeletionPart } from '../domain/tenant-deletion.js';
+
+/** An unfinished part, with the age of its module's oldest one. */
+export interface DuePart extends Omit<ClearRequest, 'absent'> {
+  readonly oldest: Date;
+}
+
+const NEXT = `
+  SELECT t.uid, t.id, d.actor, min(d.created_at) OVER () AS oldest
+  FROM tenant_deletions d JOIN tenants t ON t.uid = d.tenant_uid
+  WHERE d.module = $1 AND d.finished_at IS NULL AND (d.module <> $2 OR NOT EXISTS (
+    SELECT FROM tenant_deletions other
+    WHERE other.tenant_uid = t.uid AND other.module <> $2 AND other.finished_at IS NULL))
+  ORDER BY d.error IS NOT NULL, d.tried_at LIMIT 1`;
+
+/** Stores the progress of tenants' deletions. Methods with a manager use its transaction. */
+@Injectable()
+export class TenantDeletionStore {
+  constructor(@InjectDataSource('access') private readonly dataSource: DataSource) {}
+
+  async add(
+    manager: EntityManager,
+    { uid, actor }: Pick<ClearRequest, 'uid' | 'actor'>,
+    modules: readonly ModuleName[],
+    at: Date,
+  ): Promise<void> {
+    await manager.query(
+      `INSERT INTO tenant_deletions (tenant_uid, module, actor, created_at)
+       SELECT $1, unnest($2::text[]), $3, $4`,
+      [uid, modules, JSON.stringify(actor), at],
+    );
+  }
+
+  /** Sorted by module. Empty unless the tenant's deletion has begun. */
+  partsOf(uid: string, manager = this.dataSource.manager): Promise<readonly DeletionPart[]> {
+    return manager.query(
+      `SELECT module, deleted, error, created_at AS "createdAt", finished_at AS "finishedAt"
+       FROM tenant_deletions WHERE tenant_uid = $1 ORDER BY module`,
+      [uid],
+    );
+  }
+
+  /** The part that a module works on next. Tenants take turns, and those that fail come last. */
+  async next(module: ModuleName): Promise<DuePart | undefined> {
+    const [part] = await this.dataSource.query<DuePart[]>(NEXT, [module, LAST_MODULE]);
+    return part;
+  }
+
+  /** Notes a try. A finished part stays finished, because two processes may try at once. */
+  async note(
+    manager: EntityManager,
+    uid: string,
+    { module, deleted, error, finishedAt }: Omit<DeletionPart, 'createdAt'>,
+  ): Promise<void> {
+    await manager.query(
+      `UPDATE tenant_deletions SET deleted = deleted + $3, tried_at = now(),
+         error = CASE WHEN finished_at IS NULL THEN $4 END, finished_at = coalesce(finished_at, $5)
+       WHERE tenant_uid = $1 AND module = $2`,
+      [uid, module, deleted, error, finishedAt],
+    );
+  }
+}

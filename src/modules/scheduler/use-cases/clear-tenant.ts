@@ -1,0 +1,33 @@
+import { Injectable } from '@nestjs/common';
+
+import type { Cleared, ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { recordAction } from '#shared/audit/record-action.js';
+import { CLEARED_AT_ONCE, TenantFence } from '#shared/tenant-fence/tenant-fence.js';
+import { DueEventStore } from '../persistence/due-event.store.js';
+import { ScheduleStore } from '../persistence/schedule.store.js';
+
+/** Deletes the schedules of a deleted tenant, and then its events: a schedule would add new ones. */
+@Injectable()
+export class ClearTenant {
+  constructor(
+    private readonly fence: TenantFence,
+    private readonly schedules: ScheduleStore,
+    private readonly events: DueEventStore,
+  ) {}
+
+  /** @throws TransportUnavailable, DatabaseUnavailable */
+  execute(request: ClearRequest): Promise<Cleared> {
+    return this.fence.clear('scheduler', request, (tx) => this.remove(tx, request));
+  }
+
+  private async remove(tx: UnitOfWorkTransaction, { id, actor }: ClearRequest): Promise<number> {
+    const schedules = await this.schedules.lockByTenant(tx.manager, id, CLEARED_AT_ONCE);
+    for (const schedule of schedules) {
+      await this.schedules.remove(tx.manager, schedule);
+      recordAction(tx, auditEntry(actor, 'schedule.deleted', subjectOf('schedule', schedule)));
+    }
+    return schedules.length > 0 ? schedules.length : this.events.removeOfTenant(tx.manager, id);
+  }
+}

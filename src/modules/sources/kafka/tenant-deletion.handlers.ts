@@ -1,0 +1,25 @@
+import { Controller } from '@nestjs/common';
+import { Payload } from '@nestjs/microservices';
+
+import {
+  clearSources,
+  type Cleared,
+  type ClearRequest,
+} from '#kafka/contracts/tenant-deletion.contracts.js';
+import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
+import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
+import { DeleteSource } from '../use-cases/delete-source.js';
+
+/** This module's part in the deletion of a tenant. */
+@Controller()
+export class TenantDeletionHandlers {
+  constructor(
+    private readonly fence: TenantFence,
+    private readonly deletion: DeleteSource,
+  ) {}
+
+  @HandlesRequest(clearSources)
+  clear(@Payload() request: ClearRequest): Promise<Cleared> {
+    return this.fence.clear('sources', request, (tx) => this.deletion.ofTenant(tx, request));
+  }
+}
