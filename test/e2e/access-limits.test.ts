@@ -11,6 +11,7 @@ import { untilPasses } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
 import { describeCommandTwins } from './support/command-twins.js';
 import { entryPoints } from './support/entry-points.js';
+import { openPortal } from './support/portal.js';
 import { places, reaches, type Targets } from './support/reaches.js';
 
 const millrace = useMillrace();
@@ -51,7 +52,9 @@ function foreignFigures(value: unknown, path: string): string[] {
 describe('the access table', () => {
   let targets: Targets;
   let program: ForeignProgram;
-  const entries = entryPoints(millrace, () => program);
+  const all = entryPoints(millrace, () => program);
+  const ofPortal = all.filter(({ scope }) => scope === 'portal');
+  const entries = all.filter(({ scope }) => scope !== 'portal');
 
   const makeTarget = async (topic: string, tenant: string | null): Promise<Target> => {
     const endpoint = { url: 'http://127.0.0.1:9/' };
@@ -118,6 +121,24 @@ describe('the access table', () => {
     const keyed = entries.filter(({ scope }) => scope !== 'open');
     const answers = await answersOf(keyed, ({ ask }) => ask(null, targets.own));
     expect(answers).toEqual(allSay(keyed, 'AUTH.KEY_MISSING'));
+  });
+
+  it("keeps the portal's routes from keys, and all others from its tokens", async () => {
+    for (const key of [null, millrace().installation.adminKey]) {
+      const answers = await answersOf(ofPortal, ({ ask }) => ask(key, targets.own));
+      expect(answers).toEqual(allSay(ofPortal, 'AUTH.PORTAL_TOKEN_INVALID'));
+    }
+    const { token } = await openPortal(millrace(), 'acme');
+    const keyed = entries.filter(({ scope }) => scope !== 'open');
+    const answers = await answersOf(keyed, ({ ask }) => ask(token, targets.own));
+    expect(answers).toEqual(allSay(keyed, 'AUTH.KEY_INVALID'));
+  });
+
+  it('lets a read-only portal token only read', async () => {
+    const { token } = await openPortal(millrace(), 'acme', { readOnly: true });
+    const answers = await answersOf(ofPortal, ({ ask }) => ask(token, targets.own));
+    const refused = ofPortal.filter(({ name }) => answers[name] === 'AUTH.PORTAL_READ_ONLY');
+    expect(refused).toEqual(ofPortal.filter(({ name }) => !name.startsWith('GET ')));
   });
 
   it.each([...SCOPES, 'admin'])('allows nothing of %s to the other scopes', async (wanted) => {

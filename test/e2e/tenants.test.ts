@@ -3,6 +3,7 @@ import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { untilMatches } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
+import { describePortal } from './support/portal.js';
 import { webhooksOf } from './support/webhooks.js';
 
 const millrace = useMillrace();
@@ -155,3 +156,5 @@ describe('a tenant', () => {
     await millrace().must('DELETE', `/v1/sources/${id}`);
   });
 });
+
+describePortal(millrace);

@@ -85,6 +85,7 @@ describe('A process per module', () => {
 
     it.each([
       ['GET', '/console/topics/a.b', 200],
+      ['GET', '/v1/portal/attempts', 401],
       ['GET', '/v1/transport/queues/dead-letters', 200],
       ['GET', '/v1/nothing', 404],
       ['DELETE', '/v1/topics', 405],

@@ -42,8 +42,8 @@ export type Limit =
 
 /** Who may use a route or a command. */
 export interface Access<Request> {
-  /** `any`: every valid key; `open`: no key is needed. */
-  readonly scope: 'publish' | 'consume' | 'manage' | 'admin' | 'any' | 'open';
+  /** `any`: every valid key; `open`: no key is needed; `portal`: only a portal token. */
+  readonly scope: 'publish' | 'consume' | 'manage' | 'admin' | 'any' | 'open' | 'portal';
   /** Whether the scope `read` is enough too. */
   readonly orRead?: boolean | undefined;
   /** Whether the scope `manage` is enough too. */
@@ -77,6 +77,9 @@ const scheduled: Route = { scope: publish, orManage: true, limit: 'publish' };
 const readsTypes: Route = { scope: consume, orManage: true, limit: 'topic' };
 
 const withLease: Route = { scope: consume, limit: 'job', request: json({ lease: 'none' }) };
+
+/** It reaches only webhooks of its tenant on the portal's topics: see test/e2e/support/portal.ts. */
+const portal: Route = { scope: 'portal', limit: 'none' };
 
 const inTenant = ({ tenant }: Target) => ({ query: tenant === null ? '' : `?tenant=${tenant}` });
 const ofSchedule: Route = { scope: manage, limit: 'job', request: inTenant };
@@ -157,6 +160,27 @@ export const routes: Readonly<Record<string, Route>> = {
     limit: 'installation',
     request: () => ({ ...stale(), json: {} }),
   },
+
+  'POST /v1/tenants/{id}/portal-links': { scope: manage, limit: 'installation' },
+  // The link's code replaces the key.
+  'POST /v1/portal/sessions': { scope: 'open', limit: 'none' },
+  'GET /v1/portal/event-types': portal,
+  'GET /v1/portal/event-types/{group}/{type}': portal,
+  'GET /v1/portal/attempts': portal,
+  'GET /v1/portal/endpoints': portal,
+  'POST /v1/portal/endpoints': portal,
+  'GET /v1/portal/endpoints/{id}': portal,
+  'PATCH /v1/portal/endpoints/{id}': portal,
+  'DELETE /v1/portal/endpoints/{id}': portal,
+  'POST /v1/portal/endpoints/{id}/pause': portal,
+  'POST /v1/portal/endpoints/{id}/resume': portal,
+  'POST /v1/portal/endpoints/{id}/secret/reveal': portal,
+  'POST /v1/portal/endpoints/{id}/secret/rotate': portal,
+  'POST /v1/portal/endpoints/{id}/test': portal,
+  'POST /v1/portal/endpoints/{id}/test/{type}': portal,
+  'POST /v1/portal/endpoints/{id}/recover': portal,
+  'POST /v1/portal/endpoints/{id}/deliveries/{deliveryId}/resend': portal,
+  'GET /v1/portal/endpoints/{id}/deliveries/{deliveryId}': portal,
 
   // Writes need the scope `publish` too: see the module tests of sources.
   'GET /v1/sources': { scope: manage, limit: 'list' },

@@ -17,6 +17,9 @@ settings:
   KAFKA_BROKERS: ''
   # For each replica. An upgrade of two runs up to four, and Postgres allows 100 by default.
   MILLRACE_DATABASE_CONNECTIONS: 24
+  # Where customers reach /portal and /v1/portal/, and the pages that embed it: docs/portal.md.
+  # MILLRACE_PORTAL_URL: https://webhooks.example.com
+  # MILLRACE_PORTAL_ORIGINS: https://app.example.com
 
 # Environment variables from Secrets that you create. The chart creates none.
 secrets:

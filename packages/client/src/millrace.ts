@@ -1,6 +1,7 @@
 import { Connection, type ConnectionOptions } from './connection.js';
 import type { ReadOptions } from './control.js';
 import type { Message, NewEvent, Published } from './events.js';
+import type { components } from './openapi.generated.js';
 import { known } from './options.js';
 import {
   Publisher,
@@ -26,6 +27,13 @@ export interface MillraceOptions extends ConnectionOptions {
   /** The memory for events that wait to be published. Default: 64 MiB. */
   readonly maxPendingBytes?: number;
 }
+
+const PORTAL_LINKS = '/v1/tenants/{id}/portal-links';
+
+/** See `Millrace.portalLink`. */
+export type PortalLinkOptions = components['schemas']['PortalLinkBody'] & {
+  readonly signal?: AbortSignal;
+};
 
 const PUBLISH = ['signal', 'idempotencyKey'] as const;
 const READ = ['signal', 'onGap'] as const;
@@ -53,6 +61,17 @@ export class Millrace {
     options: RequestOptions<M, P> = {},
   ): Promise<ResponseOf<M, P>> {
     return request<M, P>(this.connection, method, path, options);
+  }
+
+  /**
+   * Creates a link to a tenant's portal. It works once, so create one for each view of your page.
+   * @throws MillraceError, or the signal's reason
+   */
+  portalLink(
+    tenant: string,
+    { signal, ...body }: PortalLinkOptions = {},
+  ): Promise<components['schemas']['PortalLinkView']> {
+    return this.request('POST', PORTAL_LINKS, { params: { id: tenant }, body, signal });
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 8a7fc5a632156c03cf1c3652ad2ad47e3b6236bec574e38a5fdd56c528e73ce0
+ * Source: 6ec4e57ce1405479604c34f1f300446cf0dad8a1c3b049db4dfd60704ca6bcc5
  */
 export interface paths {
     "/livez": {
@@ -239,6 +239,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/tenants/{id}/portal-links": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Create a link to a tenant's portal
+         * @description Whoever opens the link first can manage the tenant's webhooks on topics with `portal`, for an hour. It registers a tenant that is only named. It needs a key without limits.
+         */
+        post: operations["PortalLinksController_create"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/sessions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Exchange a link's code for a token
+         * @description The portal's page calls this. A code works once, and its token for an hour.
+         */
+        post: operations["PortalLinksController_exchange"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/tenants": {
         parameters: {
             query?: never;
@@ -461,6 +501,66 @@ export interface paths {
          * @description Sends an event of this type at once, with its first example as payload, and returns the result. Millrace does not store or retry it.
          */
         post: operations["ExamplesController_send"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/event-types": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List event types
+         * @description Returns the event types of the portal's topics, up to 5000 of each.
+         */
+        get: operations["PortalCatalogueController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/event-types/{group}/{type}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read an event type
+         * @description Returns its description, its newest schema and its examples.
+         */
+        get: operations["PortalCatalogueController_get"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/endpoints/{id}/test/{type}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Test an endpoint with a type's example
+         * @description Sends the first example at once, and returns the result. It is not retried.
+         */
+        post: operations["PortalCatalogueController_test"];
         delete?: never;
         options?: never;
         head?: never;
@@ -909,6 +1009,198 @@ export interface paths {
          * @description Writes the events that a batch subscription has not yet put into files. They are there when the operation is `done`.
          */
         post: operations["FilesController_flush"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/endpoints": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List endpoints
+         * @description Returns the tenant's webhooks on the topics of the portal, sorted by id.
+         */
+        get: operations["PortalEndpointsController_list"];
+        put?: never;
+        /**
+         * Add an endpoint
+         * @description Creates a webhook with the default settings. It gets events from now on.
+         */
+        post: operations["PortalEndpointsController_create"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/endpoints/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read an endpoint
+         * @description Returns its URL, event types and status.
+         */
+        get: operations["PortalEndpointsController_get"];
+        put?: never;
+        post?: never;
+        /**
+         * Delete an endpoint
+         * @description Its undelivered events and its deliveries go with it.
+         */
+        delete: operations["PortalEndpointsController_delete"];
+        options?: never;
+        head?: never;
+        /**
+         * Change an endpoint
+         * @description A new URL applies from the next attempt, and new event types to new events.
+         */
+        patch: operations["PortalEndpointsController_change"];
+        trace?: never;
+    };
+    "/v1/portal/endpoints/{id}/pause": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Pause an endpoint
+         * @description Its events wait, as long as their topic keeps them.
+         */
+        post: operations["PortalEndpointsController_pause"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/endpoints/{id}/resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Resume an endpoint
+         * @description A paused or disabled endpoint continues where it has stopped.
+         */
+        post: operations["PortalEndpointsController_resume"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/endpoints/{id}/secret/reveal": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Reveal an endpoint's secret
+         * @description Returns the secrets that sign its requests. The audit log records this.
+         */
+        post: operations["PortalActionsController_reveal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/endpoints/{id}/secret/rotate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Rotate an endpoint's secret
+         * @description Generates a new secret. The former ones also sign until they expire.
+         */
+        post: operations["PortalActionsController_rotate"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/endpoints/{id}/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Test an endpoint
+         * @description Sends a test event at once, and returns the result. It is not retried.
+         */
+        post: operations["PortalActionsController_test"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/endpoints/{id}/deliveries/{deliveryId}/resend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Resend a delivery
+         * @description Sends its event again, whether it was delivered, was given up, or waits.
+         */
+        post: operations["PortalActionsController_resend"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/endpoints/{id}/recover": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Recover failed deliveries
+         * @description Sends the events again that were given up since a time, and retries all that wait.
+         */
+        post: operations["PortalActionsController_recover"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1395,6 +1687,46 @@ export interface paths {
          * @description Searches a time range for all stored copies of an event, recent times first. Each request reads a limited part: repeat it with `cursor` until `nextCursor` is null.
          */
         get: operations["FateController_find"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/attempts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the attempts of a customer's endpoints
+         * @description Newest first. It selects and searches like a subscription's list.
+         */
+        get: operations["PortalDeliveriesController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/portal/endpoints/{id}/deliveries/{deliveryId}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a customer's delivery
+         * @description Returns the request that carries its event, and its attempts.
+         */
+        get: operations["PortalDeliveriesController_get"];
         put?: never;
         post?: never;
         delete?: never;
@@ -2070,6 +2402,31 @@ export interface components {
              */
             expiresAt?: string | null;
         };
+        BrandingBody: {
+            /** @description Your company's name. */
+            name?: string | null;
+            /** @description An `https:` or `data:image/` URL. */
+            logoUrl?: string | null;
+            /**
+             * @description Of buttons and links.
+             * @example #5b3df5
+             */
+            color?: string | null;
+        };
+        PortalLinkBody: {
+            /** @description The customer can change nothing, send nothing and see no secret. */
+            readOnly?: boolean;
+            /**
+             * @description How long the link waits to be used.
+             * @default 900
+             */
+            expiresInSeconds?: number;
+            branding?: components["schemas"]["BrandingBody"] | null;
+        };
+        PortalSessionBody: {
+            /** @description From the link's fragment. */
+            code: string;
+        };
         TenantLimitsBody: {
             /** @description The most webhook subscriptions that the tenant can have. null: no limit. */
             endpoints?: number | null;
@@ -2113,6 +2470,8 @@ export interface components {
             requireSchemas?: boolean;
             /** @description Reject events without a tenant, and subscriptions and batch jobs that have neither `tenant` nor `allTenants`. Off in a new topic. */
             requireTenant?: boolean;
+            /** @description Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic. */
+            portal?: boolean;
             /**
              * @description Maximum size of an event's key, headers and data together.
              * @default 1000000
@@ -2737,6 +3096,33 @@ export interface components {
                 };
             };
         };
+        CreateEndpointBody: {
+            /** @description For people. */
+            name?: string | null;
+            /** @description Null: all types, also future ones. */
+            eventTypes?: string[] | null;
+            url: string;
+            /** @description Its topic. Required if the portal has several. */
+            group?: string;
+        };
+        PatchEndpointBody: {
+            /** @description For people. */
+            name?: string | null;
+            /** @description Null: all types, also future ones. */
+            eventTypes?: string[] | null;
+            url?: string;
+        };
+        RotateEndpointSecretBody: {
+            /**
+             * @description The longest time for which former secrets still sign.
+             * @default 86400
+             */
+            previousExpiresInSeconds?: number;
+        };
+        RecoverBody: {
+            /** Format: date-time */
+            since: string;
+        };
         RotateSecretBody: {
             /**
              * @description Default: a generated secret.
@@ -3048,6 +3434,31 @@ export interface components {
             data: components["schemas"]["KeyView"][];
             nextCursor: string | null;
         };
+        PortalLinkView: {
+            /** @description Open it, or put it into an iframe. It works once. */
+            url: string;
+            /**
+             * Format: date-time
+             * @description It must be opened before this time.
+             */
+            expiresAt: string;
+        };
+        PortalSessionView: {
+            /** @description For the header `Authorization: Bearer`. */
+            token: string;
+            /** Format: date-time */
+            expiresAt: string;
+            readOnly: boolean;
+            tenant: {
+                id: string;
+                name: string | null;
+            };
+            branding: {
+                name: string | null;
+                logoUrl: string | null;
+                color: string | null;
+            };
+        };
         TenantDetailsView: {
             /** Format: uuid */
             uid: string;
@@ -3174,6 +3585,7 @@ export interface components {
             enforceSchemas: boolean;
             requireSchemas: boolean;
             requireTenant: boolean;
+            portal: boolean;
             maxEventBytes: number;
             /** @description 0: repeated events are stored again. */
             deduplicationSeconds: number;
@@ -3258,6 +3670,46 @@ export interface components {
             status: number | null;
             durationMs: number;
             error: components["schemas"]["AttemptFaultView"] | null;
+        };
+        PortalEventTypeSummaryView: {
+            /** @description Its topic. */
+            group: string;
+            type: string;
+            description: string;
+            deprecated: boolean;
+            hasExample: boolean;
+        };
+        PortalEventTypesView: {
+            /** @description The topics of the portal, also those without event types. */
+            groups: string[];
+            data: components["schemas"]["PortalEventTypeSummaryView"][];
+        };
+        PortalEventTypeView: {
+            /** @description Its topic. */
+            group: string;
+            type: string;
+            description: string;
+            deprecated: boolean;
+            hasExample: boolean;
+            /** @description Null: it has none. */
+            schema: ({
+                [key: string]: unknown;
+            } | null) | boolean;
+            /** @description Payloads. */
+            examples: unknown[];
+        };
+        PortalFailureView: {
+            message: string;
+            /** @description The start of the endpoint's response. */
+            responseBody: string | null;
+        };
+        PortalTestView: {
+            /** @description Whether the endpoint answered 2xx. */
+            delivered: boolean;
+            messageId: string;
+            responseStatus: number | null;
+            durationMs: number;
+            error: components["schemas"]["PortalFailureView"] | null;
         };
         ScheduledEventView: {
             /** @description The event's CloudEvents id. */
@@ -3741,6 +4193,30 @@ export interface components {
             /** Format: date-time */
             finishedAt: string | null;
         };
+        PortalEndpointView: {
+            id: string;
+            name: string | null;
+            url: string;
+            /** @description Its topic. */
+            group: string;
+            /** @description Null: all types, also future ones. */
+            eventTypes: string[] | null;
+            /** @description The operator has set a filter that is no list of types. */
+            customFilter: boolean;
+            /** @enum {string} */
+            status: "active" | "failing" | "paused" | "disabled";
+            /** Format: date-time */
+            statusSince: string;
+            statusMessage: string | null;
+            /** Format: date-time */
+            createdAt: string;
+        };
+        PortalEndpointPageView: {
+            data: components["schemas"]["PortalEndpointView"][];
+            nextCursor: string | null;
+            /** @description How many the tenant may have. */
+            maxEndpoints: number;
+        };
         SecretView: {
             /** @example whsec_… */
             secret: string;
@@ -3750,6 +4226,10 @@ export interface components {
         SecretsView: {
             /** @description Newest first. */
             secrets: components["schemas"]["SecretView"][];
+        };
+        PortalSendingView: {
+            /** @description How many will be sent. */
+            events: number;
         };
         DeadLetterSummaryView: {
             /** @example msg_… */
@@ -4013,10 +4493,10 @@ export interface components {
             /** Format: date-time */
             at: string;
             /** @enum {string} */
-            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+            action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
             /** @description Null for a tenant's key, if the operator has acted. */
             actor: {
-                /** @description `admin` for the installation's admin key. */
+                /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
                 keyId: string;
                 keyUid: string;
                 tenant: string | null;
@@ -4036,9 +4516,13 @@ export interface components {
                 scopes?: ("publish" | "read" | "consume" | "manage" | "admin")[];
                 /**
                  * Format: date-time
-                 * @description Of a new key.
+                 * @description Of a new key or portal link.
                  */
                 expiresAt?: string;
+                /** @description Of a portal link. */
+                linkId?: string;
+                /** @description Of a new portal link. */
+                readOnly?: boolean;
                 /** @description The names of changed fields. */
                 fields?: string[];
                 /** @description Of a schema. */
@@ -4063,6 +4547,65 @@ export interface components {
         AuditEntryPageView: {
             data: components["schemas"]["AuditEntryView"][];
             nextCursor: string | null;
+        };
+        PortalAttemptView: {
+            /**
+             * Format: date-time
+             * @description When the attempt ended.
+             */
+            at: string;
+            /** @enum {string} */
+            status: "delivered" | "failed";
+            /** @description It has failed, and no retry follows. */
+            final: boolean;
+            /** @description Somebody has asked for it. */
+            manual: boolean;
+            number: number | null;
+            durationMs: number | null;
+            responseStatus: number | null;
+            error: components["schemas"]["PortalFailureView"] | null;
+            /** @description Its id. */
+            endpoint: string;
+            type: string | null;
+            eventId: string | null;
+            messageId: string | null;
+            /** @description The same for all attempts of one event to one endpoint. */
+            deliveryId: string;
+        };
+        PortalAttemptPageView: {
+            data: components["schemas"]["PortalAttemptView"][];
+            /** @description A search may return a cursor with a short or empty page. */
+            nextCursor: string | null;
+        };
+        PortalAttemptFactsView: {
+            /**
+             * Format: date-time
+             * @description When the attempt ended.
+             */
+            at: string;
+            /** @enum {string} */
+            status: "delivered" | "failed";
+            /** @description It has failed, and no retry follows. */
+            final: boolean;
+            /** @description Somebody has asked for it. */
+            manual: boolean;
+            number: number | null;
+            durationMs: number | null;
+            responseStatus: number | null;
+            error: components["schemas"]["PortalFailureView"] | null;
+        };
+        PortalDeliveryView: {
+            id: string;
+            /** @description Its id. */
+            endpoint: string;
+            type: string | null;
+            eventId: string | null;
+            messageId: string | null;
+            /** @description Whether the event is no longer kept. */
+            expired: boolean;
+            request: components["schemas"]["RebuiltRequestView"] | null;
+            /** @description Oldest first. */
+            attempts: components["schemas"]["PortalAttemptFactsView"][];
         };
         SubscriptionFiguresView: {
             uid: string;
@@ -4120,6 +4663,7 @@ export interface components {
             /** @description Includes `enforceSchemas`. */
             requireSchemas: boolean;
             requireTenant?: boolean;
+            portal?: boolean;
             /** @description Of key, headers and data together. */
             maxEventBytes: number;
             /** @description How long a repeated event is dropped; 0: never. */
@@ -5026,6 +5570,109 @@ export interface operations {
             };
         };
     };
+    PortalLinksController_create: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example acme */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "branding": {
+                 *         "name": "Parcelly",
+                 *         "logoUrl": "https://app.example/logo.svg",
+                 *         "color": "#5b3df5"
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["PortalLinkBody"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "url": "https://webhooks.example/portal/#code=mpc_…",
+                     *       "expiresAt": "2026-03-02T09:30:30.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalLinkView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalLinksController_exchange: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "code": "mpc_…"
+                 *     }
+                 */
+                "application/json": components["schemas"]["PortalSessionBody"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "token": "mpt_…",
+                     *       "expiresAt": "2026-03-02T09:30:30.000Z",
+                     *       "readOnly": false,
+                     *       "tenant": {
+                     *         "id": "acme",
+                     *         "name": "Acme"
+                     *       },
+                     *       "branding": {
+                     *         "name": "Parcelly",
+                     *         "logoUrl": "https://app.example/logo.svg",
+                     *         "color": "#5b3df5"
+                     *       }
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalSessionView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     TenantsController_list: {
         parameters: {
             query?: {
@@ -5437,6 +6084,7 @@ export interface operations {
                      *           "enforceSchemas": false,
                      *           "requireSchemas": false,
                      *           "requireTenant": false,
+                     *           "portal": false,
                      *           "replicationFactor": 1,
                      *           "retentionBytes": -1,
                      *           "maxEventBytes": 1000000,
@@ -5491,6 +6139,7 @@ export interface operations {
                      *       "enforceSchemas": false,
                      *       "requireSchemas": false,
                      *       "requireTenant": false,
+                     *       "portal": false,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -5556,6 +6205,7 @@ export interface operations {
                      *       "enforceSchemas": false,
                      *       "requireSchemas": false,
                      *       "requireTenant": false,
+                     *       "portal": false,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -5585,6 +6235,7 @@ export interface operations {
                      *       "enforceSchemas": false,
                      *       "requireSchemas": false,
                      *       "requireTenant": false,
+                     *       "portal": false,
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -6147,6 +6798,143 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["TestDeliveryView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalCatalogueController_list: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "groups": [
+                     *         "orders"
+                     *       ],
+                     *       "data": [
+                     *         {
+                     *           "group": "orders",
+                     *           "type": "order.created",
+                     *           "description": "A customer has placed an order.",
+                     *           "deprecated": false,
+                     *           "hasExample": true
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalEventTypesView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalCatalogueController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                group: string;
+                /** @example order.created */
+                type: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "group": "orders",
+                     *       "type": "order.created",
+                     *       "description": "A customer has placed an order.",
+                     *       "deprecated": false,
+                     *       "hasExample": true,
+                     *       "schema": {
+                     *         "type": "object"
+                     *       },
+                     *       "examples": [
+                     *         {
+                     *           "orderId": "1042",
+                     *           "total": 59.9
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalEventTypeView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalCatalogueController_test: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+                /** @example order.created */
+                type: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "delivered": true,
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "responseStatus": 204,
+                     *       "durationMs": 38,
+                     *       "error": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalTestView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */
@@ -9002,6 +9790,559 @@ export interface operations {
             };
         };
     };
+    PortalEndpointsController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "name": "Production",
+                     *           "url": "https://acme.example/hooks",
+                     *           "group": "orders",
+                     *           "eventTypes": [
+                     *             "order.created"
+                     *           ],
+                     *           "customFilter": false,
+                     *           "status": "active",
+                     *           "statusSince": "2026-03-02T09:30:00.000Z",
+                     *           "statusMessage": null,
+                     *           "createdAt": "2026-03-02T09:30:00.000Z"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null,
+                     *       "maxEndpoints": 20
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalEndpointPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalEndpointsController_create: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "url": "https://acme.example/hooks",
+                 *       "name": "Production",
+                 *       "eventTypes": [
+                 *         "order.created"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["CreateEndpointBody"];
+            };
+        };
+        responses: {
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "name": "Production",
+                     *       "url": "https://acme.example/hooks",
+                     *       "group": "orders",
+                     *       "eventTypes": [
+                     *         "order.created"
+                     *       ],
+                     *       "customFilter": false,
+                     *       "status": "active",
+                     *       "statusSince": "2026-03-02T09:30:00.000Z",
+                     *       "statusMessage": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalEndpointView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalEndpointsController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "name": "Production",
+                     *       "url": "https://acme.example/hooks",
+                     *       "group": "orders",
+                     *       "eventTypes": [
+                     *         "order.created"
+                     *       ],
+                     *       "customFilter": false,
+                     *       "status": "active",
+                     *       "statusSince": "2026-03-02T09:30:00.000Z",
+                     *       "statusMessage": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalEndpointView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalEndpointsController_delete: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalEndpointsController_change: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "eventTypes": [
+                 *         "order.created"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["PatchEndpointBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "name": "Production",
+                     *       "url": "https://acme.example/hooks",
+                     *       "group": "orders",
+                     *       "eventTypes": [
+                     *         "order.created"
+                     *       ],
+                     *       "customFilter": false,
+                     *       "status": "active",
+                     *       "statusSince": "2026-03-02T09:30:00.000Z",
+                     *       "statusMessage": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalEndpointView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalEndpointsController_pause: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "name": "Production",
+                     *       "url": "https://acme.example/hooks",
+                     *       "group": "orders",
+                     *       "eventTypes": [
+                     *         "order.created"
+                     *       ],
+                     *       "customFilter": false,
+                     *       "status": "paused",
+                     *       "statusSince": "2026-03-02T09:30:00.000Z",
+                     *       "statusMessage": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalEndpointView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalEndpointsController_resume: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "name": "Production",
+                     *       "url": "https://acme.example/hooks",
+                     *       "group": "orders",
+                     *       "eventTypes": [
+                     *         "order.created"
+                     *       ],
+                     *       "customFilter": false,
+                     *       "status": "active",
+                     *       "statusSince": "2026-03-02T09:30:00.000Z",
+                     *       "statusMessage": null,
+                     *       "createdAt": "2026-03-02T09:30:00.000Z"
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalEndpointView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalActionsController_reveal: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "secrets": [
+                     *         {
+                     *           "secret": "whsec_…",
+                     *           "expiresAt": null
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SecretsView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalActionsController_rotate: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "previousExpiresInSeconds": 3600
+                 *     }
+                 */
+                "application/json": components["schemas"]["RotateEndpointSecretBody"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "secrets": [
+                     *         {
+                     *           "secret": "whsec_…",
+                     *           "expiresAt": null
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["SecretsView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalActionsController_test: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "delivered": true,
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "responseStatus": 204,
+                     *       "durationMs": 38,
+                     *       "error": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalTestView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalActionsController_resend: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+                /** @example v1.… */
+                deliveryId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "events": 1
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalSendingView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalActionsController_recover: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "since": "2026-03-02T09:30:00.000Z"
+                 *     }
+                 */
+                "application/json": components["schemas"]["RecoverBody"];
+            };
+        };
+        responses: {
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "events": 12
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalSendingView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     SecretsController_get: {
         parameters: {
             query?: never;
@@ -10698,7 +12039,7 @@ export interface operations {
                 limit?: number;
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
-                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+                action?: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
                 /** @description Only what this key has done. */
                 keyId?: string;
                 /** @description Only about the key, topic, subscription or job with this id. */
@@ -11352,6 +12693,136 @@ export interface operations {
                             skippedTopics: string[];
                         };
                     };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalDeliveriesController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description `failed` includes `dead-lettered`. */
+                status?: "delivered" | "failed" | "dead-lettered" | "released";
+                /** @description Only attempts at or after this time. */
+                since?: string;
+                /** @description Only attempts before this time. */
+                until?: string;
+                /** @description Searches a webhook's attempts for events of this type. */
+                type?: string;
+                /** @description Searches them for events with this id. */
+                eventId?: string;
+                /** @description Searches them for this message id, the header `webhook-id`. */
+                messageId?: string;
+                /** @description Only the attempts of the endpoint with this id. */
+                endpoint?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "at": "2026-03-02T09:30:00.000Z",
+                     *           "status": "failed",
+                     *           "final": false,
+                     *           "manual": false,
+                     *           "number": 1,
+                     *           "durationMs": 15000,
+                     *           "responseStatus": null,
+                     *           "error": {
+                     *             "message": "The endpoint did not respond in time.",
+                     *             "responseBody": null
+                     *           },
+                     *           "endpoint": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *           "type": "order.created",
+                     *           "eventId": "order-1042",
+                     *           "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *           "deliveryId": "v1.…"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalAttemptPageView"];
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PortalDeliveriesController_get: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77 */
+                id: string;
+                /** @example v1.… */
+                deliveryId: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "id": "v1.…",
+                     *       "endpoint": "sub-019cade1-6a40-7c3e-9d52-6f1b0a8e4c77",
+                     *       "type": "order.created",
+                     *       "eventId": "order-1042",
+                     *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "expired": true,
+                     *       "request": null,
+                     *       "attempts": [
+                     *         {
+                     *           "at": "2026-03-02T09:30:00.000Z",
+                     *           "status": "failed",
+                     *           "final": false,
+                     *           "manual": false,
+                     *           "number": 1,
+                     *           "durationMs": 15000,
+                     *           "responseStatus": null,
+                     *           "error": {
+                     *             "message": "The endpoint did not respond in time.",
+                     *             "responseBody": null
+                     *           }
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": components["schemas"]["PortalDeliveryView"];
                 };
             };
             /** @description An error; docs/errors.md explains the codes. */

@@ -32,6 +32,19 @@ describe('settings', () => {
     expect(settingsOf({ MILLRACE_HTTP_PORT: '', DATABASE_URL: '  ' })).toEqual(settingsOf({}));
   });
 
+  it('name where the portal is, and who may embed it', () => {
+    const origins = ['http://localhost:3000', 'https://*.app.example'];
+    const env = {
+      MILLRACE_PORTAL_URL: 'https://a.example/',
+      MILLRACE_PORTAL_ORIGINS: origins.join(),
+    };
+    expect(settingsOf(env).portal).toEqual({ url: 'https://a.example', origins });
+    for (const url of ['a.example', 'https://a.example/hooks', 'https://me@a.example'])
+      expect(() => load({ MILLRACE_PORTAL_URL: url })).toThrow(SettingInvalid);
+    for (const origin of ['*', 'https://*', 'https://a.example/', 'https://a.example;sandbox'])
+      expect(() => load({ MILLRACE_PORTAL_ORIGINS: origin })).toThrow(SettingInvalid);
+  });
+
   it('allow port 0, which selects a free port', () => {
     const settings = settingsOf({ MILLRACE_HTTP_PORT: '0', MILLRACE_KAFKA_PORT: '0' });
     expect(settings.http.port).toBe(0);

@@ -7,6 +7,7 @@ import { requestedKafka } from './kafka.config.js';
 import { requestedKeys } from './keys.config.js';
 import { logConfig } from './log.config.js';
 import { notificationsConfig } from './notifications.config.js';
+import { portalConfig } from './portal.config.js';
 import type { RequestedSettings } from './settings.js';
 import { SettingInvalid } from './start-refused.js';
 import { storageConfig } from './storage.config.js';
@@ -59,6 +60,8 @@ const knownVariables = [
   'MILLRACE_HTTP_HOST',
   'MILLRACE_HTTP_PORT',
   'MILLRACE_HTTP_ALLOW_ORIGINS',
+  'MILLRACE_PORTAL_URL',
+  'MILLRACE_PORTAL_ORIGINS',
   'MILLRACE_DATA_DIR',
   'MILLRACE_MODULES',
   'MILLRACE_ADMIN_KEY',
@@ -125,6 +128,7 @@ export function loadSettings(
     keys: requestedKeys(env),
     log: logConfig(env),
     notifications: notificationsConfig(env),
+    portal: portalConfig(env),
     storage: storageConfig(env),
     tracing: tracingConfig(env),
     webhooks: webhooksConfig(env),

@@ -8,6 +8,7 @@ import { kafkaConfig, type RequestedKafka } from './kafka.config.js';
 import { keysConfig, type KeySettings } from './keys.config.js';
 import { logConfig } from './log.config.js';
 import { notificationsConfig } from './notifications.config.js';
+import { portalConfig } from './portal.config.js';
 import { storageConfig } from './storage.config.js';
 import { tracingConfig } from './tracing.config.js';
 import type { Environment } from './variables.js';
@@ -27,6 +28,7 @@ export const namespaces = {
   keys: keysConfig,
   log: logConfig,
   notifications: notificationsConfig,
+  portal: portalConfig,
   storage: storageConfig,
   tracing: tracingConfig,
   webhooks: webhooksConfig,

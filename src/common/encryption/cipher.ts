@@ -1,4 +1,4 @@
-import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHmac, hkdfSync, randomBytes } from 'node:crypto';
 
 import { errorClass } from '#common/errors/millrace-error.js';
 import { fingerprintOf, type KeyRing } from './key-ring.js';
@@ -10,6 +10,7 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const VERSION = 'v1.';
 const KEY_LABEL = 'millrace.encryption.v1';
+const NONCE_LABEL = 'millrace.nonces.v1';
 
 /** An encrypted text was changed, belongs to another context, or was encrypted with another key. */
 export class DecryptionFailed extends errorClass('ENCRYPTION.DECRYPTION_FAILED', 'internal') {
@@ -40,10 +41,12 @@ export class Cipher {
   /** Of the key that encrypts. */
   readonly fingerprint: string;
   private readonly keys: readonly Buffer[];
+  private readonly nonceKey: Buffer;
 
   constructor(...ring: KeyRing) {
     this.fingerprint = fingerprintOf(ring[0]);
     this.keys = ring.map((key) => Buffer.from(hkdfSync('sha256', key, '', KEY_LABEL, KEY_BYTES)));
+    this.nonceKey = Buffer.from(hkdfSync('sha256', ring[0], '', NONCE_LABEL, KEY_BYTES));
   }
 
   /**
@@ -52,7 +55,16 @@ export class Cipher {
    * @returns `v1.`, then nonce, ciphertext and tag in base64url
    */
   encrypt(text: string, context: string): string {
-    const nonce = randomBytes(NONCE_BYTES);
+    return this.seal(text, context, randomBytes(NONCE_BYTES));
+  }
+
+  /** Like `encrypt`, for ids: the same text and context give the same result (a synthetic nonce). */
+  encryptRepeatably(text: string, context: string): string {
+    const hmac = createHmac('sha256', this.nonceKey).update(JSON.stringify([context, text]));
+    return this.seal(text, context, hmac.digest().subarray(0, NONCE_BYTES));
+  }
+
+  private seal(text: string, context: string, nonce: Buffer): string {
     const aes = createCipheriv(ALGORITHM, this.keys[0]!, nonce, { authTagLength: TAG_BYTES });
     aes.setAAD(Buffer.from(context));
     const encrypted = [nonce, aes.update(text, 'utf8'), aes.final(), aes.getAuthTag()];

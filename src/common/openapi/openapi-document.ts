@@ -23,6 +23,11 @@ const frame = () =>
     .addServer('.', 'The address of this document, also behind a proxy.')
     // `addBearerAuth` would declare a token format that keys do not have.
     .addSecurity('key', { type: 'http', scheme: 'bearer', description: 'An API key: `mr_…`' })
+    .addSecurity('portal', {
+      type: 'http',
+      scheme: 'bearer',
+      description: "A customer's token, only for `/v1/portal`: `mpt_…`, or `mpr_…` if read-only",
+    })
     .addApiKey(
       {
         type: 'apiKey',

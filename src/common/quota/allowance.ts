@@ -6,8 +6,12 @@ export class Allowance {
   private left: number;
   private atMs = -Infinity;
 
-  constructor(readonly perSecond: number) {
-    this.left = perSecond;
+  /** @param capacity how much can be saved up, if not one second's worth */
+  constructor(
+    readonly perSecond: number,
+    private readonly capacity = perSecond,
+  ) {
+    this.left = capacity;
   }
 
   /** Whether nothing is left. @param nowMs monotonic, also below */
@@ -23,7 +27,7 @@ export class Allowance {
 
   spend(amount: number, nowMs: number): void {
     const earned = ((nowMs - this.atMs) / 1_000) * this.perSecond;
-    this.left = Math.min(this.perSecond, this.left + earned) - amount;
+    this.left = Math.min(this.capacity, this.left + earned) - amount;
     this.atMs = nowMs;
   }
 

@@ -7,6 +7,7 @@ import * as sample from './samples.js';
 export const auditActions = [
   ...(['key.created', 'key.revoked'] as const),
   ...(['tenant.created', 'tenant.changed', 'tenant.deleted', 'tenant.released'] as const),
+  ...(['portal-link.created', 'portal-link.used'] as const),
   ...(['encryption-key.rotated', 'encryption-key.retired'] as const),
   ...(['topic.created', 'topic.rejected', 'topic.changed', 'topic.deleted'] as const),
   ...(['schema.changed', 'schema.deleted'] as const),
@@ -26,7 +27,7 @@ export type AuditAction = (typeof auditActions)[number];
 
 /** The key that has acted. An id can be reused; a uid cannot. */
 export const auditActorSchema = s.object({
-  keyId: s.string("`admin` for the installation's admin key."),
+  keyId: s.string("`admin` for the installation's admin key; `(portal)` for a customer."),
   keyUid: s.string(),
   tenant: s.nullable(s.string()),
 });
@@ -53,7 +54,9 @@ export type AuditSubject = s.Infer<typeof subject>;
 /** No field takes the value of a setting, which might be a secret. */
 const details = s.object({
   scopes: s.optional(s.array(s.choice(scopes), 'Of a new key.')),
-  expiresAt: s.optional(s.time('Of a new key.')),
+  expiresAt: s.optional(s.time('Of a new key or portal link.')),
+  linkId: s.optional(s.string('Of a portal link.')),
+  readOnly: s.optional(s.boolean('Of a new portal link.')),
   fields: s.optional(s.array(s.string(), 'The names of changed fields.')),
   eventType: s.optional(s.string('Of a schema.')),
   version: s.optional(s.integer("The schema's newest version; 0: the type has none.")),

@@ -20,6 +20,7 @@ export const topicStateSchema = s.object({
   enforceSchemas: s.boolean('Includes `checkSchemas`.'),
   requireSchemas: s.boolean('Includes `enforceSchemas`.'),
   requireTenant: s.optional(s.boolean()),
+  portal: s.optional(s.boolean()),
   maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),
   deduplicationSeconds: s.optional(s.integer('How long a repeated event is dropped; 0: never.')),
   retentionSeconds: s.optional(s.integer('How long Kafka keeps events; -1: forever.')),
@@ -120,6 +121,9 @@ export const topicInputSchema = s.closed({
   requireTenant: flag(
     'Reject events without a tenant, and subscriptions and batch jobs that have neither `tenant` nor `allTenants`. Off in a new topic.',
   ),
+  portal: flag(
+    "Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic.",
+  ),
   maxEventBytes: range(
     1_024,
     67_108_864,
@@ -153,6 +157,7 @@ export const topicSchema = s.named('TopicView', {
   enforceSchemas: s.boolean(),
   requireSchemas: s.boolean(),
   requireTenant: s.boolean(),
+  portal: s.boolean(),
   maxEventBytes: s.integer(),
   deduplicationSeconds: s.integer('0: repeated events are stored again.'),
   createdAt: s.time(),
@@ -173,6 +178,7 @@ export const topicExample: TopicView = {
   enforceSchemas: false,
   requireSchemas: false,
   requireTenant: false,
+  portal: false,
   replicationFactor: 1,
   retentionBytes: -1,
   maxEventBytes: 1_000_000,

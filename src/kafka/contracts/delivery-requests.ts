@@ -76,6 +76,7 @@ const redriveRequest = s.closed({
   ...operationRequest.properties,
   ids: s.nullable(s.array(s.string())),
   filter: s.nullable(s.anyObject()),
+  deadSince: s.optional(s.time('A redrive without a count leaves out those that died earlier.')),
 });
 export type RedriveRequest = s.Infer<typeof redriveRequest>;
 

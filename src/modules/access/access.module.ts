@@ -10,6 +10,7 @@ import { keyStateOf } from './domain/api-key-record.js';
 import { tenantStateOf } from './domain/tenant.js';
 import { EncryptionController } from './http/encryption.controller.js';
 import { KeysController } from './http/keys.controller.js';
+import { PortalLinksController } from './http/portal-links.controller.js';
 import { TenantDeletionController } from './http/tenant-deletion.controller.js';
 import { TenantsController } from './http/tenants.controller.js';
 import { KeysHandlers } from './kafka/keys.handlers.js';
@@ -19,6 +20,8 @@ import { CreateAccess1798228800010 } from './persistence/migrations/179822880001
 import { AddKeyExpiry1798243320000 } from './persistence/migrations/1798243320000-add-key-expiry.js';
 import { AddTenants1798243430000 } from './persistence/migrations/1798243430000-add-tenants.js';
 import { AddTenantDeletions1798243440001 } from './persistence/migrations/1798243440001-add-tenant-deletions.js';
+import { AddPortalLinks1798243500000 } from './persistence/migrations/1798243500000-add-portal-links.js';
+import { PortalLinkStore } from './persistence/portal-link.store.js';
 import { TenantDeletionStore } from './persistence/tenant-deletion.store.js';
 import { TenantEntity } from './persistence/tenant.entity.js';
 import { TenantStore } from './persistence/tenant.store.js';
@@ -29,6 +32,7 @@ import { DeleteTenant } from './use-cases/delete-tenant.js';
 import { FindTenants } from './use-cases/find-tenants.js';
 import { GetKey } from './use-cases/get-key.js';
 import { ListKeys } from './use-cases/list-keys.js';
+import { PortalLinks } from './use-cases/portal-links.js';
 import { PutTenant } from './use-cases/put-tenant.js';
 import { Reencrypt } from './use-cases/reencrypt.js';
 import { ReleaseTenant } from './use-cases/release-tenant.js';
@@ -47,6 +51,7 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
         AddKeyExpiry1798243320000,
         AddTenants1798243430000,
         AddTenantDeletions1798243440001,
+        AddPortalLinks1798243500000,
       ],
     }),
     TransportModule.forModule({ module: 'access', sendsRequests: true }),
@@ -55,6 +60,7 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     EncryptionController,
     KeysController,
     KeysHandlers,
+    PortalLinksController,
     TenantsController,
     TenantDeletionController,
   ],
@@ -73,6 +79,8 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     TenantDeletionStore,
     tableSource(keysState, KeyEntity, keyStateOf),
     FindTenants,
+    PortalLinks,
+    PortalLinkStore,
     PutTenant,
     TenantStore,
     tableSource(tenantsState, TenantEntity, tenantStateOf),

@@ -3,6 +3,7 @@ import { Module } from '@nestjs/common';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { OpaqueIds } from '#shared/portal/opaque-ids.js';
 import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { AttemptLog } from './domain/attempts/attempt.js';
 import { AttemptsController } from './http/attempts.controller.js';
@@ -11,6 +12,7 @@ import { ConsoleModule } from './http/console/console.module.js';
 import { CountersController } from './http/counters.controller.js';
 import { FateController } from './http/fate.controller.js';
 import { ListsController } from './http/lists.controller.js';
+import { PortalDeliveriesController } from './http/portal.controller.js';
 import { AuditHandlers } from './kafka/audit.handlers.js';
 import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
@@ -84,6 +86,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     AuditLogController,
     CountersController,
     FateController,
+    PortalDeliveriesController,
     IncidentsHandlers,
     ListsController,
     EncryptionHandlers,
@@ -92,6 +95,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
   ],
   providers: [
     // Attempts
+    OpaqueIds,
     { provide: AttemptLog, useExisting: AttemptStore },
     AttemptStore,
     AwaitMessages,

@@ -12,6 +12,7 @@ import {
 import { schemaStateOf } from './domain/event-schema.js';
 import { topicStateOf } from './domain/topic.js';
 import { ExamplesController } from './http/examples.controller.js';
+import { PortalCatalogueController } from './http/portal.controller.js';
 import { SchemasController } from './http/schemas.controller.js';
 import { TopicsController } from './http/topics.controller.js';
 import { TopicsHandlers } from './kafka/topics.handlers.js';
@@ -20,6 +21,7 @@ import { PublishRetention1798243230001 } from './persistence/migrations/17982432
 import { AddDeduplication1798243390000 } from './persistence/migrations/1798243390000-add-deduplication.js';
 import { AddRequireTenant1798243450000 } from './persistence/migrations/1798243450000-add-require-tenant.js';
 import { DocumentEventTypes1798243490000 } from './persistence/migrations/1798243490000-document-event-types.js';
+import { AddPortal1798243500001 } from './persistence/migrations/1798243500001-add-portal.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore, withSchema } from './persistence/schema.store.js';
@@ -56,11 +58,18 @@ import { SendExample } from './use-cases/send-example.js';
         AddDeduplication1798243390000,
         AddRequireTenant1798243450000,
         DocumentEventTypes1798243490000,
+        AddPortal1798243500001,
       ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),
   ],
-  controllers: [TopicsController, SchemasController, ExamplesController, TopicsHandlers],
+  controllers: [
+    TopicsController,
+    SchemasController,
+    ExamplesController,
+    PortalCatalogueController,
+    TopicsHandlers,
+  ],
   providers: [
     ChangeTopic,
     CheckTopicUsers,

@@ -12,6 +12,7 @@ import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migra
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { FilesDefinitions } from '#shared/file-settings/files-definitions.js';
+import { OpaqueIds } from '#shared/portal/opaque-ids.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { subscriptionStateOf, type Subscription } from './domain/subscription.js';
@@ -19,6 +20,8 @@ import { SubscriptionDeadLettersController } from './http/dead-letters.controlle
 import { DeliveriesController } from './http/deliveries.controller.js';
 import { FilesController } from './http/files.controller.js';
 import { OperationsController } from './http/operations.controller.js';
+import { PortalActionsController } from './http/portal-actions.controller.js';
+import { PortalEndpointsController } from './http/portal-endpoints.controller.js';
 import { SecretsController } from './http/secrets.controller.js';
 import { SubscriptionActionsController } from './http/subscription-actions.controller.js';
 import { SubscriptionViews } from './http/subscription-views.js';
@@ -63,6 +66,7 @@ import { ReencryptSubscriptions } from './use-cases/reencrypt-subscriptions.js';
 import { RequestRedrive } from './use-cases/request-redrive.js';
 import { RotateSecret } from './use-cases/rotate-secret.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
+import { SendAgain } from './use-cases/send-again.js';
 import { TestWebhook } from './use-cases/test-webhook.js';
 
 const useCases = [
@@ -86,6 +90,7 @@ const useCases = [
   RequestRedrive,
   RotateSecret,
   SeekSubscription,
+  SendAgain,
   TestWebhook,
 ];
 
@@ -126,6 +131,8 @@ const fromSettings: Provider[] = [
     SubscriptionsController,
     SubscriptionActionsController,
     FilesController,
+    PortalEndpointsController,
+    PortalActionsController,
     SecretsController,
     SubscriptionDeadLettersController,
     DeliveriesController,
@@ -136,6 +143,7 @@ const fromSettings: Provider[] = [
   ],
   providers: [
     ...useCases,
+    OpaqueIds,
     ...fromSettings,
     BatchDefinitions,
     ClearedSubscriptions,

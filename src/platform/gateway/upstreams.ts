@@ -13,9 +13,12 @@ export interface ModuleRoute {
   readonly path: string;
 }
 
-const CONSOLE = ['/console', '/console/*'].map((path) => ({ method: 'GET', path }));
+const PAGES = ['/console', '/console/*', '/portal', '/portal/*'].map((path) => ({
+  method: 'GET',
+  path,
+}));
 
-/** The routes of a running process: those of its OpenAPI document, and the console's. */
+/** The routes of a running process: those of its OpenAPI document, and its pages. */
 export async function routesOfProcess({ module, url }: Upstream): Promise<readonly ModuleRoute[]> {
   const response = await fetch(`${url}/openapi.json`);
   if (!response.ok) throw new Error(`/openapi.json of ${module} returned ${response.status}.`);
@@ -24,7 +27,7 @@ export async function routesOfProcess({ module, url }: Upstream): Promise<readon
     const path = template.replace('{module}', module).replaceAll(/\{(\w+)\}/g, ':$1');
     return Object.keys(operations).map((method) => ({ method: method.toUpperCase(), path }));
   });
-  return module === 'activity' ? [...routes, ...CONSOLE] : routes;
+  return module === 'activity' ? [...routes, ...PAGES] : routes;
 }
 
 /** Returns the processes that can respond to a request; at least one. */

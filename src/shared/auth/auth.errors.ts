@@ -30,6 +30,38 @@ export class TokenInvalid extends errorClass('AUTH.TOKEN_INVALID', 'unauthentica
   }
 }
 
+/** The code of a portal link is malformed, used, expired or revoked. The text is for customers. */
+export class PortalLinkInvalid extends errorClass('AUTH.PORTAL_LINK_INVALID', 'unauthenticated') {
+  constructor() {
+    super('This link has been used, or has expired. Open a new one.');
+  }
+}
+
+/** A portal token is missing, malformed, expired or revoked. */
+export class PortalTokenInvalid extends errorClass('AUTH.PORTAL_TOKEN_INVALID', 'unauthenticated') {
+  constructor() {
+    super('Your session has ended. Open a new link.');
+  }
+}
+
+/** A read-only portal token was used for something other than reading. */
+export class PortalReadOnly extends errorClass('AUTH.PORTAL_READ_ONLY', 'forbidden') {
+  constructor() {
+    super('You may only view this page.');
+  }
+}
+
+/** The portal tokens of a tenant have sent too many requests. */
+export class PortalRateExceeded extends errorClass('AUTH.PORTAL_RATE_EXCEEDED', 'overloaded') {
+  constructor(private readonly waitMs: number) {
+    super('You have sent too many requests. Try again in a moment.');
+  }
+
+  override get retryAfterSeconds(): number {
+    return this.waitMs / 1_000;
+  }
+}
+
 /** A session is malformed, expired or revoked; the response does not reveal which. */
 export class SessionInvalid extends errorClass('AUTH.SESSION_INVALID', 'unauthenticated') {
   constructor() {

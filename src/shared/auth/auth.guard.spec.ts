@@ -7,6 +7,7 @@ import { AuthGuard } from './auth.guard.js';
 import { principalOfCall } from './current-principal.decorator.js';
 import type { KeyUses } from './key-uses.js';
 import type { KeyVerifier } from './key-verifier.js';
+import type { PortalTokens } from './portal-tokens.js';
 import { ADMIN, type Principal } from './principal.js';
 import type { ReadTokens } from './read-tokens.js';
 import { RequestVerifier } from './request-verifier.js';
@@ -37,7 +38,14 @@ const requests = new RequestVerifier(verifier, { hasCookie: () => false } as unk
 
 describe('the guard', () => {
   const uses = { note: () => undefined } as unknown as KeyUses;
-  const guard = new AuthGuard(new Reflector(), verifier, tokens, requests, uses);
+  const guard = new AuthGuard(
+    new Reflector(),
+    verifier,
+    tokens,
+    requests,
+    uses,
+    {} as PortalTokens,
+  );
 
   const ask = (type: 'http' | 'rpc', name: keyof Handlers, authorization?: string, query = {}) => {
     const call = type === 'http' ? { headers: { authorization }, query } : { authorization };

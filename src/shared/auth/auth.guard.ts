@@ -9,6 +9,7 @@ import { principalOfCall, rememberPrincipal } from './current-principal.decorato
 import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';
 import { hasScope, requireScope, requireUnlimited } from './permissions.js';
+import { PORTAL_SCOPE, PortalTokens } from './portal-tokens.js';
 import type { Principal } from './principal.js';
 import { ReadTokens } from './read-tokens.js';
 import { RequestVerifier } from './request-verifier.js';
@@ -19,6 +20,9 @@ const DEFAULT_ACCESS: RouteAccess = { open: false, scope: 'admin' };
 
 /** Metadata key of handlers that also accept a read token. */
 export const TAKES_READ_TOKEN = 'millrace:takes-read-token';
+
+/** Metadata key of the portal's handlers: how many writes a request counts as. */
+export const PORTAL_WRITES = 'millrace:portal-writes';
 
 interface HttpRequest extends BrowserRequest {
   readonly query: { readonly access_token?: unknown };
@@ -41,10 +45,11 @@ export class AuthGuard implements CanActivate {
     private readonly tokens: ReadTokens,
     private readonly requests: RequestVerifier,
     private readonly uses: KeyUses,
+    private readonly portal: PortalTokens,
     @Optional() private readonly calls?: CallTracer,
   ) {}
 
-  /** @throws TokenInvalid, ScopeMissing, KeyLimited, and the errors of `RequestVerifier.verify` */
+  /** @throws TokenInvalid, ScopeMissing, KeyLimited, and the errors of `RequestVerifier.verify` and `PortalTokens.admit` */
   async canActivate(context: ExecutionContext): Promise<boolean> {
     const access = this.reflector.getAllAndOverride<RouteAccess | undefined>(ROUTE_ACCESS, [
       context.getHandler(),
@@ -52,11 +57,25 @@ export class AuthGuard implements CanActivate {
     ]);
     if (context.getType() === 'http') {
       const request = context.switchToHttp().getRequest<HttpRequest>();
+      if (access?.open === false && access.scope === PORTAL_SCOPE)
+        return this.admitCustomer(context, request);
       return this.admit(access ?? DEFAULT_ACCESS, request, () => this.callerOf(context, request));
     }
     const call = context.switchToRpc().getContext<KafkaCall>();
     const verify = () => this.verifier.verify(call.authorization);
     return access === undefined || this.admit(access, call, verify);
+  }
+
+  /** Only this path reads portal tokens, so every other route rejects them. */
+  private async admitCustomer(context: ExecutionContext, request: HttpRequest): Promise<boolean> {
+    const isRead = request.method === 'GET' || request.method === 'HEAD';
+    const writes = isRead
+      ? 0
+      : (this.reflector.get<number>(PORTAL_WRITES, context.getHandler()) ?? 1);
+    const principal = await this.portal.admit(request.headers.authorization, writes);
+    rememberPrincipal(request, principal);
+    this.calls?.admit(principal.tenant);
+    return true;
   }
 
   private async callerOf(context: ExecutionContext, request: HttpRequest): Promise<Principal> {

@@ -6,6 +6,7 @@ import { AuthGuard } from './auth.guard.js';
 import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';
 import { LargeBodyGate } from './large-body.gate.js';
+import { PortalTokens } from './portal-tokens.js';
 import { ReadTokens } from './read-tokens.js';
 import { RequestVerifier } from './request-verifier.js';
 import { SessionController } from './sessions/session.controller.js';
@@ -21,6 +22,7 @@ import { TenantDirectory } from './tenant-directory.js';
     KeyVerifier,
     KeyUses,
     AuthGuard,
+    PortalTokens,
     ReadTokens,
     Sessions,
     RequestVerifier,
@@ -34,6 +36,7 @@ import { TenantDirectory } from './tenant-directory.js';
     KeyVerifier,
     KeyUses,
     AuthGuard,
+    PortalTokens,
     ReadTokens,
     RequestVerifier,
     TenantDirectory,

@@ -5,6 +5,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 
 import { BodyBudget } from '#common/http/body-budget.js';
 import { readsOwnBody } from '#common/http/body-parsers.js';
+import { RequestTooLarge } from '#common/http/request-errors.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { holderOf } from './holder.js';
 import type { Principal } from './principal.js';
@@ -16,6 +17,12 @@ const SMALL_BODY_BYTES = 16_384;
 const isLarge = (headers: IncomingHttpHeaders): boolean =>
   headers['transfer-encoding'] !== undefined ||
   Number(headers['content-length'] ?? 0) > SMALL_BODY_BYTES;
+
+/** Customers have no key, and need no large body. */
+const isOfPortal = ({ routeOptions }: FastifyRequest): boolean =>
+  routeOptions.url?.startsWith('/v1/portal/') === true;
+
+const PORTAL_BODIES = `A body needs Content-Length, and may have at most ${SMALL_BODY_BYTES} bytes.`;
 
 /**
  * Checks the key and its share of memory before a large body is read. Guards run only afterwards, so
@@ -37,8 +44,9 @@ export class LargeBodyGate implements OnModuleInit {
   onModuleInit(): void {
     const server = this.host.httpAdapter.getInstance() as FastifyInstance;
     server.addHook('onRequest', (request, reply, done) => {
-      if (isLarge(request.headers) && !readsOwnBody(request)) void this.admit(request, reply, done);
-      else done();
+      if (!isLarge(request.headers) || readsOwnBody(request)) done();
+      else if (isOfPortal(request)) done(new RequestTooLarge(PORTAL_BODIES));
+      else void this.admit(request, reply, done);
     });
   }
 

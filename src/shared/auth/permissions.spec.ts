@@ -53,22 +53,22 @@ describe('permissions', () => {
     expect(() => requireSubscription(key, 's')).not.toThrow();
     expect(() => requireSubscription(key, 't')).toThrow(SubscriptionForbidden);
     expect(() => requireTopic(ADMIN, 'anything')).not.toThrow();
-    expect(seesSubscription(key, { id: 's', topic: 'a', tenant: null })).toBe(true);
-    expect(seesSubscription(key, { id: 's', topic: 'b', tenant: null })).toBe(false);
-    expect(seesSubscription(key, { id: 't', topic: 'a', tenant: null })).toBe(false);
+    expect(seesSubscription(key, { id: 's', topic: 'a', tenant: null, kind: 'queue' })).toBe(true);
+    expect(seesSubscription(key, { id: 's', topic: 'b', tenant: null, kind: 'queue' })).toBe(false);
+    expect(seesSubscription(key, { id: 't', topic: 'a', tenant: null, kind: 'queue' })).toBe(false);
   });
 
   it.each([null, []])('for subscriptions only (topics: %j) include no topic', (topics) => {
     const key = limited({ topics, subscriptions: ['s'] });
     expect(() => requireTopic(key, 'a')).toThrow(TopicForbidden);
-    expect(seesSubscription(key, { id: 's', topic: 'a', tenant: null })).toBe(true);
-    expect(seesSubscription(key, { id: 't', topic: 'a', tenant: null })).toBe(false);
+    expect(seesSubscription(key, { id: 's', topic: 'a', tenant: null, kind: 'queue' })).toBe(true);
+    expect(seesSubscription(key, { id: 't', topic: 'a', tenant: null, kind: 'queue' })).toBe(false);
   });
 
   it('for no topics include no subscription either', () => {
     const key = limited({ topics: [] });
     expect(() => requireTopic(key, 'a')).toThrow(TopicForbidden);
-    expect(seesSubscription(key, { id: 's', topic: 'a', tenant: null })).toBe(false);
+    expect(seesSubscription(key, { id: 's', topic: 'a', tenant: null, kind: 'queue' })).toBe(false);
   });
 
   it('to publish depend only on the topics', () => {

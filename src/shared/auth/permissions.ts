@@ -73,8 +73,9 @@ export const seesTopicFigures = ({ tenant }: Principal): boolean => tenant === n
 /** Whether a key may use a subscription. If not, respond as if it did not exist. */
 export const seesSubscription = (
   principal: Principal,
-  { id, topic, tenant }: Pick<SubscriptionState, 'id' | 'topic' | 'tenant'>,
+  { id, topic, tenant, kind }: Pick<SubscriptionState, 'id' | 'topic' | 'tenant' | 'kind'>,
 ): boolean =>
+  (principal.portal === undefined || kind === 'webhook') &&
   allows(principal.subscriptions, id) &&
   allows(principal.subscriptionTopics, topic) &&
   seesTenant(principal, tenant);

@@ -9,6 +9,12 @@ export interface ReadGrant {
   readonly expiresAt: Date;
 }
 
+/** What a portal token stands for. */
+export interface PortalGrant {
+  readonly tenantUid: string;
+  readonly readOnly: boolean;
+}
+
 /** The caller: a valid key and its rights. */
 export interface Principal {
   /** `admin` for the installation's admin key. */
@@ -29,6 +35,8 @@ export interface Principal {
   readonly keyExpiresAt?: Date;
   /** Set if the request has a read token instead of a key. */
   readonly grant?: ReadGrant;
+  /** Set if the request has a portal token instead of a key. It reaches only webhooks. */
+  readonly portal?: PortalGrant;
   /** Set if the request has a session instead of a key. */
   readonly sessionExpiresAt?: Date;
 }

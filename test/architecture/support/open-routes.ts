@@ -1,7 +1,7 @@
 import type { Source } from './sources.js';
 
 const HANDLER = /^ {2}@(Get|Post|Put|Patch|Delete|HandlesRequest)\(([^)]*)\)/;
-const DECISION = /^ {2}@(RequireScope|DeclareScope|PublicRoute)\(/;
+const DECISION = /^ {2}@(RequireScope|DeclareScope|PublicRoute|PortalRoute)\(/;
 const METHOD = /^ {2}(?:async )?\w+\(/;
 
 /**

@@ -27,6 +27,7 @@ const EXAMPLES = {
   partition: '0',
   offset: '0',
   deadLetterId: '1',
+  deliveryId: 'none',
   messageId: `msg_${'a'.repeat(26)}`,
 };
 

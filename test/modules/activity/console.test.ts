@@ -14,10 +14,10 @@ import { Project } from '../scripts/project.js';
 const root = resolve(import.meta.dirname, '../../..');
 
 /** Serves the console of a project's folder. @returns a function that requests a path */
-function serve(folder: string) {
+function serve(folder: string, origins: readonly string[] = []) {
   const server = fastify();
   const host = { httpAdapter: { getInstance: () => server } } as unknown as HttpAdapterHost;
-  new ConsoleRoutes(host, new ConsoleFiles(folder)).onModuleInit();
+  new ConsoleRoutes(host, new ConsoleFiles(folder), { url: undefined, origins }).onModuleInit();
   return (url: string, encodings = '') =>
     server.inject({ url, headers: { 'accept-encoding': encodings } });
 }
@@ -50,6 +50,24 @@ describe('the built console', () => {
     expect(headers['content-security-policy']).toMatch(
       /^default-src 'none'(?:; [a-z-]+ '(?:self|none)')+$/,
     );
+  });
+
+  it('can never be framed, and the portal only by the named origins', async () => {
+    const origins = ['https://app.example', 'https://*.app.example'];
+    const ancestorsOf = async (path: string, named: readonly string[]) => {
+      const { headers } = await serve(root, named)(path);
+      const [, ancestors] = /frame-ancestors (.*)/.exec(
+        String(headers['content-security-policy']),
+      )!;
+      return [ancestors, headers['x-frame-options']];
+    };
+    expect(await ancestorsOf('/console', origins)).toEqual(["'none'", 'DENY']);
+    expect(await ancestorsOf('/portal/assets/a.js', origins)).toEqual([
+      origins.join(' '),
+      undefined,
+    ]);
+    expect(await ancestorsOf('/portal/assets/a.js', [])).toEqual(["'none'", undefined]);
+    expect((await get('/portal/assets/..%2f..%2findex.html')).statusCode).toBe(404);
   });
 
   it.each([

@@ -46,6 +46,7 @@ describe('topics', () => {
       enforceSchemas: false,
       requireSchemas: false,
       requireTenant: false,
+      portal: false,
       maxEventBytes: 1_000_000,
       deduplicationSeconds: 0,
     });

@@ -84,6 +84,9 @@ export const fileSchema: object = {
           "requireTenant": {
             "type": "boolean"
           },
+          "portal": {
+            "type": "boolean"
+          },
           "maxEventBytes": {
             "type": "integer",
             "minimum": 1024,

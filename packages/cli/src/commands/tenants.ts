@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { unless } from '../failure.js';
 import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
-import { atLeast, jsonObject } from '../values.js';
+import { atLeast, duration, jsonObject } from '../values.js';
 import { addTenantDeletion } from './tenant-deletion.js';
 
 type Details = components['schemas']['TenantDetailsView'];
@@ -17,6 +17,14 @@ interface SetOptions {
   readonly metadata?: Record<string, string>;
   readonly endpoints?: number | typeof NO_LIMIT;
   readonly eventsPerSecond?: number | typeof NO_LIMIT;
+}
+
+interface LinkOptions {
+  readonly readOnly?: boolean;
+  readonly expiresIn?: number;
+  readonly company?: string;
+  readonly logo?: string;
+  readonly color?: string;
 }
 
 const limit = (least: number) => (text: string) =>
@@ -54,6 +62,15 @@ export function addTenants(program: Command, session: () => Session): void {
     .command('show <id>')
     .description('show its limits, health and last activity')
     .action((id) => show(session(), id));
+  tenants
+    .command('portal-link <id>')
+    .description("print a link to the tenant's portal; it works once")
+    .option('--read-only', 'the customer can only look')
+    .option('--expires-in <duration>', 'how long it waits to be used: 1h, 7d', duration)
+    .option('--company <name>', "your company's name")
+    .option('--logo <url>', 'an https: or data: URL')
+    .option('--color <#rrggbb>', 'of buttons and links')
+    .action((id, options) => portalLink(session(), id, options));
   addTenantDeletion(tenants, session);
 }
 
@@ -97,4 +114,13 @@ async function show(session: Session, id: string) {
   const found = await session.request('GET', PATH, { params: { id } });
   const { limits, metadata, createdAt } = found;
   await session.show(found, facts({ ...summaryOf(found), limits, metadata, createdAt }));
+}
+
+async function portalLink(session: Session, id: string, options: LinkOptions) {
+  const { readOnly, expiresIn: expiresInSeconds, company: name, logo: logoUrl, color } = options;
+  const link = await session.request('POST', `${PATH}/portal-links`, {
+    params: { id },
+    body: { readOnly, expiresInSeconds, branding: { name, logoUrl, color } },
+  });
+  await session.show(link, link.url);
 }

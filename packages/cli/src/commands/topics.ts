@@ -43,6 +43,8 @@ export function addTopics(program: Command, session: () => Session): void {
     )
     .option('--require-tenant', 'refuse events and subscriptions that name no tenant')
     .option('--no-require-tenant', 'accept them again')
+    .option('--portal', 'let customers manage their webhooks on it in the portal')
+    .option('--no-portal', 'hide it from the portal again')
     .option('--settings <json>', 'other fields of the topic', jsonObject)
     .action((topic, options) => create(session(), topic, options));
   topics
@@ -108,6 +110,7 @@ async function create(
     retention?: number;
     deduplication?: number;
     requireTenant?: boolean;
+    portal?: boolean;
     settings?: object;
   },
 ) {
@@ -116,6 +119,7 @@ async function create(
     retentionSeconds: options.retention,
     deduplicationSeconds: options.deduplication,
     requireTenant: options.requireTenant,
+    portal: options.portal,
     ...options.settings,
   };
   const saved = await session.request('PUT', PATH, { params: { topic }, body });

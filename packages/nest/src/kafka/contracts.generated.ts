@@ -109,6 +109,7 @@ export interface components {
                     readonly enforceSchemas: boolean;
                     readonly requireSchemas: boolean;
                     readonly requireTenant: boolean;
+                    readonly portal: boolean;
                     readonly maxEventBytes: number;
                     /** @description 0: repeated events are stored again. */
                     readonly deduplicationSeconds: number;
@@ -158,6 +159,7 @@ export interface components {
                         readonly enforceSchemas: boolean;
                         readonly requireSchemas: boolean;
                         readonly requireTenant: boolean;
+                        readonly portal: boolean;
                         readonly maxEventBytes: number;
                         /** @description 0: repeated events are stored again. */
                         readonly deduplicationSeconds: number;
@@ -192,6 +194,8 @@ export interface components {
                         readonly requireSchemas?: boolean;
                         /** @description Reject events without a tenant, and subscriptions and batch jobs that have neither `tenant` nor `allTenants`. Off in a new topic. */
                         readonly requireTenant?: boolean;
+                        /** @description Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic. */
+                        readonly portal?: boolean;
                         /**
                          * @description Maximum size of an event's key, headers and data together.
                          * @default 1000000
@@ -1495,9 +1499,9 @@ export interface components {
                 /** Format: date-time */
                 readonly at: string;
                 /** @enum {string} */
-                readonly action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
+                readonly action: "key.created" | "key.revoked" | "tenant.created" | "tenant.changed" | "tenant.deleted" | "tenant.released" | "portal-link.created" | "portal-link.used" | "encryption-key.rotated" | "encryption-key.retired" | "topic.created" | "topic.rejected" | "topic.changed" | "topic.deleted" | "schema.changed" | "schema.deleted" | "subscription.created" | "subscription.changed" | "subscription.deleted" | "subscription.paused" | "subscription.resumed" | "subscription.sought" | "subscription.purged" | "dead-letter.deleted" | "subscription.redriven" | "subscription.resent" | "subscription.retried" | "subscription.flushed" | "secret.read" | "secret.rotated" | "schedule.created" | "schedule.changed" | "schedule.deleted" | "schedule.paused" | "schedule.resumed" | "source.created" | "source.changed" | "source.deleted" | "job.created" | "job.retried" | "job.cancelled" | "job.deleted" | "scheduled-event.retried" | "scheduled-event.deleted";
                 readonly actor: {
-                    /** @description `admin` for the installation's admin key. */
+                    /** @description `admin` for the installation's admin key; `(portal)` for a customer. */
                     readonly keyId: string;
                     readonly keyUid: string;
                     readonly tenant: string | null;
@@ -1517,9 +1521,13 @@ export interface components {
                     readonly scopes?: readonly ("publish" | "read" | "consume" | "manage" | "admin")[];
                     /**
                      * Format: date-time
-                     * @description Of a new key.
+                     * @description Of a new key or portal link.
                      */
                     readonly expiresAt?: string;
+                    /** @description Of a portal link. */
+                    readonly linkId?: string;
+                    /** @description Of a new portal link. */
+                    readonly readOnly?: boolean;
                     /** @description The names of changed fields. */
                     readonly fields?: readonly string[];
                     /** @description Of a schema. */

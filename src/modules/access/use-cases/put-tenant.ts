@@ -57,6 +57,29 @@ export class PutTenant {
     return request.dryRun ? this.unitOfWork.rehearse(write) : this.unitOfWork.run(write);
   }
 
+  /** The tenant with this id, which is locked. One that is only named gets a uid. @throws TenantDeleted */
+  async findOrRegister(
+    tx: UnitOfWorkTransaction,
+    principal: Principal,
+    id: string,
+  ): Promise<Tenant> {
+    const present = await this.store.lockId(tx.manager, id);
+    requireNotDeleted(present);
+    return present ?? this.register(tx, principal, id);
+  }
+
+  private async register(
+    tx: UnitOfWorkTransaction,
+    principal: Principal,
+    id: string,
+    definition?: TenantDefinition,
+  ): Promise<Tenant> {
+    const tenant = { ...newTenant(newUid(), id, this.clock.now()), ...definition };
+    await this.store.save(tx, tenant);
+    recordAction(tx, auditEntry(principal, 'tenant.created', tenantSubject(tenant)));
+    return tenant;
+  }
+
   private async write(
     tx: UnitOfWorkTransaction,
     principal: Principal,
@@ -65,12 +88,8 @@ export class PutTenant {
     const present = await this.store.lockId(tx.manager, id);
     requireNotDeleted(present);
     requireIfMatch(ifMatch, present);
-    if (present === undefined) {
-      const tenant = { ...newTenant(newUid(), id, this.clock.now()), ...definition };
-      await this.store.save(tx, tenant);
-      recordAction(tx, auditEntry(principal, 'tenant.created', tenantSubject(tenant)));
-      return { tenant, created: true };
-    }
+    if (present === undefined)
+      return { tenant: await this.register(tx, principal, id, definition), created: true };
     const fields = changedFields(present, definition);
     if (fields.length === 0) return { tenant: present, created: false };
     const tenant = { ...present, ...definition, version: present.version + 1 };

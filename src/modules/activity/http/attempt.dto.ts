@@ -1,3 +1,4 @@
+import { isMessageId } from '#common/events/message-id.js';
 import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
@@ -6,7 +7,9 @@ import { attemptStatuses, type AttemptStatus } from '#kafka/contracts/activity.c
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { rebuiltRequestSchema } from '#kafka/contracts/webhooks.contracts.js';
-import { attemptSchema, MAX_ATTEMPTS_OF_EVENT } from '../domain/attempts/attempt.js';
+import { attemptSchema, MAX_ATTEMPTS_OF_EVENT, type Attempt } from '../domain/attempts/attempt.js';
+import type { AttemptFilter } from '../use-cases/attempts/list-attempts.js';
+import { timeOf } from './time-range.js';
 
 const LONGEST_NAME = 4_096;
 const LAST_PARTITION = 2 ** 31 - 1;
@@ -37,6 +40,13 @@ export class AttemptsQuery extends PageQuery {
 
   @OptionalText(64, 'Searches them for this message id, the header `webhook-id`.')
   readonly messageId?: string;
+}
+
+/** The attempts that a query selects. @throws RequestInvalid */
+export function filterOf(query: AttemptsQuery): AttemptFilter {
+  if (query.messageId !== undefined && !isMessageId(query.messageId))
+    throw new RequestInvalid('A message id is msg_ and 26 characters from a-z and 2-7.');
+  return { ...query, since: timeOf(query, 'since'), until: timeOf(query, 'until') };
 }
 
 /** The query of `GET /v1/activity/attempts`. */
@@ -92,7 +102,7 @@ export const deliverySchema = s.named('DeliveryView', {
 });
 
 /** An attempt for examples in /openapi.json. */
-export const attemptExample = {
+export const attemptExample: Attempt = {
   at: sample.at,
   type: sample.event.type,
   eventId: sample.event.id,

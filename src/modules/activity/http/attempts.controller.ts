@@ -3,7 +3,6 @@ import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { writeEvent } from '#common/events/codec/write-event.js';
-import { isMessageId } from '#common/events/message-id.js';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
 import { JsonWriter } from '#common/json/json-writer.js';
@@ -17,32 +16,21 @@ import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { GetDelivery, type Delivery } from '../use-cases/attempts/get-delivery.js';
-import {
-  ListAttempts,
-  type AttemptFilter,
-  type AttemptPage,
-} from '../use-cases/attempts/list-attempts.js';
+import { ListAttempts, type AttemptPage } from '../use-cases/attempts/list-attempts.js';
 import {
   attemptExample,
   attemptPageSchema,
   chosenEvent,
   deliverySchema,
+  filterOf,
   SubscriptionAttemptsQuery,
   TenantAttemptsQuery,
-  type AttemptsQuery,
 } from './attempt.dto.js';
-import { timeOf } from './time-range.js';
 
 function eventOf({ partition, offset }: SubscriptionAttemptsQuery): ChosenEvent | undefined {
   if (partition !== undefined && offset !== undefined) return { partition, offset };
   if (partition === undefined && offset === undefined) return undefined;
   throw new RequestInvalid('To select an event, set both partition and offset.');
-}
-
-function filterOf(query: AttemptsQuery): AttemptFilter {
-  if (query.messageId !== undefined && !isMessageId(query.messageId))
-    throw new RequestInvalid('A message id is msg_ and 26 characters from a-z and 2-7.');
-  return { ...query, since: timeOf(query, 'since'), until: timeOf(query, 'until') };
 }
 
 /** The payload keeps its exact bytes, so long numbers keep their digits. */

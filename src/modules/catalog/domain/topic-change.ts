@@ -72,6 +72,7 @@ export const newTopicSettings = (
   | 'enforceSchemas'
   | 'requireSchemas'
   | 'requireTenant'
+  | 'portal'
   | 'maxEventBytes'
   | 'deduplicationSeconds'
 > => ({
@@ -81,6 +82,7 @@ export const newTopicSettings = (
   retentionBytes: input.retentionBytes ?? null,
   ...schemaSettings(input),
   requireTenant: input.requireTenant ?? false,
+  portal: input.portal ?? false,
   maxEventBytes: input.maxEventBytes ?? DEFAULT_MAX_EVENT_BYTES,
   deduplicationSeconds: input.deduplicationSeconds ?? 0,
 });

@@ -42,6 +42,7 @@ export interface Topic {
   readonly enforceSchemas: boolean;
   readonly requireSchemas: boolean;
   readonly requireTenant: boolean;
+  readonly portal: boolean;
   readonly maxEventBytes: number;
   /** 0: repeated events are stored again. */
   readonly deduplicationSeconds: number;

@@ -50,6 +50,9 @@ export class TopicEntity implements Topic {
   @Column('boolean', { name: 'require_tenant' })
   requireTenant!: boolean;
 
+  @Column('boolean')
+  portal!: boolean;
+
   @Column('int', { name: 'max_event_bytes' })
   maxEventBytes!: number;
 

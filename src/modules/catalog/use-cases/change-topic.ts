@@ -152,6 +152,7 @@ const withOwnSettings = (topic: Topic, input: TopicInput): Topic => ({
   ...topic,
   ...schemaSettings(input, topic),
   requireTenant: input.requireTenant ?? topic.requireTenant,
+  portal: input.portal ?? topic.portal,
   maxEventBytes: input.maxEventBytes ?? topic.maxEventBytes,
   deduplicationSeconds: input.deduplicationSeconds ?? topic.deduplicationSeconds,
 });

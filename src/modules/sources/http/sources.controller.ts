@@ -25,7 +25,7 @@ import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { isOverTls } from '#shared/auth/sessions/browser-request.js';
+import { originOf } from '#shared/auth/sessions/browser-request.js';
 import type { Source } from '../domain/source.js';
 import { DeleteSource } from '../use-cases/delete-source.js';
 import { GetSource } from '../use-cases/get-source.js';
@@ -48,14 +48,11 @@ import {
   type SourceView,
 } from './source.dto.js';
 
-const originOf = ({ request }: FastifyReply): string =>
-  `${isOverTls(request) ? 'https' : 'http'}://${request.host}`;
-
 /** The result of a dry run does not exist, so it has no ETag. */
 function show(reply: FastifyReply, source: Source, dryRun = false): SourceView {
   if (dryRun) reply.code(200);
   else reply.header('etag', etagOf(source));
-  return sourceView(source, originOf(reply));
+  return sourceView(source, originOf(reply.request));
 }
 
 /** The REST routes for the definitions of sources. */
@@ -107,7 +104,7 @@ export class SourcesController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Page<SourceView>> {
     const page = await this.listSources.execute(principal, query);
-    return mapPage(page, (source) => sourceView(source, originOf(reply)));
+    return mapPage(page, (source) => sourceView(source, originOf(reply.request)));
   }
 
   @Get(':id')

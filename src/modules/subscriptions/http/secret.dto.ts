@@ -1,19 +1,20 @@
 import { OptionalField } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 
+/** How long former secrets sign beside a new one, in seconds. */
+export const overlapSchema = s.integer({
+  minimum: 0,
+  maximum: 604_800,
+  default: 86_400,
+  description: 'The longest time for which former secrets still sign.',
+});
+
 /** Body of POST …/secret/rotate. It is optional. */
 export class RotateSecretBody {
   @OptionalField(s.string({ example: 'whsec_…', description: 'Default: a generated secret.' }))
   readonly secret?: string;
 
-  @OptionalField(
-    s.integer({
-      minimum: 0,
-      maximum: 604_800,
-      default: 86_400,
-      description: 'The longest time for which former secrets still sign.',
-    }),
-  )
+  @OptionalField(overlapSchema)
   readonly previousExpiresInSeconds?: number;
 }
 

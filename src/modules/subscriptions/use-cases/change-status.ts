@@ -35,6 +35,13 @@ export class ChangeStatus {
     return this.apply(principal, id, enable, subscriptionResumed);
   }
 
+  /** Resumes or enables, whichever applies. @throws SubscriptionNotFound, TransitionRefused */
+  activate(principal: Principal, id: string): Promise<Subscription> {
+    const rule = (present: Subscription, at: Date) =>
+      (present.status === 'disabled' ? enable : resume)(present, at);
+    return this.apply(principal, id, rule, subscriptionResumed);
+  }
+
   /** @param rule returns the subscription itself if nothing changes */
   private apply(
     principal: Principal,

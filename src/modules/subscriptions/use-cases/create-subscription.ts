@@ -21,6 +21,7 @@ import {
   seesSubscription,
   tenantFor,
 } from '#shared/auth/permissions.js';
+import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
@@ -94,7 +95,7 @@ export class CreateSubscription {
     if (await this.deletedTopics.lockAndAsk(tx.manager, subscription.topicUid))
       throw new TopicNotFound(subscription.topic);
     await this.writer.create(tx, subscription, subscriptionCreated);
-    await this.requireWithinLimit(tx, subscription);
+    await this.requireWithinLimit(tx, principal, subscription);
     const subject = subjectOf('subscription', subscription);
     recordAction(tx, auditEntry(principal, 'subscription.created', subject));
   }
@@ -102,9 +103,11 @@ export class CreateSubscription {
   /** After the insert, so that a repeated request learns that its id is taken. */
   private async requireWithinLimit(
     { manager }: UnitOfWorkTransaction,
+    { portal }: Principal,
     { kind, tenant }: Subscription,
   ): Promise<void> {
-    const limit = this.tenants.get(tenant)?.limits.endpoints ?? null;
+    const state = this.tenants.get(tenant);
+    const limit = portal ? maxEndpointsOf(state) : (state?.limits.endpoints ?? null);
     if (kind !== 'webhook' || tenant === null || limit === null) return;
     if ((await this.store.lockAndCountEndpoints(manager, tenant)) > limit)
       throw new TooManyEndpoints(limit);

@@ -17,6 +17,10 @@ export const cookieOf = ({ headers }: BrowserRequest, name: string): string | un
 export const isOverTls = ({ headers }: BrowserRequest): boolean =>
   [headers.origin, headers['x-forwarded-proto']].some((text) => String(text).startsWith('https'));
 
+/** The origin at which the sender has reached Millrace. */
+export const originOf = (request: BrowserRequest & { readonly host: string }): string =>
+  `${isOverTls(request) ? 'https' : 'http'}://${request.host}`;
+
 /**
  * Whether a page of Millrace's own origin has sent the request. SameSite does not ensure this: other
  * ports and sibling domains are the same site. Reads count too, because some of them take leases.

@@ -100,15 +100,19 @@ export class RedriveStore {
   /**
    * Gives dead letters all their attempts again. The owner of their partition takes them. The
    * operation's total counts the letters that are dead at this moment.
+   * @param deadSince only letters that died at or after this time (RFC 3339)
    */
   async redrive(
     operation: NewOperation,
     selection: DeadLetterSelection,
+    deadSince?: string,
   ): Promise<OperationState | undefined> {
     const known = await findOperation(this.dataSource.manager, operation.id);
     if (known !== undefined) return known;
     const ids = await this.idsOf(operation.subscriptionUid, selection);
-    return runOnce(this.dataSource, operation, (manager) => reviveDead(manager, operation, ids));
+    return runOnce(this.dataSource, operation, (manager) =>
+      reviveDead(manager, operation, { ids, deadSince }),
+    );
   }
 
   /** Counts dead letters, and remembers them for `redriveCounted` with the same operation. */
@@ -125,7 +129,7 @@ export class RedriveStore {
     const counted = await findCount(this.dataSource, operation);
     if (counted === undefined) return findOperation(this.dataSource.manager, operation.id);
     return runOnce(this.dataSource, operation, (manager) =>
-      reviveDead(manager, operation, counted.ids, counted.deadAts),
+      reviveDead(manager, operation, counted),
     );
   }
 
@@ -204,16 +208,23 @@ function isMeantRow(row: DeadRow, isMeant: DeadLetterPredicate): boolean {
   );
 }
 
+/** The letters of a redrive. All conditions must hold. */
+interface Revived {
+  /** Null: all. */
+  readonly ids: readonly string[] | null;
+  /** When each of `ids` must have been dead-lettered. */
+  readonly deadAts?: readonly string[];
+  readonly deadSince?: string | undefined;
+}
+
 /**
  * Skips rows that others are changing now: they are no longer dead.
- * @param deadAts when each of `ids` must have been dead-lettered; null: at any time
  * @returns how many were dead
  */
 async function reviveDead(
   manager: EntityManager,
   { id, subscriptionUid }: NewOperation,
-  ids: readonly string[] | null,
-  deadAts: readonly string[] | null = null,
+  { ids, deadAts, deadSince }: Revived,
 ): Promise<number> {
   // A seek changes dead letters that stay dead, and holds these floors meanwhile.
   const lanes = await manager.query<PartitionName[]>(
@@ -231,8 +242,9 @@ async function reviveDead(
        SELECT id FROM pending_records
        WHERE subscription_uid = $1 AND state = 'dead' AND ($2::bigint[] IS NULL OR id = ANY($2))
          AND ($5::jsonb IS NULL OR dead_at = ($5::jsonb ->> id::text)::timestamptz)
+         AND ($6::timestamptz IS NULL OR dead_at >= $6)
        FOR UPDATE SKIP LOCKED)`,
-    [subscriptionUid, ids, new Date(), id, deadAtById],
+    [subscriptionUid, ids, new Date(), id, deadAtById ?? null, deadSince ?? null],
   );
   return revived;
 }

@@ -26,7 +26,8 @@ export class StartRedrive {
   /** @throws FilterInvalid, SubscriptionNotFound, TransportUnavailable, DatabaseUnavailable */
   async execute(request: RedriveRequest): Promise<OperationState> {
     const selection = selectionOf(request);
-    const state = await this.redrives.redrive(await this.operationOf(request), selection);
+    const operation = await this.operationOf(request);
+    const state = await this.redrives.redrive(operation, selection, request.deadSince);
     return this.delivery.carryOut(request.subscriptionUid, state);
   }
 

@@ -26,6 +26,8 @@ const ACTIONS: Record<Entry['action'], string> = {
   'tenant.changed': 'Changed a tenant',
   'tenant.deleted': 'Deleted a tenant',
   'tenant.released': "Released a tenant's id",
+  'portal-link.created': 'Created a portal link',
+  'portal-link.used': 'Opened the portal',
   'encryption-key.rotated': 'Began to encrypt anew',
   'encryption-key.retired': 'Retired an encryption key',
   'topic.created': 'Created a topic',

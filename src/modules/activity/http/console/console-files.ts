@@ -19,13 +19,20 @@ export class ConsoleFiles {
     return existsSync(join(this.project, 'node_modules/vite'));
   }
 
-  /** The response with a file, by its path below /console/; undefined if there is no such file. */
-  async read(name: string, request: IncomingMessage): Promise<BaseSendResult | undefined> {
+  /**
+   * The response with a file; undefined if there is no such file.
+   * @param folder below web/dist; no `name` leads out of it
+   */
+  async read(
+    folder: string,
+    name: string,
+    request: IncomingMessage,
+  ): Promise<BaseSendResult | undefined> {
     const type = send.mime.getType(name);
     if (type === null) return undefined;
     const encoding = negotiate(request.headers['accept-encoding'] ?? '', ['br', 'gzip'] as const);
     const result = await send(request, encodeURI(name) + (encoding ? SUFFIXES[encoding] : ''), {
-      root: join(this.project, 'web/dist'),
+      root: join(this.project, 'web/dist', folder),
       acceptRanges: false,
       cacheControl: false,
       contentType: false,

@@ -6,7 +6,7 @@ import { ConsoleRoutes } from './console-routes.js';
 
 const project = fileURLToPath(new URL('../../../../../', import.meta.url));
 
-/** Serves the console, whose sources are in web/. */
+/** Serves the console and the portal, whose sources are in web/. */
 @Module({
   providers: [{ provide: ConsoleFiles, useValue: new ConsoleFiles(project) }, ConsoleRoutes],
 })

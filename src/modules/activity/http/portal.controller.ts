@@ -1,0 +1,92 @@
+import { Controller, Get, Param, Query } from '@nestjs/common';
+import { ApiResponse, ApiTags } from '@nestjs/swagger';
+
+import { ClientGone } from '#common/http/client-gone.decorator.js';
+import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import { Quotas } from '#common/quota/quotas.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { holderOf } from '#shared/auth/holder.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { OpaqueIds } from '#shared/portal/opaque-ids.js';
+import { PortalRoute } from '#shared/portal/portal-route.decorator.js';
+import { GetDelivery } from '../use-cases/attempts/get-delivery.js';
+import { ListAttempts } from '../use-cases/attempts/list-attempts.js';
+import { attemptExample, filterOf } from './attempt.dto.js';
+import {
+  attemptFacts,
+  eventNames,
+  portalAttemptPageSchema,
+  PortalAttemptsQuery,
+  portalDeliverySchema,
+  type PortalAttemptPageView,
+  type PortalDeliveryView,
+} from './portal.dto.js';
+
+const facts = attemptFacts(attemptExample);
+const names = { endpoint: `sub-${sample.uid}`, ...eventNames(attemptExample) };
+
+/** A customer's deliveries. */
+@ApiTags('portal')
+@PathExamples({ id: names.endpoint, deliveryId: 'v1.…' })
+@Controller('portal')
+export class PortalDeliveriesController {
+  constructor(
+    private readonly listAttempts: ListAttempts,
+    private readonly getDelivery: GetDelivery,
+    private readonly quotas: Quotas,
+    private readonly ids: OpaqueIds,
+  ) {}
+
+  @Get('attempts')
+  @PortalRoute()
+  @Explain({
+    summary: "List the attempts of a customer's endpoints",
+    description: "Newest first. It selects and searches like a subscription's list.",
+    response: sample.page({ ...facts, ...names, deliveryId: 'v1.…' }),
+  })
+  @ApiResponse({ status: 200, schema: portalAttemptPageSchema })
+  async list(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Query() { endpoint, ...query }: PortalAttemptsQuery,
+  ): Promise<PortalAttemptPageView> {
+    const cursor = query.cursor === undefined ? undefined : this.ids.openCursor(query.cursor);
+    const [caller, filter] = [{ principal, gone }, filterOf({ ...query, cursor })];
+    const { data, nextCursor } = await (endpoint === undefined
+      ? this.listAttempts.ofTenant(caller, undefined, filter)
+      : this.listAttempts.ofSubscription(caller, endpoint, filter, undefined));
+    return {
+      data: data.map((attempt) => ({
+        ...attemptFacts(attempt),
+        ...eventNames(attempt),
+        endpoint: attempt.subscription,
+        deliveryId: this.ids.deliveryId(attempt.subscription, attempt),
+      })),
+      nextCursor: nextCursor && this.ids.hideCursor(nextCursor),
+    };
+  }
+
+  @Get('endpoints/:id/deliveries/:deliveryId')
+  @PortalRoute()
+  @Explain({
+    summary: "Read a customer's delivery",
+    description: 'Returns the request that carries its event, and its attempts.',
+    response: { id: 'v1.…', ...names, expired: true, request: null, attempts: [facts] },
+  })
+  @ApiResponse({ status: 200, schema: portalDeliverySchema })
+  async get(
+    @CurrentPrincipal() principal: Principal,
+    @ClientGone() gone: AbortSignal,
+    @Param('id') endpoint: string,
+    @Param('deliveryId') id: string,
+  ): Promise<PortalDeliveryView> {
+    const { partition, offset } = this.ids.eventOf(endpoint, id);
+    const delivery = await this.quotas.scan(holderOf(principal), gone, () =>
+      this.getDelivery.execute(principal, endpoint, { partition, offset }),
+    );
+    const { expired, request, attempts } = delivery;
+    const shown = { expired, request, attempts: attempts.map(attemptFacts) };
+    return { id, endpoint, ...eventNames(delivery), ...shown };
+  }
+}

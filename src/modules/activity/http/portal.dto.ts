@@ -1,0 +1,69 @@
+/** Attempts and deliveries as customers see them: without positions, and in their words. */
+import { OptionalText } from '#common/http/fields.js';
+import * as s from '#common/json/schema.js';
+import { rebuiltRequestSchema } from '#kafka/contracts/webhooks.contracts.js';
+import { failureSchema, failureView } from '#shared/portal/failure.dto.js';
+import type { Attempt } from '../domain/attempts/attempt.js';
+import { AttemptsQuery } from './attempt.dto.js';
+
+/** The query of `GET /v1/portal/attempts`. */
+export class PortalAttemptsQuery extends AttemptsQuery {
+  @OptionalText(64, 'Only the attempts of the endpoint with this id.')
+  readonly endpoint?: string;
+}
+
+const factsSchema = s.named('PortalAttemptFactsView', {
+  at: s.time('When the attempt ended.'),
+  status: s.choice(['delivered', 'failed']),
+  final: s.boolean('It has failed, and no retry follows.'),
+  manual: s.boolean('Somebody has asked for it.'),
+  number: s.nullable(s.integer()),
+  durationMs: s.nullable(s.integer()),
+  responseStatus: s.nullable(s.integer()),
+  error: s.nullable(failureSchema),
+});
+
+const name = s.nullable(s.string());
+const names = { endpoint: s.string('Its id.'), type: name, eventId: name, messageId: name };
+
+/** A page of attempts, newest first. */
+export const portalAttemptPageSchema = s.named('PortalAttemptPageView', {
+  data: s.array(
+    s.named('PortalAttemptView', {
+      ...factsSchema.properties,
+      ...names,
+      deliveryId: s.string('The same for all attempts of one event to one endpoint.'),
+    }),
+  ),
+  nextCursor: s.nullable(s.string(), 'A search may return a cursor with a short or empty page.'),
+});
+export type PortalAttemptPageView = s.Infer<typeof portalAttemptPageSchema>;
+
+/** One event on its way to one endpoint. */
+export const portalDeliverySchema = s.named('PortalDeliveryView', {
+  id: s.string(),
+  ...names,
+  expired: s.boolean('Whether the event is no longer kept.'),
+  request: s.nullable(rebuiltRequestSchema),
+  attempts: s.array(factsSchema, 'Oldest first.'),
+});
+export type PortalDeliveryView = s.Infer<typeof portalDeliverySchema>;
+
+/** Shows what an attempt did. */
+export const attemptFacts = (attempt: Attempt): s.Infer<typeof factsSchema> => ({
+  at: attempt.at,
+  status: attempt.status === 'delivered' ? 'delivered' : 'failed',
+  final: attempt.status === 'dead-lettered',
+  manual: attempt.trigger === 'operation',
+  number: attempt.number,
+  durationMs: attempt.durationMs,
+  responseStatus: attempt.responseStatus,
+  error: failureView(attempt.error),
+});
+
+/** Copies the names of an event. */
+export const eventNames = ({
+  type,
+  eventId,
+  messageId,
+}: Pick<Attempt, 'type' | 'eventId' | 'messageId'>) => ({ type, eventId, messageId });

@@ -1,0 +1,103 @@
+import { Controller, Get, HttpCode, Param, Post } from '@nestjs/common';
+import { ApiResponse, ApiTags } from '@nestjs/swagger';
+
+import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import type { Principal } from '#shared/auth/principal.js';
+import {
+  portalTestExample,
+  portalTestSchema,
+  portalTestView,
+  type PortalTestView,
+} from '#shared/portal/failure.dto.js';
+import { PortalRoute } from '#shared/portal/portal-route.decorator.js';
+import { ANY_TYPE } from '../domain/event-schema.js';
+import { GetSchema } from '../use-cases/get-schema.js';
+import { ListSchemas } from '../use-cases/list-schemas.js';
+import { SendExample } from '../use-cases/send-example.js';
+import {
+  eventTypeSchema,
+  eventTypesSchema,
+  eventTypeSummaryView,
+  type EventTypesView,
+  type EventTypeView,
+} from './portal.dto.js';
+
+/** Nobody can choose from more. */
+const MAX_TYPES_OF_GROUP = 5_000;
+
+const example = {
+  group: 'orders',
+  type: 'order.created',
+  description: 'A customer has placed an order.',
+  deprecated: false,
+  hasExample: true,
+};
+
+/** The catalogue of event types, for customers. */
+@ApiTags('portal')
+@PathExamples({ id: `sub-${sample.uid}`, group: example.group, type: example.type })
+@Controller('portal')
+export class PortalCatalogueController {
+  constructor(
+    private readonly listSchemas: ListSchemas,
+    private readonly getSchema: GetSchema,
+    private readonly sendExample: SendExample,
+  ) {}
+
+  @Get('event-types')
+  @PortalRoute()
+  @Explain({
+    summary: 'List event types',
+    description: `Returns the event types of the portal's topics, up to ${MAX_TYPES_OF_GROUP} of each.`,
+    response: { groups: [example.group], data: [example] },
+  })
+  @ApiResponse({ status: 200, schema: eventTypesSchema })
+  async list(@CurrentPrincipal() principal: Principal): Promise<EventTypesView> {
+    const groups = principal.topics ?? [];
+    const data = [];
+    for (const group of groups) {
+      const page = await this.listSchemas.execute(principal, group, MAX_TYPES_OF_GROUP, undefined);
+      const types = page.data.filter(({ type }) => type !== ANY_TYPE);
+      data.push(...types.map((subject) => eventTypeSummaryView(group, subject)));
+    }
+    return { groups, data };
+  }
+
+  @Get('event-types/:group/:type')
+  @PortalRoute()
+  @Explain({
+    summary: 'Read an event type',
+    description: 'Returns its description, its newest schema and its examples.',
+    response: { ...example, schema: { type: 'object' }, examples: [sample.order] },
+  })
+  @ApiResponse({ status: 200, schema: eventTypeSchema })
+  async get(
+    @CurrentPrincipal() principal: Principal,
+    @Param('group') group: string,
+    @Param('type') type: string,
+  ): Promise<EventTypeView> {
+    const { subject, version } = await this.getSchema.execute(principal, group, type);
+    const { examples } = subject;
+    const summary = eventTypeSummaryView(group, { ...subject, exampleCount: examples.length });
+    return { ...summary, schema: version?.schema ?? null, examples };
+  }
+
+  @Post('endpoints/:id/test/:type')
+  @HttpCode(200)
+  @PortalRoute()
+  @Explain({
+    summary: "Test an endpoint with a type's example",
+    description: 'Sends the first example at once, and returns the result. It is not retried.',
+    response: portalTestExample,
+  })
+  @ApiResponse({ status: 200, schema: portalTestSchema })
+  async test(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Param('type') type: string,
+  ): Promise<PortalTestView> {
+    return portalTestView(await this.sendExample.execute(principal, id, type));
+  }
+}

@@ -1,0 +1,17 @@
+import { filterOfTypes, typesOfFilter } from './event-types.js';
+
+describe('a list of event types', () => {
+  it('is read back from its filter, and from a single condition', () => {
+    expect(typesOfFilter(filterOfTypes(['a', 'b', 'a'])!)).toEqual(['a', 'b']);
+    expect(typesOfFilter({ exact: { type: 'a' } })).toEqual(['a']);
+  });
+
+  it.each([
+    { prefix: { type: 'a' } },
+    { exact: { type: 'a', subject: 'b' } },
+    { any: [{ exact: { type: 'a' } }, { exact: { subject: 'b' } }] },
+    { not: { exact: { type: 'a' } } },
+  ])('is not found in %j', (filter) => {
+    expect(typesOfFilter(filter)).toBeUndefined();
+  });
+});

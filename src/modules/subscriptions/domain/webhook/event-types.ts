@@ -1,0 +1,19 @@
+/** The filters that customers can write and read: lists of event types. */
+import { isJsonObject } from '#common/json/json-object.js';
+import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
+
+/** The filter that passes these types; null: all. */
+export const filterOfTypes = (types: readonly string[] | null): FilterExpression | null =>
+  types && { any: [...new Set(types)].map((type) => ({ exact: { type } })) };
+
+/** The value of an object that has only this member. */
+const onlyMember = (value: unknown, name: string): unknown =>
+  isJsonObject(value) && Object.keys(value).length === 1 ? value[name] : undefined;
+
+/** The types that a filter passes; undefined if it is no list of types. */
+export function typesOfFilter(filter: FilterExpression): readonly string[] | undefined {
+  const choices = onlyMember(filter, 'any') ?? [filter];
+  if (!Array.isArray(choices)) return undefined;
+  const types = choices.map((choice) => onlyMember(onlyMember(choice, 'exact'), 'type'));
+  return types.every((type) => typeof type === 'string') ? types : undefined;
+}

@@ -1,0 +1,131 @@
+import { Body, Controller, HttpCode, Param, Post } from '@nestjs/common';
+import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
+
+import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import type { Principal } from '#shared/auth/principal.js';
+import {
+  portalTestExample,
+  portalTestSchema,
+  portalTestView,
+  type PortalTestView,
+} from '#shared/portal/failure.dto.js';
+import { OpaqueIds } from '#shared/portal/opaque-ids.js';
+import { PortalRoute } from '#shared/portal/portal-route.decorator.js';
+import { GetSecrets } from '../use-cases/get-secrets.js';
+import { RotateSecret } from '../use-cases/rotate-secret.js';
+import { SendAgain } from '../use-cases/send-again.js';
+import { TestWebhook } from '../use-cases/test-webhook.js';
+import {
+  endpointExample,
+  RecoverBody,
+  RotateEndpointSecretBody,
+  sendingSchema,
+  sinceOf,
+  type SendingView,
+} from './portal-endpoint.dto.js';
+import { secretsSchema, type SecretsView } from './secret.dto.js';
+
+const secrets = { secrets: [{ secret: 'whsec_…', expiresAt: null }] };
+
+/** What a customer can do with an endpoint. All of it is POST, which a read-only token lacks. */
+@ApiTags('portal')
+@PathExamples({ id: endpointExample.id, deliveryId: 'v1.…' })
+@Controller('portal/endpoints/:id')
+export class PortalActionsController {
+  constructor(
+    private readonly getSecrets: GetSecrets,
+    private readonly rotateSecret: RotateSecret,
+    private readonly testWebhook: TestWebhook,
+    private readonly sendAgain: SendAgain,
+    private readonly ids: OpaqueIds,
+  ) {}
+
+  @Post('secret/reveal')
+  @HttpCode(200)
+  @PortalRoute()
+  @Explain({
+    summary: "Reveal an endpoint's secret",
+    description: 'Returns the secrets that sign its requests. The audit log records this.',
+    response: secrets,
+  })
+  @ApiResponse({ status: 200, schema: secretsSchema })
+  async reveal(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+  ): Promise<SecretsView> {
+    return { secrets: await this.getSecrets.execute(principal, id) };
+  }
+
+  @Post('secret/rotate')
+  @HttpCode(200)
+  @PortalRoute()
+  @Explain({
+    summary: "Rotate an endpoint's secret",
+    description: 'Generates a new secret. The former ones also sign until they expire.',
+    request: { previousExpiresInSeconds: 3_600 },
+    response: secrets,
+  })
+  @ApiBody({ type: RotateEndpointSecretBody, required: false })
+  @ApiResponse({ status: 200, schema: secretsSchema })
+  async rotate(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Body() body: RotateEndpointSecretBody,
+  ): Promise<SecretsView> {
+    return { secrets: await this.rotateSecret.execute(principal, id, body) };
+  }
+
+  @Post('test')
+  @HttpCode(200)
+  @PortalRoute()
+  @Explain({
+    summary: 'Test an endpoint',
+    description: 'Sends a test event at once, and returns the result. It is not retried.',
+    response: portalTestExample,
+  })
+  @ApiResponse({ status: 200, schema: portalTestSchema })
+  async test(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+  ): Promise<PortalTestView> {
+    return portalTestView(await this.testWebhook.execute(principal, id, undefined));
+  }
+
+  @Post('deliveries/:deliveryId/resend')
+  @HttpCode(202)
+  @PortalRoute()
+  @Explain({
+    summary: 'Resend a delivery',
+    description: 'Sends its event again, whether it was delivered, was given up, or waits.',
+    response: { events: 1 },
+  })
+  @ApiResponse({ status: 202, schema: sendingSchema })
+  async resend(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Param('deliveryId') deliveryId: string,
+  ): Promise<SendingView> {
+    return { events: await this.sendAgain.one(principal, id, this.ids.eventOf(id, deliveryId)) };
+  }
+
+  @Post('recover')
+  @HttpCode(202)
+  @PortalRoute({ writes: 10 })
+  @Explain({
+    summary: 'Recover failed deliveries',
+    description:
+      'Sends the events again that were given up since a time, and retries all that wait.',
+    request: { since: sample.at },
+    response: { events: 12 },
+  })
+  @ApiResponse({ status: 202, schema: sendingSchema })
+  async recover(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Body() body: RecoverBody,
+  ): Promise<SendingView> {
+    return { events: await this.sendAgain.failedSince(principal, id, sinceOf(body)) };
+  }
+}

@@ -1,0 +1,194 @@
+/** Webhooks as customers write and see them. Every other setting is out of their reach. */
+import { Matches } from 'class-validator';
+
+import { EntityName } from '#common/http/entity-id.js';
+import { bodyOf, Field, OptionalField, OptionalText } from '#common/http/fields.js';
+import { RequestInvalid } from '#common/http/request-errors.js';
+import * as s from '#common/json/schema.js';
+import { parseTimestamp } from '#common/time/timestamp.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { MAX_NAME } from '#kafka/contracts/subscription-shapes.js';
+import type { Principal } from '#shared/auth/principal.js';
+import type { SubscriptionInput } from '../domain/subscription-input.js';
+import { currentFilter, type Subscription } from '../domain/subscription.js';
+import { filterOfTypes, typesOfFilter } from '../domain/webhook/event-types.js';
+import { patchWebhook } from '../domain/webhook/webhook-definition.js';
+import type { SubscriptionRevision } from '../use-cases/change-subscription.js';
+import { overlapSchema } from './secret.dto.js';
+
+/** Every process keeps 32 revisions of each filter in memory. */
+const typeLimits = { count: 100, characters: 4_096 } as const;
+
+const ALL_TYPES = 'Null: all types, also future ones.';
+
+class EndpointOptions {
+  @EntityName('For people.')
+  readonly name?: string | null;
+
+  @Matches(/^[^\p{Cc}\p{Cs}]+$/u, { each: true, message: 'An event type is one line of text.' })
+  @OptionalField(
+    s.nullable(s.array(s.string(), { minItems: 1, maxItems: typeLimits.count }), ALL_TYPES),
+  )
+  readonly eventTypes?: string[] | null;
+}
+
+/** Body of POST /v1/portal/endpoints. */
+export class CreateEndpointBody extends EndpointOptions {
+  @Field(s.string())
+  readonly url!: string;
+
+  @OptionalText(MAX_NAME, 'Its topic. Required if the portal has several.')
+  readonly group?: string;
+}
+
+/** Body of PATCH /v1/portal/endpoints/{id}. A missing field keeps its value. */
+export class PatchEndpointBody extends EndpointOptions {
+  @OptionalField(s.string())
+  readonly url?: string;
+}
+
+/** Body of POST …/secret/rotate. It is optional. */
+export class RotateEndpointSecretBody extends bodyOf({
+  previousExpiresInSeconds: s.optional(overlapSchema),
+}) {}
+
+/** Body of POST …/recover. */
+export class RecoverBody extends bodyOf({ since: s.time() }) {}
+
+/** @throws RequestInvalid */
+export function sinceOf({ since }: RecoverBody): Date {
+  const time = parseTimestamp(since);
+  // Earlier times mean the same, and Postgres rejects some of them.
+  if (time !== undefined) return new Date(Math.max(time, 0));
+  throw new RequestInvalid('since must be an RFC 3339 time, such as 2026-01-31T12:00:00Z.');
+}
+
+function filterOf(types: readonly string[] | null) {
+  if ((types ?? []).join('').length <= typeLimits.characters) return filterOfTypes(types);
+  throw new RequestInvalid('These are too many event types. Choose fewer, or all.');
+}
+
+function onlyGroupOf({ topics }: Principal): string {
+  const [only, other] = topics ?? [];
+  if (only === undefined) throw new RequestInvalid('No events are available yet.');
+  if (other !== undefined) throw new RequestInvalid('Choose a group of events.');
+  return only;
+}
+
+/** The webhook of a new endpoint. @throws RequestInvalid */
+export const inputOfEndpoint = (
+  principal: Principal,
+  { url, name, eventTypes, group }: CreateEndpointBody,
+): SubscriptionInput => ({
+  topic: group ?? onlyGroupOf(principal),
+  kind: 'webhook',
+  name: name ?? null,
+  filter: filterOf(eventTypes ?? null),
+  allTenants: false,
+  recordHeaders: [],
+  webhook: { url },
+  queue: null,
+  batch: null,
+});
+
+/** The change of an endpoint. It keeps what the operator has set. @throws RequestInvalid */
+export function revisionOfEndpoint({
+  url,
+  name,
+  eventTypes,
+}: PatchEndpointBody): SubscriptionRevision {
+  const filter = eventTypes === undefined ? undefined : filterOf(eventTypes);
+  return {
+    identity: {},
+    name,
+    filterOf: (present) => (filter === undefined ? currentFilter(present) : filter),
+    allTenants: undefined,
+    recordHeaders: undefined,
+    settingsOf: {
+      webhook: (present) => patchWebhook(present, url === undefined ? undefined : { url }),
+      queue: () => null,
+      batch: () => null,
+    },
+    ifMatch: undefined,
+    dryRun: false,
+  };
+}
+
+/** An endpoint in a response. */
+export const endpointSchema = s.named('PortalEndpointView', {
+  id: s.string(),
+  name: s.nullable(s.string()),
+  url: s.string(),
+  group: s.string('Its topic.'),
+  eventTypes: s.nullable(s.array(s.string()), ALL_TYPES),
+  customFilter: s.boolean('The operator has set a filter that is no list of types.'),
+  status: s.choice(['active', 'failing', 'paused', 'disabled']),
+  statusSince: s.time(),
+  statusMessage: s.nullable(s.string()),
+  createdAt: s.time(),
+});
+export type EndpointView = s.Infer<typeof endpointSchema>;
+
+/** A page of endpoints. */
+export const endpointPageSchema = s.named('PortalEndpointPageView', {
+  data: s.array(endpointSchema),
+  nextCursor: s.nullable(s.string()),
+  maxEndpoints: s.integer('How many the tenant may have.'),
+});
+export type EndpointPageView = s.Infer<typeof endpointPageSchema>;
+
+/** What a resend or a recovery has started. */
+export const sendingSchema = s.named('PortalSendingView', {
+  events: s.integer('How many will be sent.'),
+});
+export type SendingView = s.Infer<typeof sendingSchema>;
+
+const DISABLED_BECAUSE: Readonly<Record<string, string>> = {
+  gone: 'The endpoint responded with 410, which asks for no more requests.',
+  failing: 'Every request to the endpoint has failed for too long.',
+};
+
+/** A backlog or a stall is not the customer's to know: it may come from other tenants. */
+function statusOf({ status, reason, since, health }: Subscription) {
+  const statusSince = since.toISOString();
+  if (status === 'paused') return { status, statusSince, statusMessage: null };
+  if (status !== 'active') {
+    const statusMessage = DISABLED_BECAUSE[reason ?? ''] ?? 'These events are no longer offered.';
+    return { status: 'disabled', statusSince, statusMessage } as const;
+  }
+  if (health?.state !== 'failing') return { status, statusSince, statusMessage: null };
+  const statusMessage = 'The latest requests have failed. They will be retried.';
+  return { status: 'failing', statusSince: health.since, statusMessage } as const;
+}
+
+/** Shows a webhook to its customer. */
+export function endpointView(subscription: Subscription): EndpointView {
+  if (subscription.kind !== 'webhook') throw new Error('The portal reaches only webhooks.');
+  const { id, name, topic, settings, createdAt } = subscription;
+  const filter = currentFilter(subscription);
+  const types = filter && typesOfFilter(filter);
+  return {
+    id,
+    name,
+    url: settings.url,
+    group: topic,
+    eventTypes: types ?? null,
+    customFilter: types === undefined,
+    ...statusOf(subscription),
+    createdAt: createdAt.toISOString(),
+  };
+}
+
+/** For the examples of routes. */
+export const endpointExample: EndpointView = {
+  id: `sub-${sample.uid}`,
+  name: 'Production',
+  url: 'https://acme.example/hooks',
+  group: 'orders',
+  eventTypes: ['order.created'],
+  customFilter: false,
+  status: 'active',
+  statusSince: sample.at,
+  statusMessage: null,
+  createdAt: sample.at,
+};

@@ -1,0 +1,159 @@
+import { Body, Controller, Delete, Get, HttpCode, Param, Patch, Post, Query } from '@nestjs/common';
+import { ApiResponse, ApiTags } from '@nestjs/swagger';
+
+import { mapPage } from '#common/collections/paging.js';
+import { PageQuery } from '#common/http/page-query.js';
+import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { TenantDirectory } from '#shared/auth/tenant-directory.js';
+import { PortalRoute } from '#shared/portal/portal-route.decorator.js';
+import { ChangeStatus } from '../use-cases/change-status.js';
+import { ChangeSubscription } from '../use-cases/change-subscription.js';
+import { CreateSubscription } from '../use-cases/create-subscription.js';
+import { DeleteSubscription } from '../use-cases/delete-subscription.js';
+import { GetSubscription } from '../use-cases/get-subscription.js';
+import { ListSubscriptions } from '../use-cases/list-subscriptions.js';
+import {
+  CreateEndpointBody,
+  endpointExample,
+  endpointPageSchema,
+  endpointSchema,
+  endpointView,
+  inputOfEndpoint,
+  PatchEndpointBody,
+  revisionOfEndpoint,
+  type EndpointPageView,
+  type EndpointView,
+} from './portal-endpoint.dto.js';
+
+const { url, name, eventTypes } = endpointExample;
+
+/** A customer's endpoints: the webhooks of its tenant on the topics of the portal. */
+@ApiTags('portal')
+@PathExamples({ id: endpointExample.id })
+@Controller('portal/endpoints')
+export class PortalEndpointsController {
+  constructor(
+    private readonly createSubscription: CreateSubscription,
+    private readonly getSubscription: GetSubscription,
+    private readonly listSubscriptions: ListSubscriptions,
+    private readonly changeSubscription: ChangeSubscription,
+    private readonly deleteSubscription: DeleteSubscription,
+    private readonly changeStatus: ChangeStatus,
+    private readonly tenants: TenantDirectory,
+  ) {}
+
+  @Get()
+  @PortalRoute()
+  @Explain({
+    summary: 'List endpoints',
+    description: "Returns the tenant's webhooks on the topics of the portal, sorted by id.",
+    response: { ...sample.page(endpointExample), maxEndpoints: 20 },
+  })
+  @ApiResponse({ status: 200, schema: endpointPageSchema })
+  async list(
+    @CurrentPrincipal() principal: Principal,
+    @Query() query: PageQuery,
+  ): Promise<EndpointPageView> {
+    const page = await this.listSubscriptions.execute(principal, { ...query, kind: 'webhook' });
+    const maxEndpoints = maxEndpointsOf(this.tenants.get(principal.tenant));
+    return { ...mapPage(page, endpointView), maxEndpoints };
+  }
+
+  @Post()
+  @PortalRoute()
+  @Explain({
+    summary: 'Add an endpoint',
+    description: 'Creates a webhook with the default settings. It gets events from now on.',
+    request: { url, name, eventTypes },
+    response: endpointExample,
+  })
+  @ApiResponse({ status: 201, schema: endpointSchema })
+  async create(
+    @CurrentPrincipal() principal: Principal,
+    @Body() body: CreateEndpointBody,
+  ): Promise<EndpointView> {
+    const input = inputOfEndpoint(principal, body);
+    return endpointView(await this.createSubscription.execute(principal, undefined, input, false));
+  }
+
+  @Get(':id')
+  @PortalRoute()
+  @Explain({
+    summary: 'Read an endpoint',
+    description: 'Returns its URL, event types and status.',
+    response: endpointExample,
+  })
+  @ApiResponse({ status: 200, schema: endpointSchema })
+  async get(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+  ): Promise<EndpointView> {
+    return endpointView(await this.getSubscription.execute(principal, id));
+  }
+
+  @Patch(':id')
+  @PortalRoute()
+  @Explain({
+    summary: 'Change an endpoint',
+    description: 'A new URL applies from the next attempt, and new event types to new events.',
+    request: { eventTypes },
+    response: endpointExample,
+  })
+  @ApiResponse({ status: 200, schema: endpointSchema })
+  async change(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+    @Body() body: PatchEndpointBody,
+  ): Promise<EndpointView> {
+    const revision = revisionOfEndpoint(body);
+    return endpointView(await this.changeSubscription.execute(principal, id, revision));
+  }
+
+  @Delete(':id')
+  @HttpCode(204)
+  @PortalRoute()
+  @Explain({
+    summary: 'Delete an endpoint',
+    description: 'Its undelivered events and its deliveries go with it.',
+  })
+  @ApiResponse({ status: 204 })
+  delete(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<void> {
+    return this.deleteSubscription.execute(principal, id, undefined);
+  }
+
+  @Post(':id/pause')
+  @HttpCode(200)
+  @PortalRoute()
+  @Explain({
+    summary: 'Pause an endpoint',
+    description: 'Its events wait, as long as their topic keeps them.',
+    response: { ...endpointExample, status: 'paused' },
+  })
+  @ApiResponse({ status: 200, schema: endpointSchema })
+  async pause(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+  ): Promise<EndpointView> {
+    return endpointView(await this.changeStatus.pause(principal, id));
+  }
+
+  @Post(':id/resume')
+  @HttpCode(200)
+  @PortalRoute()
+  @Explain({
+    summary: 'Resume an endpoint',
+    description: 'A paused or disabled endpoint continues where it has stopped.',
+    response: endpointExample,
+  })
+  @ApiResponse({ status: 200, schema: endpointSchema })
+  async resume(
+    @CurrentPrincipal() principal: Principal,
+    @Param('id') id: string,
+  ): Promise<EndpointView> {
+    return endpointView(await this.changeStatus.activate(principal, id));
+  }
+}

@@ -1,0 +1,63 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
+
+import { keysConfig } from '#common/config/keys.config.js';
+import { Cipher } from '#common/encryption/cipher.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
+import { errorClass } from '#common/errors/millrace-error.js';
+import { CursorInvalid } from '#common/http/request-errors.js';
+import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
+
+/** The subscription has no attempt of this event. */
+export class DeliveryIdInvalid extends errorClass('ACTIVITY.DELIVERY_NOT_FOUND', 'not-found') {}
+
+/** An event that was attempted. Its message id is null if the log no longer knows it. */
+export interface AttemptedEvent extends ChosenEvent {
+  readonly messageId: string | null;
+}
+
+/** Texts are padded, because their length would tell the size of their numbers. */
+const ID_LENGTH = 64;
+const CURSOR_LENGTH = 80;
+
+/**
+ * Hides positions from customers: the distance between two of them counts the events of all
+ * tenants. An id also proves that the portal has listed its event for that endpoint.
+ */
+@Injectable()
+export class OpaqueIds {
+  private readonly cipher: Cipher;
+
+  constructor(@Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>) {
+    this.cipher = new Cipher(...keyRingOf(keys));
+  }
+
+  /** The same event and endpoint give the same id. */
+  deliveryId(endpoint: string, { partition, offset, messageId }: AttemptedEvent): string {
+    const text = JSON.stringify([partition, offset, messageId]).padEnd(ID_LENGTH);
+    return this.cipher.encryptRepeatably(text, `delivery of ${endpoint}`);
+  }
+
+  /** @throws DeliveryIdInvalid */
+  eventOf(endpoint: string, deliveryId: string): AttemptedEvent {
+    const text = this.open(deliveryId, `delivery of ${endpoint}`);
+    if (text === undefined) throw new DeliveryIdInvalid('No delivery has this id.');
+    const [partition, offset, messageId] = JSON.parse(text) as [number, number, string | null];
+    return { partition, offset, messageId };
+  }
+
+  hideCursor(cursor: string): string {
+    return this.cipher.encrypt(cursor.padEnd(CURSOR_LENGTH), 'cursor');
+  }
+
+  /** @throws CursorInvalid */
+  openCursor(hidden: string): string {
+    const cursor = this.open(hidden, 'cursor');
+    if (cursor === undefined) throw new CursorInvalid();
+    return cursor.trimEnd();
+  }
+
+  private open(text: string, context: string): string | undefined {
+    return this.cipher.canDecrypt(text, context) ? this.cipher.decrypt(text, context) : undefined;
+  }
+}
