@@ -4,7 +4,8 @@ import { join, resolve, sep } from 'node:path';
 
 const root = resolve(import.meta.dirname, '..');
 const PACKAGE_FOLDER = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/;
-const IMPORTED_PACKAGE = /\bfrom '(?!@millrace\/|node:)((?:@[\w-]+\/)?\w[\w-]*)/g;
+/** In code after `from`; in a style sheet, a font after `url(`. */
+const IMPORTED_PACKAGE = /\b(?:from '|url\('(?=@))(?!@millrace\/|node:)((?:@[\w-]+\/)?\w[\w-]*)/g;
 
 const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 
@@ -16,7 +17,7 @@ export const packagesOf = (files) =>
 export function packagesOfConsole() {
   const source = join(root, 'web/src');
   const imported = readdirSync(source, { recursive: true })
-    .filter((path) => /(?<!\.spec)\.tsx?$/.test(path))
+    .filter((path) => /(?<!\.spec)\.(?:tsx?|css)$/.test(path))
     .flatMap((path) => [...readFileSync(join(source, path), 'utf8').matchAll(IMPORTED_PACKAGE)]);
   const folders = new Set(imported.map(([, name]) => join(root, 'node_modules', name)));
   // The loop also visits what it adds.
