@@ -11,9 +11,13 @@ process.on('uncaughtException', (error) => {
 
 if (first === 'shop') {
   await import('../examples/shop/demo/main.js');
+} else if (first === 'tenants') {
+  await import('../examples/tenants/demo.mjs');
 } else if (/^[1-9]\d*$/.test(first)) {
   await import('../examples/github-webhooks/demo.mjs');
 } else {
-  console.error('Usage: npm run demo [-- ROUNDS], or npm run demo -- shop [--stay]');
+  console.error(
+    'Usage: npm run demo [-- ROUNDS], npm run demo -- tenants, or npm run demo -- shop [--stay]',
+  );
   process.exitCode = 2;
 }

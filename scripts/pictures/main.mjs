@@ -1,38 +1,54 @@
 /**
  * `npm run docs:pictures [-- MINUTES]`: starts a temporary Millrace, lets events flow so that the
- * plots have something to show, and saves pictures of the console in docs/pictures/.
+ * plots have something to show, and saves pictures of the console and the portal in docs/pictures/.
  */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '../../examples/github-webhooks/millrace.mjs';
+import { portalLink, portalTenant, publishIssue } from '../../examples/tenants/scene.mjs';
+import { withScene } from '../../examples/tenants/stage.mjs';
 import { launchChromium } from '../../test/console/support/chromium.mjs';
-import { flow, publishIssue, seed, startReceiver } from './scene.mjs';
 
 const folder = join(import.meta.dirname, '../../docs/pictures');
+const SETTLE_MS = 2000;
 const minutes = Number(process.argv[2] ?? 15);
 
-const picturesOf = ({ partition, offset }) => [
-  { name: 'start', path: '/?range=15m', height: 1000 },
-  { name: 'topic', path: '/topics/github', colorScheme: 'dark' },
-  { name: 'event', path: `/topics/github/events/${partition}/${offset}`, height: 900 },
-  { name: 'subscriptions', path: '/subscriptions' },
-  { name: 'dead-letters', path: '/subscriptions/issue-tracker/dead-letters' },
-  { name: 'cluster', path: '/cluster' },
-  { name: 'phone', path: '/subscriptions/acme-crm', colorScheme: 'dark', width: 375, height: 760 },
+const firstRow = 'tbody tr :is(a, .row-button)';
+
+/** `click` names what to click before the picture, in order. */
+const picturesOf = ({ partition, offset }, portal) => [
+  { name: 'start', path: '/console/?range=15m', height: 1060 },
+  { name: 'topic', path: '/console/topics/github', colorScheme: 'dark', click: [firstRow] },
+  { name: 'event', path: `/console/topics/github/events/${partition}/${offset}`, height: 900 },
+  { name: 'subscriptions', path: '/console/subscriptions?sort=-delivered' },
+  { name: 'dead-letters', path: '/console/subscriptions/issue-tracker/dead-letters' },
+  { name: 'cluster', path: '/console/cluster' },
+  {
+    name: 'phone',
+    path: `/console/subscriptions/${portalTenant}-webhooks`,
+    colorScheme: 'dark',
+    width: 375,
+    height: 760,
+  },
+  { name: 'portal', path: portal, click: [firstRow] },
 ];
 
-async function take(
-  browser,
-  { url, key },
-  { name, path, colorScheme, width = 1200, height = 680 },
-) {
-  const page = await browser.newPage({ baseURL: url, viewport: { width, height }, colorScheme });
+async function take(browser, { url, key }, picture) {
+  const { name, path, colorScheme, click = [], width = 1280, height = 760 } = picture;
+  const viewport = { width, height };
+  const page = await browser.newPage({
+    baseURL: url,
+    viewport,
+    colorScheme,
+    reducedMotion: 'reduce',
+  });
   const headers = { authorization: `Bearer ${key}`, origin: url };
   await page.request.post('/v1/session', { headers, failOnStatusCode: true });
-  await page.goto(`/console${path}`, { waitUntil: 'networkidle' });
-  await page.locator('main:has(.panel):not(:has(.loading))').waitFor();
+  await page.goto(path);
+  for (const target of click) await page.locator(target).first().click();
+  // A part that has loaded may begin to load the next.
+  await sleep(SETTLE_MS);
+  await page.locator('body:has(h1):not(:has(.loading))').waitFor();
+  await page.mouse.move(0, 0);
   await page.screenshot({ path: join(folder, `${name}.png`), caret: 'initial' });
   await page.close();
   console.log(`Saved docs/pictures/${name}.png`);
@@ -44,21 +60,11 @@ async function takeAll(millrace) {
   await sleep(minutes * 60_000);
   const browser = await launchChromium();
   try {
-    for (const picture of picturesOf(event)) await take(browser, millrace, picture);
+    for (const picture of picturesOf(event, await portalLink(millrace)))
+      await take(browser, millrace, picture);
   } finally {
     await browser.close();
   }
 }
 
-// The scene must never land in somebody's installation.
-for (const name of ['MILLRACE_URL', 'DATABASE_URL', 'KAFKA_BROKERS']) delete process.env[name];
-process.env.MILLRACE_FILES_DIR = await mkdtemp(join(tmpdir(), 'millrace-pictures-'));
-const millrace = await connect();
-try {
-  await seed(millrace, await startReceiver());
-  const done = new AbortController();
-  await Promise.all([flow(millrace, done.signal), takeAll(millrace).finally(() => done.abort())]);
-} finally {
-  await millrace.stop();
-  await rm(process.env.MILLRACE_FILES_DIR, { recursive: true });
-}
+await withScene(takeAll);

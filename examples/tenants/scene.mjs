@@ -1,0 +1,125 @@
+/** An installation worth a look: 200 tenants, GitHub's events, every kind of subscription, failures. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { loadPayloads } from '../github-webhooks/payloads.mjs';
+import { customers, EVENT_TYPES, invoiceSchema, newId, newInvoice } from './customers.mjs';
+
+const payloads = loadPayloads();
+const json = (value) => ({ body: JSON.stringify(value) });
+const types = Object.keys(EVENT_TYPES);
+/** The first customer's endpoint fails now and then. That of the third is down. */
+const [flaky, , down, , paused] = customers;
+
+/** The customer whose portal has most to show. */
+export const portalTenant = flaky.id;
+
+function answerOf(path, type) {
+  if (path === `/${down.id}/webhooks`) return [503, 'Down for maintenance'];
+  if (path === `/${flaky.id}/webhooks` && Math.random() < 0.1)
+    return [500, '{"error":"The database did not answer."}'];
+  if (path === '/tracker' && type === 'issues.opened')
+    return [422, '{"error":"No project is linked to this repository."}'];
+  return [200, 'OK'];
+}
+
+/** Starts the webhooks' endpoints, and returns their address. */
+export async function startReceiver() {
+  const server = createServer(async (request, response) => {
+    const { type } = JSON.parse(await text(request));
+    await sleep(10 + Math.random() * 60);
+    const [status, body] = answerOf(request.url, type);
+    response.writeHead(status).end(body);
+  });
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
+  return `http://127.0.0.1:${server.address().port}`;
+}
+
+async function seedOwnServices({ call }, hook) {
+  const subscriptions = {
+    'audit-log': hook('/audit'),
+    'issue-tracker': {
+      ...hook('/tracker', { retry: { scheduleSeconds: [2] } }),
+      filter: { prefix: { type: 'issue' } },
+    },
+    'ci-builds': { kind: 'queue', filter: { exact: { type: 'push' } } },
+    'orders-lake': { kind: 'batch', topic: 'orders', batch: { files: { url: 'file:lake' } } },
+    'sales-board': { kind: 'stream', topic: 'orders' },
+  };
+  for (const topic of ['github', 'orders']) await call('PUT', `/v1/topics/${topic}`, json({}));
+  for (const [id, definition] of Object.entries(subscriptions))
+    await call('POST', '/v1/subscriptions', json({ id, topic: 'github', ...definition }));
+  const report = { topic: 'orders', cron: '*/5 * * * *', event: { type: 'report.due' } };
+  await call('PUT', '/v1/schedules/sales-report', json(report));
+  const source = { provider: 'github', topic: 'github', secrets: [newId('secret')] };
+  await call('PUT', '/v1/sources/github', json(source));
+  await call('POST', '/v1/keys', json({ id: 'shop', scopes: ['publish'], topics: ['orders'] }));
+  await call('POST', '/v1/keys', json({ id: 'support-team', scopes: ['manage', 'consume'] }));
+}
+
+async function seedCustomers({ call }, hook) {
+  await call('PUT', '/v1/topics/billing', json({ requireTenant: true, portal: true }));
+  for (const [type, description] of Object.entries(EVENT_TYPES)) {
+    const entry = { description, schema: invoiceSchema, examples: [newInvoice()] };
+    await call('PUT', `/v1/topics/billing/schemas/${type}`, json(entry));
+  }
+  const subscribe = (tenant, path, more) => {
+    const definition = { id: `${tenant}-${path}`, topic: 'billing', tenant, ...more };
+    return call(
+      'POST',
+      '/v1/subscriptions',
+      json({ ...definition, ...hook(`/${tenant}/${path}`) }),
+    );
+  };
+  for (const [index, { id, name }] of customers.entries()) {
+    const plan = index < 20 ? 'enterprise' : 'team';
+    const limits = { endpoints: 10, eventsPerSecond: 100 };
+    await call('PUT', `/v1/tenants/${id}`, json({ name, metadata: { plan }, limits }));
+    await subscribe(id, 'webhooks');
+  }
+  const filter = { exact: { type: 'invoice.paid' } };
+  await subscribe(flaky.id, 'accounting', { name: 'Accounting', filter });
+  await call('POST', `/v1/subscriptions/${paused.id}-webhooks/pause`);
+}
+
+/** Creates the topics, tenants and subscriptions. */
+export async function seed(millrace, receiver) {
+  const hook = (path, more) => ({ kind: 'webhook', webhook: { url: receiver + path, ...more } });
+  await seedOwnServices(millrace, hook);
+  await seedCustomers(millrace, hook);
+}
+
+const publish = ({ call }, topic, query, body) =>
+  call('POST', `/v1/topics/${topic}/events?${new URLSearchParams(query)}`, { body });
+
+/** Publishes an event that one subscription gets, one rejects and one filters out. */
+export function publishIssue(millrace) {
+  const { type, key, body } = payloads.find((payload) => payload.type === 'issues.opened');
+  return publish(millrace, 'github', { type, key }, body);
+}
+
+function publishInvoice(millrace) {
+  const tenant = customers[Math.floor(Math.random() ** 2.5 * customers.length)].id;
+  const type = types[Math.floor(Math.random() ** 1.5 * types.length)];
+  const query = { type, tenant, id: newId('evt') };
+  return publish(millrace, 'billing', query, JSON.stringify(newInvoice()));
+}
+
+/** Publishes at a swelling and ebbing rate until the signal aborts. */
+export async function flow(millrace, signal) {
+  for (let count = 0; !signal.aborted; count += 1) {
+    const { type, key, body } = payloads[(count * 37) % payloads.length];
+    await publishInvoice(millrace);
+    if (count % 3 === 0) await publish(millrace, 'github', { type, key }, body);
+    if (count % 10 === 0)
+      await publish(millrace, 'orders', { type: 'order.paid' }, `{"id":${count}}`);
+    await sleep(450 + 200 * Math.sin(performance.now() / 110_000));
+  }
+}
+
+/** A link into the portal of `portalTenant`. */
+export async function portalLink({ call }) {
+  const branding = { name: 'Ledgerly', color: '#5746d9' };
+  return (await call('POST', `/v1/tenants/${portalTenant}/portal-links`, json({ branding }))).url;
+}
