@@ -31,7 +31,7 @@ const COUNTS = [
   { field: 'offline', state: 'offline', label: 'Offline', hint: 'without a leader', tone: 'bad' },
 ] as const;
 
-function Health({ brokers, partitions, topicCount, warnings, observedAt }: Cluster) {
+function Health({ brokers, partitions, warnings }: Cluster) {
   const up = brokers.filter(({ state }) => state === 'up').length;
   return (
     <>
@@ -59,9 +59,6 @@ function Health({ brokers, partitions, topicCount, warnings, observedAt }: Clust
           ),
         )}
       </Stats>
-      <p className="muted small">
-        {plural(topicCount, 'topic')}, as of <Time value={observedAt} />
-      </p>
       {warnings.length > 0 && (
         <Notice
           tone="warn"
@@ -91,6 +88,9 @@ export function Overview() {
           <Health {...cluster} />
           <Brokers {...cluster} />
           <Quorum {...cluster} />
+          <p className="muted small">
+            {plural(cluster.topicCount, 'topic')}, as of <Time value={cluster.observedAt} />
+          </p>
         </>
       )}
     </Loaded>

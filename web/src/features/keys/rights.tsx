@@ -32,7 +32,7 @@ export function Expiry({ expiresAt, status }: Key) {
   if (expiresAt === null) return <span className="muted">Never</span>;
   return (
     <>
-      <Time value={expiresAt} relative />{' '}
+      <Time value={expiresAt} />{' '}
       {status !== 'active' && <Chip tone={status === 'expired' ? 'bad' : 'warn'}>{status}</Chip>}
     </>
   );

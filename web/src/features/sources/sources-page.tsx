@@ -45,7 +45,7 @@ const COLUMNS: Column<Source>[] = [
   { header: 'URL', wide: true, cell: (source) => <SourceUrl {...source} /> },
 ];
 
-const EXAMPLE = { provider: 'stripe', topic: 'payments', secrets: ['whsec_…'] };
+const EXAMPLE = { provider: 'stripe', topic: 'payments', secrets: ['whsec_example'] };
 
 const NoSources = () => (
   <Empty
