@@ -1,23 +1,31 @@
 /**
- * `npm run build:console`: builds web/ into web/dist, unless that is done. Any number of builds may
- * run at once, also while Millrace serves the folder. See docs/adr/0102.
+ * `npm run build:console`: builds the console and the portal into web/dist, unless that is done. Any
+ * number of builds may run at once, also while Millrace serves the folder. See docs/adr/0102.
  */
 import { mkdir, rm } from 'node:fs/promises';
-import { dirname, join, normalize } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, gzip } from 'node:zlib';
 import { filesIn, replaceFile } from './compile.mjs';
 import { canBuild, hashOfSources, isBuilt, output, stampPath, web } from './console-state.mjs';
 
-const PAGE = 'index.html';
+/** Vite's configurations, with their folders in web/dist. */
+const ENTRIES = { 'vite.config.ts': '.', 'vite.portal.config.ts': 'portal' };
+const isPage = (name) => basename(name) === 'index.html';
 
-/** The console's files by their paths. They stay in memory, so a failed build changes nothing. */
+/** All files by their paths. They stay in memory, so a failed build changes nothing. */
 async function bundle() {
   // With any other value, Vite takes React's development build.
   process.env.NODE_ENV = 'production';
   const { build } = await import('vite');
-  const built = await build({ root: web, logLevel: 'error', build: { write: false } });
-  return new Map(built.output.map((file) => [normalize(file.fileName), file.code ?? file.source]));
+  const files = new Map();
+  for (const [config, folder] of Object.entries(ENTRIES)) {
+    const configFile = join(web, config);
+    const built = await build({ configFile, logLevel: 'error', build: { write: false } });
+    for (const file of built.output)
+      files.set(join(folder, file.fileName), file.code ?? file.source);
+  }
+  return files;
 }
 
 async function store(name, content) {
@@ -35,12 +43,12 @@ async function removeOld(files) {
   for (const path of await filesIn(output, isOld)) await rm(join(output, path), { force: true });
 }
 
-/** Stores the page after its assets, so that it never refers to a missing one. */
+/** Stores the pages after their assets, so that they never refer to a missing one. */
 async function publish(files, hash) {
   await rm(stampPath, { force: true });
-  const assets = [...files].filter(([name]) => name !== PAGE);
+  const assets = [...files].filter(([name]) => !isPage(name));
   await Promise.all(assets.map(([name, content]) => store(name, content)));
-  await store(PAGE, files.get(PAGE));
+  for (const [name, content] of files) if (isPage(name)) await store(name, content);
   await removeOld(files);
   await replaceFile(stampPath, hash);
 }

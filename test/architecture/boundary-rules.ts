@@ -181,7 +181,7 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     comment: 'Features build on the shared folders, never the other way round.',
     severity: 'error',
     from: { path: '^web/src/(api|components|hooks|lib)/' },
-    to: { path: '^web/src/(app|features)/' },
+    to: { path: '^web/src/(app|features|portal)/' },
   },
   {
     name: 'no-circles',

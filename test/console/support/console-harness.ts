@@ -39,16 +39,7 @@ export class ConsoleHarness {
   async open(path: string, options: OpenOptions = {}): Promise<Page> {
     const { key = this.millrace.installation.adminKey } = options;
     const { origin } = new URL(options.origin ?? this.url('/'));
-    const context = await this.browser!.newContext({
-      baseURL: origin,
-      viewport: DESKTOP,
-      locale: 'en-GB',
-      timezoneId: 'UTC',
-      reducedMotion: 'reduce',
-    });
-    this.contexts.push(context);
-    context.setDefaultTimeout(WAIT_MS);
-    this.watch(context, origin, options.allowErrors);
+    const context = await this.newContext([origin], options.allowErrors);
     if (key !== null) {
       const headers = { authorization: `Bearer ${key}`, origin };
       await context.request.post('/v1/session', { headers, failOnStatusCode: true });
@@ -56,6 +47,18 @@ export class ConsoleHarness {
     const page = await context.newPage();
     await options.prepare?.(page);
     await page.goto(`/console${path}`);
+    return page;
+  }
+
+  /** Opens the portal, or a page of another origin that embeds it. */
+  async visit(
+    url: string,
+    options: Pick<OpenOptions, 'allowErrors' | 'prepare'> = {},
+  ): Promise<Page> {
+    const origins = [url, this.url('/')].map((each) => new URL(each).origin);
+    const page = await (await this.newContext(origins, options.allowErrors)).newPage();
+    await options.prepare?.(page);
+    await page.goto(url);
     return page;
   }
 
@@ -86,7 +89,22 @@ export class ConsoleHarness {
     await this.installation?.stop();
   }
 
-  private watch(context: BrowserContext, origin: string, allowed?: RegExp): void {
+  /** @param origins that its pages may call; the first is the base of relative addresses */
+  private async newContext(origins: string[], allowErrors?: RegExp): Promise<BrowserContext> {
+    const context = await this.browser!.newContext({
+      baseURL: origins[0],
+      viewport: DESKTOP,
+      locale: 'en-GB',
+      timezoneId: 'UTC',
+      reducedMotion: 'reduce',
+    });
+    this.contexts.push(context);
+    context.setDefaultTimeout(WAIT_MS);
+    this.watch(context, origins, allowErrors);
+    return context;
+  }
+
+  private watch(context: BrowserContext, origins: string[], allowed?: RegExp): void {
     const report = (fault: string) =>
       BUSY_BROKER.test(fault) || allowed?.test(fault) || this.faults.push(fault);
     // Chromium logs CSP violations as errors.
@@ -95,7 +113,7 @@ export class ConsoleHarness {
     });
     context.on('weberror', (thrown) => report(`Uncaught ${thrown.error().stack}`));
     context.on('request', (request) => {
-      if (new URL(request.url()).origin !== origin) report(`Request to ${request.url()}`);
+      if (!origins.includes(new URL(request.url()).origin)) report(`Request to ${request.url()}`);
     });
   }
 }

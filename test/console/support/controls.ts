@@ -1,11 +1,11 @@
-import type { Locator, Page } from 'playwright-core';
+import type { Frame, Locator, Page } from 'playwright-core';
 
-type Within = Page | Locator;
+type Within = Page | Frame | Locator;
 
 /** Lists and menus open outside the part of the page that has their button. */
-const pageOf = (within: Within): Page => ('page' in within ? within.page() : within);
+const pageOf = (within: Within): Page | Frame => ('goto' in within ? within : within.page());
 
-async function pick(page: Page, role: 'option' | 'menuitem', name: string): Promise<void> {
+async function pick(page: Page | Frame, role: 'option' | 'menuitem', name: string): Promise<void> {
   const item = page.getByRole(role, { name, exact: true });
   await item.click();
   await item.waitFor({ state: 'detached' });

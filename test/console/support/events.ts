@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { NewEvent } from '@millrace/client';
-import type { Page } from 'playwright-core';
+import type { Frame, Page } from 'playwright-core';
 
 import type { MillraceClient, Published } from '../../support/client.js';
 import { expectText } from './looks.js';
@@ -40,7 +40,7 @@ export function publishAll(
 export const HOSTILE = '</pre><b data-hostile>bold</b><img data-hostile src=/hostile>';
 
 /** Waits until the page shows `HOSTILE` as text, and checks that it made no element. */
-export async function expectHostileAsText(page: Page): Promise<void> {
+export async function expectHostileAsText(page: Page | Frame): Promise<void> {
   await expectText(page, HOSTILE);
   expect(await page.locator('[data-hostile]').count()).toBe(0);
 }

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import type { Locator, Page } from 'playwright-core';
+import type { Frame, Locator, Page } from 'playwright-core';
 
 /** The window that pages open in. */
 export const DESKTOP = { width: 1280, height: 800 };
@@ -33,29 +33,35 @@ export async function saveScreenshot(page: Page, name: string): Promise<void> {
   await page.screenshot({ path, fullPage, caret: 'initial' });
 }
 
-function violations(page: Page, runOnly?: readonly string[]): Promise<string[]> {
+function violations(frame: Frame, runOnly?: readonly string[]): Promise<string[]> {
   const options = JSON.stringify({ runOnly, preload: false, resultTypes: ['violations'] });
   // Hundreds of coloured tokens and rows repeat the first ones, and would take seconds.
   const context = "{ exclude: ['pre > :nth-child(n+20)', 'tbody > :nth-child(n+12)'] }";
-  return page.evaluate(`axe.run(${context}, ${options}).then(({ violations }) =>
+  return frame.evaluate(`axe.run(${context}, ${options}).then(({ violations }) =>
     violations.map(({ id, nodes: [node] }) => [id, node.html, node.failureSummary].join(' ')))`);
 }
 
 /**
  * Checks the page in both themes and on a phone: axe finds nothing, and nothing overflows sideways.
  * @param name of the screenshots
+ * @param frame the part to check, if the page only embeds it
  */
-export async function expectGoodLooks(page: Page, name: string): Promise<void> {
-  if (!(await page.evaluate("'axe' in window"))) await page.evaluate(await readFile(AXE, 'utf8'));
+export async function expectGoodLooks(
+  page: Page,
+  name: string,
+  frame = page.mainFrame(),
+): Promise<void> {
+  if (!(await frame.evaluate("'axe' in window"))) await frame.evaluate(await readFile(AXE, 'utf8'));
   const faults: string[] = [];
   for (const { view, theme, size, rules } of VIEWS) {
     await page.emulateMedia({ colorScheme: theme });
     await page.setViewportSize(size);
-    await page.locator(`html[data-theme=${theme}]`).waitFor();
-    await page.evaluate(TWO_FRAMES);
+    await frame.locator(`html[data-theme=${theme}]`).waitFor();
+    await frame.waitForFunction(`innerWidth <= ${size.width} && innerWidth > ${size.width / 2}`);
+    await frame.evaluate(TWO_FRAMES);
     await saveScreenshot(page, `${name}-${view}`);
-    faults.push(...(await violations(page, rules)).map((fault) => `${view}: ${fault}`));
-    const overflow = await page.evaluate<number>(OVERFLOW);
+    faults.push(...(await violations(frame, rules)).map((fault) => `${view}: ${fault}`));
+    const overflow = await frame.evaluate<number>(OVERFLOW);
     if (overflow > 0) faults.push(`${view}: the page is ${overflow} px too wide`);
   }
   await page.setViewportSize(DESKTOP);
@@ -63,5 +69,5 @@ export async function expectGoodLooks(page: Page, name: string): Promise<void> {
 }
 
 /** Waits until a text is visible. */
-export const expectText = (within: Page | Locator, text: string | RegExp): Promise<void> =>
+export const expectText = (within: Page | Frame | Locator, text: string | RegExp): Promise<void> =>
   within.getByText(text).filter({ visible: true }).first().waitFor();

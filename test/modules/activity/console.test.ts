@@ -33,10 +33,14 @@ describe('the built console', () => {
 
   beforeAll(() => promisify(execFile)(process.execPath, [join(root, 'scripts/console.mjs')]));
 
-  it('has less than 300 kB with gzip, all pages together', () => {
-    const bytes = filesLike(/\.gz$/).reduce((sum, path) => sum + statSync(path).size, 0);
+  it('has a portal of less than 150 kB with Brotli, whose code names no internals', () => {
+    const bytes = filesLike(/^portal.*\.br$/).reduce((sum, path) => sum + statSync(path).size, 0);
     expect(bytes).toBeGreaterThan(50_000);
-    expect(bytes).toBeLessThan(300_000);
+    expect(bytes).toBeLessThan(150_000);
+    const words = filesLike(/^portal.*\.(?:html|css|js)$/).flatMap(
+      (path) => readFileSync(path, 'utf8').match(/millrace|kafka|partition|\/console/gi) ?? [],
+    );
+    expect(words).toEqual([]);
   });
 
   it('loads nothing from other hosts, and forbids it', async () => {
@@ -110,6 +114,9 @@ describe("the console's build", () => {
     get = serve(project.directory);
     await mkdir(join(project.directory, 'web'));
     await write('package-lock.json', '{}');
+    const config = `export default { root: ${JSON.stringify(join(project.directory, 'web'))} };`;
+    await write('web/vite.config.ts', config);
+    await write('web/vite.portal.config.ts', config);
     await write('web/index.html', '<script type="module" src="/main.js"></script>');
     await write('web/main.js', 'alert("first")');
   });
@@ -138,7 +145,7 @@ describe("the console's build", () => {
       setInterval(() => existsSync(new URL('../../building', import.meta.url)) && process.exit(0), 20);`,
     );
     await write(
-      'web/vite.config.js',
+      'web/vite.config.ts',
       `import { writeFileSync } from 'node:fs';
       writeFileSync(${JSON.stringify(join(project.directory, 'building'))}, '');
       export default new Promise(() => setInterval(() => {}, 1000));`,

@@ -1,0 +1,12 @@
+import { PageHeader } from '../../components/portable';
+import { DeliveryList } from './delivery-list';
+
+/** The deliveries to all endpoints. */
+export function DeliveriesPage() {
+  return (
+    <>
+      <PageHeader title="Deliveries" description="Every attempt to send an event to you." />
+      <DeliveryList />
+    </>
+  );
+}

@@ -1,0 +1,156 @@
+import type { ReactNode } from 'react';
+import {
+  Button,
+  Empty,
+  Loaded,
+  Panel,
+  SearchInput,
+  SelectField,
+  Table,
+  Time,
+  type Column,
+} from '../../components/portable';
+import { useDebounced } from '../../hooks/use-debounced';
+import { useSteadyRows } from '../../hooks/use-steady-rows';
+import { useCatalogue } from '../catalogue/queries';
+import { titleOf, useEndpoints } from '../endpoints/queries';
+import { hrefWith, setParams, useRoute } from '../route';
+import { DeliveryPanel } from './delivery-panel';
+import { Outcome } from './outcome';
+import { useAttempts, type Attempt, type Filter } from './queries';
+
+const STATUSES = { '': 'Any', delivered: 'Delivered', failed: 'Failed' };
+
+const keyOf = ({ endpoint, deliveryId, at }: Attempt) => `${endpoint}/${deliveryId}/${at}`;
+
+/** Without `names`, the list is of one endpoint. */
+function columnsOf(names?: Record<string, string>): Column<Attempt>[] {
+  const columns: (Column<Attempt> | undefined)[] = [
+    {
+      header: 'Event',
+      cell: ({ endpoint, deliveryId, type }) => (
+        <a
+          className="event-type"
+          title={type ?? undefined}
+          href={hrefWith({ to: endpoint, delivery: deliveryId })}
+        >
+          {type ?? 'Event'}
+        </a>
+      ),
+    },
+    { header: 'Result', cell: (attempt) => <Outcome attempt={attempt} /> },
+    {
+      header: 'Event ID',
+      wide: true,
+      secondary: true,
+      cell: ({ eventId }) => <span className="mono muted">{eventId ?? '–'}</span>,
+    },
+    names && {
+      header: 'Endpoint',
+      cell: ({ endpoint }) => <span className="endpoint-cell">{names[endpoint] ?? endpoint}</span>,
+    },
+    { header: 'Time', numeric: true, cell: ({ at }) => <Time value={at} /> },
+  ];
+  return columns.filter((column) => column !== undefined);
+}
+
+function Filters({ names, children }: { names?: Record<string, string>; children: ReactNode }) {
+  const { params } = useRoute();
+  const types = useCatalogue().data?.data.map(({ type }) => [type, type]) ?? [];
+  const select = (label: string, param: string, options: Record<string, string>) => (
+    <SelectField
+      inline
+      label={label}
+      options={{ '': 'Any', ...options }}
+      value={params[param] ?? ''}
+      onChange={(value) => setParams({ [param]: value })}
+    />
+  );
+  return (
+    <div className="toolbar">
+      <SearchInput
+        label="Event ID or webhook-id"
+        placeholder="Event ID or webhook-id"
+        value={params['id'] ?? ''}
+        onChange={(id) => setParams({ id })}
+      />
+      {select('Result', 'status', STATUSES)}
+      {types.length > 0 && select('Type', 'type', Object.fromEntries(types))}
+      {names && select('Endpoint', 'endpoint', names)}
+      {children}
+    </div>
+  );
+}
+
+function Nothing({ filtered, more }: { filtered: boolean; more: boolean }) {
+  if (filtered)
+    return (
+      <Empty icon="search" title={more ? 'No match so far' : 'No delivery matches'}>
+        {more ? 'Older deliveries may match.' : 'An ID must match exactly.'}
+      </Empty>
+    );
+  return (
+    <Empty icon="send" title="No recent deliveries">
+      An event appears here some seconds after it was sent.
+    </Empty>
+  );
+}
+
+/** The attempts to one endpoint or to all, with their filters. A row opens its delivery. */
+export function DeliveryList({ endpoint }: { endpoint?: string }) {
+  const { params } = useRoute();
+  const { status, type, to, delivery } = params;
+  const id = useDebounced(params['id']?.trim());
+  const filter: Filter = { endpoint: endpoint ?? params['endpoint'], status, type, id };
+  const attempts = useAttempts(filter);
+  const all = useEndpoints().data?.all ?? [];
+  const names = endpoint
+    ? undefined
+    : Object.fromEntries(all.map((each) => [each.id, titleOf(each)]));
+  const latest = attempts.data?.pages.flatMap(({ data }) => data) ?? [];
+  const view = JSON.stringify([filter, attempts.isPlaceholderData, attempts.data?.pages.length]);
+  const { rows, changed, update } = useSteadyRows(latest, keyOf, view);
+  const selected = rows.find((row) => row.endpoint === to && row.deliveryId === delivery);
+  return (
+    <div className="stack">
+      <Panel title={endpoint && 'Deliveries'}>
+        <Filters names={names}>
+          {changed && (
+            <Button icon="replay" className="show-new" onClick={update}>
+              Show new
+            </Button>
+          )}
+        </Filters>
+        <Loaded query={attempts} what="the deliveries">
+          {() => (
+            <Table
+              label="Deliveries"
+              columns={columnsOf(names)}
+              rows={rows}
+              rowKey={keyOf}
+              selectedKey={selected && keyOf(selected)}
+              empty={
+                <Nothing filtered={Boolean(status || type || id)} more={attempts.hasNextPage} />
+              }
+            />
+          )}
+        </Loaded>
+      </Panel>
+      {attempts.hasNextPage && (
+        <div className="row">
+          <Button busy={attempts.isFetchingNextPage} onClick={() => attempts.fetchNextPage()}>
+            Show older
+          </Button>
+        </div>
+      )}
+      {to && delivery && (
+        <DeliveryPanel
+          key={`${to}/${delivery}`}
+          id={to}
+          deliveryId={delivery}
+          onClose={() => setParams({ to: undefined, delivery: undefined })}
+        />
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,157 @@
+import { useMutation } from '@tanstack/react-query';
+import { useState } from 'react';
+import {
+  Checkbox,
+  Confirm,
+  Loaded,
+  Notice,
+  SelectField,
+  TextField,
+  type Closable,
+} from '../../components/portable';
+import { useCatalogue } from '../catalogue/queries';
+import { hrefOf, navigate } from '../route';
+import { api } from '../session';
+import { useShowChange, type Endpoint } from './queries';
+import { TypePicker } from './type-picker';
+
+const MAX_TYPES = 100;
+
+interface Draft {
+  readonly url: string;
+  readonly name: string;
+  readonly group?: string;
+  readonly events: 'all' | 'chosen' | 'custom';
+  readonly chosen: readonly string[];
+}
+
+const draftOf = (endpoint?: Endpoint): Draft => ({
+  url: endpoint?.url ?? '',
+  name: endpoint?.name ?? '',
+  group: endpoint?.group,
+  events: endpoint?.customFilter ? 'custom' : endpoint?.eventTypes ? 'chosen' : 'all',
+  chosen: endpoint?.eventTypes ?? [],
+});
+
+const fieldsOf = ({ url, name, events, chosen }: Draft) => ({
+  url: url.trim(),
+  name: name.trim() || null,
+  eventTypes: { all: null, chosen: chosen.toSorted(), custom: undefined }[events],
+});
+
+function create(draft: Draft): Promise<Endpoint> {
+  const { name, ...fields } = fieldsOf(draft);
+  const body = { ...fields, name: name ?? undefined, group: draft.group };
+  return api('POST', '/v1/portal/endpoints', { body });
+}
+
+/** Sends only the changes, so that it undoes nothing that a colleague has saved meanwhile. */
+function change(id: string, opened: Draft, draft: Draft): Promise<Endpoint> {
+  const before: Record<string, unknown> = fieldsOf(opened);
+  const changes = Object.entries(fieldsOf(draft)).filter(
+    ([field, value]) => JSON.stringify(value) !== JSON.stringify(before[field]),
+  );
+  const body = Object.fromEntries(changes);
+  return api('PATCH', '/v1/portal/endpoints/{id}', { params: { id }, body });
+}
+
+function faultOf({ events, chosen }: Draft): string | undefined {
+  if (events !== 'chosen') return undefined;
+  if (chosen.length === 0) return 'Select at least one event type.';
+  return chosen.length > MAX_TYPES
+    ? `Select at most ${MAX_TYPES} event types, or choose all events.`
+    : undefined;
+}
+
+/** Adds an endpoint, or changes one. */
+export function EndpointDialog({ endpoint, onClose }: Closable & { endpoint?: Endpoint }) {
+  const catalogue = useCatalogue();
+  const showChange = useShowChange();
+  const [opened] = useState(() => draftOf(endpoint));
+  const [draft, setDraft] = useState(opened);
+  const set = (changes: Partial<Draft>) => setDraft({ ...draft, ...changes });
+  const group = draft.group ?? catalogue.data?.groups[0];
+  const save = useMutation({
+    async mutationFn() {
+      const fault = faultOf(draft);
+      if (fault) throw new Error(fault);
+      const saved = await (endpoint
+        ? change(endpoint.id, opened, draft)
+        : create({ ...draft, group }));
+      await showChange(saved.id, saved);
+      return saved;
+    },
+  });
+  function onSuccess({ id }: Endpoint) {
+    onClose();
+    if (!endpoint) navigate(hrefOf(`/endpoints/${id}`));
+  }
+  const choice = (events: Draft['events'], label: string, hint?: string) => (
+    <Checkbox
+      type="radio"
+      name="events"
+      label={label}
+      hint={hint}
+      checked={draft.events === events}
+      onChange={() => set({ events })}
+    />
+  );
+  return (
+    <Confirm
+      wide
+      title={endpoint ? 'Edit endpoint' : 'Add an endpoint'}
+      action={endpoint ? 'Save' : 'Add endpoint'}
+      disabled={group === undefined}
+      busy={save.isPending}
+      error={save.error}
+      onConfirm={() => save.mutate(undefined, { onSuccess })}
+      onClose={onClose}
+    >
+      <TextField
+        label="Endpoint URL"
+        type="url"
+        required
+        placeholder="https://example.com/webhooks"
+        hint="It must be reachable from the internet, and answer with a 2xx status."
+        value={draft.url}
+        onChange={(url) => set({ url })}
+      />
+      <TextField label="Name (optional)" value={draft.name} onChange={(name) => set({ name })} />
+      <Loaded query={catalogue} what="the event types">
+        {({ groups, data }) => {
+          if (group === undefined) return <Notice>There are no events to receive yet.</Notice>;
+          const types = data.filter((each) => each.group === group);
+          return (
+            <>
+              {groups.length > 1 && (
+                <SelectField
+                  label="Group of events"
+                  hint="An endpoint receives the events of one group. You cannot change it later."
+                  disabled={Boolean(endpoint)}
+                  options={Object.fromEntries(groups.map((name) => [name, name]))}
+                  value={group}
+                  onChange={(name) => set({ group: name, events: 'all', chosen: [] })}
+                />
+              )}
+              <fieldset className="event-choice">
+                <legend>Events to receive</legend>
+                {opened.events === 'custom' &&
+                  choice('custom', 'Custom selection', 'It was set up for you.')}
+                {choice('all', 'All events', 'Includes types that are added later.')}
+                {types.length + opened.chosen.length > 0 && choice('chosen', 'Selected events')}
+                {draft.events === 'chosen' && (
+                  <TypePicker
+                    types={types}
+                    saved={opened.chosen}
+                    chosen={draft.chosen}
+                    onChange={(chosen) => set({ chosen })}
+                  />
+                )}
+              </fieldset>
+            </>
+          );
+        }}
+      </Loaded>
+    </Confirm>
+  );
+}

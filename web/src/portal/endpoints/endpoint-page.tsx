@@ -1,0 +1,202 @@
+import { useMutation } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import {
+  Button,
+  Confirm,
+  DialogButton,
+  Empty,
+  Facts,
+  Failure,
+  Id,
+  Loaded,
+  Menu,
+  Notice,
+  PageHeader,
+  Panel,
+  Time,
+  type Closable,
+} from '../../components/portable';
+import { formatTime } from '../../lib/format';
+import { useCatalogue } from '../catalogue/queries';
+import { DeliveryList } from '../deliveries/delivery-list';
+import { hrefOf, navigate } from '../route';
+import { api, useSession } from '../session';
+import { EndpointDialog } from './endpoint-dialog';
+import { Figures } from './figures';
+import { shortTitleOf, useEndpoints, useShowChange, type Endpoint } from './queries';
+import { RecoverDialog } from './recover-dialog';
+import { SecretPanel } from './secret-panel';
+import { eventsOf, isStopped, StatusChip } from './status';
+import { TestDialog } from './test-dialog';
+
+const CRUMBS = <a href={hrefOf('/')}>Endpoints</a>;
+
+function DeleteDialog({ endpoint, onClose }: Closable & { endpoint: Endpoint }) {
+  const { id, url } = endpoint;
+  const showChange = useShowChange();
+  const remove = useMutation({
+    mutationFn: () => api('DELETE', '/v1/portal/endpoints/{id}', { params: { id } }),
+    async onSuccess() {
+      await showChange(id, null);
+      navigate(hrefOf('/'), { replace: true });
+    },
+  });
+  return (
+    <Confirm
+      danger
+      title="Delete this endpoint?"
+      action="Delete endpoint"
+      busy={remove.isPending}
+      error={remove.error}
+      onConfirm={() => remove.mutate()}
+      onClose={onClose}
+    >
+      <p>
+        <code>{url}</code> will get no more events. Its secret, its deliveries and the events that
+        wait for it are lost. To stop it for a while, pause it instead.
+      </p>
+    </Confirm>
+  );
+}
+
+const TROUBLES = {
+  failing: ['warn', 'Open a delivery to see the response.'],
+  paused: ['info', 'New events wait for a limited time, and are sent when you resume it.'],
+  disabled: ['bad', 'Repair it and enable it. New events wait for a limited time.'],
+} as const;
+
+/** Says why an endpoint gets no events, and what to do. */
+function Trouble({ endpoint, action }: { endpoint: Endpoint; action: ReactNode }) {
+  const { status, statusSince, statusMessage } = endpoint;
+  if (status === 'active') return null;
+  const [tone, advice] = TROUBLES[status];
+  const title = `This endpoint has been ${status} since ${formatTime(statusSince)}.`;
+  return (
+    <Notice tone={tone} title={title} action={action}>
+      {statusMessage} {advice}
+    </Notice>
+  );
+}
+
+function Details({ endpoint }: { endpoint: Endpoint }) {
+  const { id, group, eventTypes, createdAt } = endpoint;
+  const hasGroups = (useCatalogue().data?.groups.length ?? 0) > 1;
+  const types = eventTypes && (
+    <ul className="type-list">
+      {eventTypes.map((type) => (
+        <li key={type}>
+          <a className="mono" href={hrefOf('/event-types', { group, type })}>
+            {type}
+          </a>
+        </li>
+      ))}
+    </ul>
+  );
+  return (
+    <Panel title="Details">
+      <Facts
+        facts={{
+          'Listens to': types ?? eventsOf(endpoint),
+          Group: hasGroups && group,
+          Created: <Time value={createdAt} />,
+          ID: <Id value={id} label="Copy the endpoint's ID" />,
+        }}
+      />
+    </Panel>
+  );
+}
+
+function Found({ endpoint }: { endpoint: Endpoint }) {
+  const { id, url, status } = endpoint;
+  const { readOnly } = useSession();
+  const showChange = useShowChange();
+  const toggle = useMutation({
+    mutationFn: (action: 'pause' | 'resume') =>
+      api('POST', `/v1/portal/endpoints/{id}/${action}`, { params: { id } }),
+    onSuccess: (changed) => showChange(id, changed),
+  });
+  const actions = !readOnly && (
+    <>
+      <DialogButton
+        icon="edit"
+        dialog={(close) => <EndpointDialog endpoint={endpoint} onClose={close} />}
+      >
+        Edit
+      </DialogButton>
+      <DialogButton
+        variant="primary"
+        icon="send"
+        dialog={(close) => <TestDialog endpoint={endpoint} onClose={close} />}
+      >
+        Send test event
+      </DialogButton>
+      <Menu
+        label="More actions"
+        items={[
+          {
+            label: 'Recover failed events',
+            icon: 'replay',
+            dialog: (close) => <RecoverDialog endpoint={endpoint} onClose={close} />,
+          },
+          !isStopped(endpoint) && {
+            label: 'Pause',
+            icon: 'pause',
+            onAction: () => toggle.mutate('pause'),
+          },
+          {
+            label: 'Delete',
+            icon: 'trash',
+            danger: true,
+            dialog: (close) => <DeleteDialog endpoint={endpoint} onClose={close} />,
+          },
+        ]}
+      />
+    </>
+  );
+  const resume = !readOnly && isStopped(endpoint) && (
+    <Button icon="play" busy={toggle.isPending} onClick={() => toggle.mutate('resume')}>
+      {status === 'paused' ? 'Resume' : 'Enable'}
+    </Button>
+  );
+  return (
+    <>
+      <PageHeader
+        title={shortTitleOf(endpoint)}
+        crumbs={CRUMBS}
+        badges={<StatusChip endpoint={endpoint} />}
+        description={<Id value={url} label="Copy the URL" />}
+        actions={actions}
+      />
+      <Failure error={toggle.error} />
+      <Trouble endpoint={endpoint} action={resume} />
+      <Figures id={id} />
+      <div className="with-aside">
+        <div className="endpoint-aside">
+          <SecretPanel id={id} />
+          <Details endpoint={endpoint} />
+        </div>
+        <DeliveryList endpoint={id} />
+      </div>
+    </>
+  );
+}
+
+/** One endpoint: its health, its deliveries, its secret, and all that the customer can do to it. */
+export function EndpointPage({ id }: { id: string }) {
+  return (
+    <Loaded query={useEndpoints()} what="the endpoint">
+      {({ all }) => {
+        const endpoint = all.find((each) => each.id === id);
+        if (endpoint) return <Found endpoint={endpoint} />;
+        return (
+          <>
+            <PageHeader title="Endpoint" crumbs={CRUMBS} />
+            <Empty icon="webhook" title="This endpoint does not exist">
+              Somebody may have deleted it.
+            </Empty>
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}

@@ -1,0 +1,78 @@
+import { useQuery } from '@tanstack/react-query';
+import { Sparkline, Stat, Stats, Time } from '../../components/portable';
+import { formatSeconds, plural } from '../../lib/format';
+import type { Attempt } from '../deliveries/queries';
+import { api } from '../session';
+
+const BARS = 20;
+const SAMPLE = 100;
+const FIGURES_REFRESH_MS = 15_000;
+
+/** An endpoint's last attempts, newest first. */
+const useLastAttempts = (endpoint: string, limit: number, refetchInterval?: number) =>
+  useQuery({
+    queryKey: ['attempts', 'last', endpoint, limit],
+    queryFn: async () =>
+      (await api('GET', '/v1/portal/attempts', { query: { endpoint, limit } })).data,
+    refetchInterval,
+  });
+
+const isDelivered = ({ status }: Attempt) => status === 'delivered';
+
+/** One bar per attempt, the newest on the right. A failure is red and short. */
+function Bars({ attempts }: { attempts: readonly Attempt[] }) {
+  const shown = attempts.slice(0, BARS);
+  const label = `${shown.filter(isDelivered).length} of the last ${plural(shown.length, 'attempt')} succeeded`;
+  return (
+    // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role -- it is drawn with CSS
+    <span className="attempt-bars" role="img" aria-label={label} title={label}>
+      {Array.from({ length: BARS }, (_, place) => (
+        <span key={place} className={shown[BARS - 1 - place]?.status} />
+      ))}
+    </span>
+  );
+}
+
+/** The cell with an endpoint's last attempts. */
+export function RecentAttempts({ id }: { id: string }) {
+  const { data, error } = useLastAttempts(id, BARS);
+  if (data?.length) return <Bars attempts={data} />;
+  return <span className="muted">{error ? 'Not available' : '–'}</span>;
+}
+
+/** The cell with the time of an endpoint's last attempt. */
+export function LastAttempt({ id }: { id: string }) {
+  return <Time value={useLastAttempts(id, BARS).data?.[0]?.at} relative />;
+}
+
+/** The success rate and the response time of an endpoint's last attempts. */
+export function Figures({ id }: { id: string }) {
+  const { data: attempts = [] } = useLastAttempts(id, SAMPLE, FIGURES_REFRESH_MS);
+  const [last] = attempts;
+  const delivered = attempts.filter(isDelivered).length;
+  const durations = attempts.flatMap(({ durationMs, responseStatus }) =>
+    responseStatus === null ? [] : (durationMs ?? []),
+  );
+  const median = durations.toSorted((a, b) => a - b)[Math.floor(durations.length / 2)];
+  return (
+    <Stats>
+      <Stat
+        label="Success rate"
+        value={last ? `${Math.round((100 * delivered) / attempts.length)}%` : '–'}
+        hint={last ? `Of the last ${plural(attempts.length, 'attempt')}` : 'No attempts yet'}
+        chart={last && <Bars attempts={attempts} />}
+      />
+      <Stat
+        label="Response time"
+        value={median === undefined ? '–' : formatSeconds(median / 1000)}
+        hint="Median"
+        chart={durations.length > 1 && <Sparkline values={durations.slice(0, BARS).toReversed()} />}
+      />
+      <Stat
+        label="Last attempt"
+        value={<Time value={last?.at} relative />}
+        hint={last && (isDelivered(last) ? 'Succeeded' : 'Failed')}
+      />
+    </Stats>
+  );
+}

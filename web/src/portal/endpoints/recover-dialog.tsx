@@ -1,0 +1,85 @@
+import { useMutation } from '@tanstack/react-query';
+import { useState } from 'react';
+import {
+  Button,
+  Confirm,
+  Dialog,
+  SelectField,
+  TextField,
+  type Closable,
+} from '../../components/portable';
+import { fromLocalInput, plural } from '../../lib/format';
+import { api } from '../session';
+import type { Endpoint } from './queries';
+import { isStopped } from './status';
+
+const HOUR_MS = 3_600_000;
+/** By their hours. */
+const PERIODS = {
+  1: '1 hour ago',
+  24: '24 hours ago',
+  72: '3 days ago',
+  168: '7 days ago',
+  720: '30 days ago',
+  other: 'Another time',
+};
+
+/** Sends all events again that have failed since a time. */
+export function RecoverDialog({ endpoint, onClose }: Closable & { endpoint: Endpoint }) {
+  const [period, setPeriod] = useState('24');
+  const [time, setTime] = useState('');
+  const recover = useMutation({
+    mutationFn() {
+      const since =
+        period === 'other'
+          ? (fromLocalInput(time) ?? time)
+          : new Date(Date.now() - Number(period) * HOUR_MS).toISOString();
+      const params = { id: endpoint.id };
+      return api('POST', '/v1/portal/endpoints/{id}/recover', { params, body: { since } });
+    },
+  });
+  const events = recover.data?.events;
+  if (events)
+    return (
+      <Dialog title="Recovery has started" onClose={onClose}>
+        <p>
+          {plural(events, 'event')} will be sent again
+          {isStopped(endpoint) && ' when the endpoint is active'}. The new attempts will appear
+          among the deliveries.
+        </p>
+        <div className="dialog-actions">
+          <Button variant="primary" onClick={onClose}>
+            Done
+          </Button>
+        </div>
+      </Dialog>
+    );
+  return (
+    <Confirm
+      title="Recover failed events"
+      action="Recover"
+      busy={recover.isPending}
+      error={recover.error}
+      onConfirm={() => recover.mutate()}
+      onClose={onClose}
+    >
+      <p>
+        Events that have used up their retries since this time are sent again. All events that wait
+        for a retry are sent at once.
+      </p>
+      <SelectField label="Failed since" options={PERIODS} value={period} onChange={setPeriod} />
+      {period === 'other' && (
+        // The browser's own field, because DateTimeField would take a fifth of the portal's size.
+        <TextField
+          label="Date and time"
+          hint="In your time zone."
+          type="datetime-local"
+          required
+          value={time}
+          onChange={setTime}
+        />
+      )}
+      <output className="muted">{events === 0 && 'There was nothing to recover.'}</output>
+    </Confirm>
+  );
+}
