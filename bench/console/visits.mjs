@@ -60,6 +60,6 @@ export const listAndSearch = (browser, platform, id) =>
     await shown(page, 'main canvas');
     await page.locator('nav a[href="/console/subscriptions"]').dispatchEvent('click');
     const list = await shown(page, `table[aria-label=Subscriptions] ${ROWS}`);
-    await page.locator('input[type=search]').fill(id);
+    await page.locator('main input[type=search]').first().fill(id);
     return { list, search: await shown(page, `${ROWS}:only-child a[href$="/${id}"]`) };
   });

@@ -6,6 +6,7 @@ import { latch } from '../support/labelled-receiver.js';
 import { S3StandIn } from '../support/s3-stand-in.js';
 import {
   choose,
+  chooseAction,
   expectGoodLooks,
   expectHostileAsText,
   expectText,
@@ -59,13 +60,22 @@ describe('subscription page: deliveries', () => {
     return { topic, hook, publish, open };
   }
 
+  const attemptsOf = ({ path }: { path: string }, count: number) =>
+    eventually(
+      () => harness.millrace.must<{ data: unknown[] }>('GET', `${path}/attempts`),
+      ({ data }) => data.length === count,
+    );
+
   it('explains a failing webhook, shows its waiting events, and retries them', async () => {
     const { hook, open } = await failing([3_600]);
+    await attemptsOf(hook, 4);
     const page = await open('');
     await expectText(page, 'The endpoint has accepted nothing since');
+    await expectRows(page, 'Last deliveries', 4);
+    await expectText(page, '4 failed');
     await expectHostileAsText(page);
     await expectGoodLooks(page, 'subscription-webhook');
-    await press(page, 'Seek');
+    await chooseAction(page, 'Replay');
     await press(page, 'Preview');
     await expectText(page, 'This affects up to 4 unfinished events.');
     await press(page, 'Cancel');
@@ -73,10 +83,10 @@ describe('subscription page: deliveries', () => {
     const row = rowsOf(page, 'Waiting events').first();
     await row.waitFor();
     await expectGoodLooks(page, 'subscription-waiting');
-    await press(row, 'Inspect');
+    await row.getByRole('link').click();
     await page.waitForURL(/event=/);
     await page.reload();
-    await expectText(page.getByRole('figure', { name: 'The event' }), HOSTILE);
+    await expectText(page.getByRole('figure', { name: 'Payload' }), HOSTILE);
     await expectHostileAsText(page);
     await expectGoodLooks(page, 'subscription-waiting-event');
     await page.keyboard.press('Escape');
@@ -87,32 +97,38 @@ describe('subscription page: deliveries', () => {
     await expectText(page, '3 of 3 events delivered.');
   });
 
-  it('finds attempts by status, event and time, and links to the event', async () => {
+  it('finds deliveries by status, event and time, and shows and resends one', async () => {
     const { hook, topic, open } = await failing([3_600]);
     hook.respond(() => ({ status: 200 }));
     await hook.operate('retry-now');
-    await eventually(
-      () => harness.millrace.must<{ data: unknown[] }>('GET', `${hook.path}/attempts`),
-      ({ data }) => data.length === 8,
-    );
-    const page = await open('/attempts');
-    await expectRows(page, 'Attempts', 8);
-    await page.getByText('The receiver answered 500.').first().click();
-    await expectHostileAsText(page);
-    await expectGoodLooks(page, 'subscription-attempts');
+    await attemptsOf(hook, 8);
+    const page = await open('/deliveries');
+    await expectRows(page, 'Deliveries', 8);
+    await expectGoodLooks(page, 'subscription-deliveries');
     await choose(page, 'Status', 'Failed');
-    await press(page, 'Search');
-    await expectRows(page, 'Attempts', 4);
-    await page.getByLabel('Partition').fill('0');
-    await page.getByLabel('Offset').fill('2');
-    await press(page, 'Search');
-    await expectRows(page, 'Attempts', 1);
+    await expectRows(page, 'Deliveries', 4);
+    await page.getByLabel('Event type').fill('hostile');
+    await expectRows(page, 'Deliveries', 1);
+    const found = page.url();
+    await press(page, 'Time range');
     await fillTime(page, 'Until', '2020-01-01T00:00');
-    await press(page, 'Search');
-    await expectText(page, 'No attempt matches.');
-    await page.goBack();
-    await rowsOf(page, 'Attempts').getByRole('link').click();
-    await page.waitForURL(`**/topics/${topic}/events/0/2`);
+    await expectText(page, 'No delivery matches.');
+
+    await page.goto(found);
+    await rowsOf(page, 'Deliveries').getByText('Failed').click();
+    await page.waitForURL(/delivery=/);
+    await page.reload();
+    const panel = page.getByRole('dialog', { name: 'hostile' });
+    await expectText(panel.getByRole('figure', { name: 'Payload' }), HOSTILE);
+    await expectText(panel, 'The receiver answered 500.');
+    await expectHostileAsText(page);
+    await expectGoodLooks(page, 'subscription-delivery');
+    await expectText(panel, 'webhook-signature');
+    await press(panel, 'Resend');
+    await press(page, 'Send 1 event');
+    await attemptsOf(hook, 9);
+    await panel.getByRole('link', { name: 'Open the event' }).click();
+    await page.waitForURL(`**/topics/${topic}/events/0/0`);
     await page.getByRole('link', { name: hook.id }).first().waitFor();
   });
 
@@ -142,7 +158,7 @@ describe('subscription page: deliveries', () => {
   it('shows a dead letter at its own URL, and redrives or deletes chosen ones', async () => {
     const { hook, open } = await failing([]);
     const letters = (await hook.deadLetters()).toSorted((a, b) => a.offset - b.offset);
-    const page = await open(`/dead-letters/${letters[0]!.id}`, /404.*dead-letters/);
+    const page = await open(`/dead-letters?letter=${letters[0]!.id}`, /404.*dead-letters/);
     const address = page.url();
     const select = (index: number) =>
       page.getByLabel(`Select dead letter ${letters[index]!.id}`, { exact: true }).check();
@@ -151,7 +167,7 @@ describe('subscription page: deliveries', () => {
       await expectRows(page, 'Dead letters', left);
       await expectText(page, '1 of 1 event delivered.');
     };
-    await expectText(page.getByRole('figure', { name: 'The event' }), HOSTILE);
+    await expectText(page.getByRole('figure', { name: 'Payload' }), HOSTILE);
     await expectGoodLooks(page, 'subscription-dead-letter');
     hook.respond(() => ({ status: 200 }));
     await press(page, 'Redrive');
@@ -203,7 +219,7 @@ describe('subscription page: deliveries', () => {
     const page = await openWith({ subscriptions: [hook.id] });
     await expectText(page, 'The endpoint has accepted nothing since');
     await openTab(page, 'Waiting');
-    await press(rowsOf(page, 'Waiting events').first(), 'Inspect');
+    await rowsOf(page, 'Waiting events').first().getByRole('link').click();
     await expectText(page, 'To see the payload, use a key with the scope consume');
   });
 });
@@ -225,8 +241,9 @@ describe('subscription page: actions', () => {
     hook.respond(() => ({ status: 410, body: HOSTILE }));
     await harness.millrace.publish(topic, 'gone');
     const page = await harness.open(`/subscriptions/${hook.id}`);
+    const isActive = () => page.getByRole('button', { name: 'Send a test' }).waitFor();
     await expectText(page, 'Its endpoint answered 410 Gone.');
-    await press(page, 'Send a test');
+    await chooseAction(page, 'Send a test');
     await press(page, 'Send');
     await expectText(page.getByRole('dialog'), HOSTILE);
     await expectHostileAsText(page);
@@ -236,10 +253,11 @@ describe('subscription page: actions', () => {
     await expectText(page, 'The receiver accepted the test.');
     await press(page, 'Close');
     await press(page, 'Enable');
-    await press(page, 'Pause');
+    await isActive();
+    await chooseAction(page, 'Pause');
     await expectText(page, 'It has been paused since');
     await press(page, 'Resume');
-    await page.getByRole('button', { name: 'Pause' }).waitFor();
+    await isActive();
     expect(await hook.show()).toMatchObject({ status: 'active' });
 
     expect(await page.content()).not.toContain('whsec_');
@@ -259,19 +277,19 @@ describe('subscription page: actions', () => {
     const path = `/v1/subscriptions/${id}`;
     const page = await harness.open(`/subscriptions/${id}`, { allowErrors: /409.*seek/ });
     await expectText(page, 'No reader is connected.');
-    await press(page, 'Seek');
+    await press(page, 'Replay');
     await press(page, 'Preview');
-    await expectText(page, 'This seek replays 1 event.');
+    await expectText(page, 'This replays 1 event.');
     await choose(page, 'Continue at', 'The end of the topic');
     await page.getByRole('button', { name: 'Move to these offsets', disabled: true }).waitFor();
     await press(page, 'Preview');
-    await expectText(page, 'This seek skips 2 events.');
+    await expectText(page, 'This skips 2 events.');
     await expectGoodLooks(page, 'subscription-seek');
     await harness.millrace.must('POST', `${path}/seek`, { json: { to: 'earliest' } });
     await press(page, 'Move to these offsets');
     await expectText(page, 'the subscription has moved back');
     await press(page, 'Preview');
-    await expectText(page, 'This seek skips 3 events.');
+    await expectText(page, 'This skips 3 events.');
     await publishAll(harness.millrace, topic, events);
     await press(page, 'Move to these offsets');
     await expectText(page, '1 of 1 partition moved.');
@@ -288,7 +306,7 @@ describe('subscription page: actions', () => {
     const page = await harness.open(`/subscriptions/${id}`, { allowErrors: /status of 404/ });
     await expectText(page, 'Messages are ready, but no worker has a lease.');
     await expectGoodLooks(page, 'subscription-queue');
-    await press(page, 'Purge');
+    await chooseAction(page, 'Purge');
     await expectText(page, 'The queue has 2 messages now.');
     await press(page, 'Purge the queue');
     await expectText(page, 'The purge is done.');
@@ -298,7 +316,7 @@ describe('subscription page: actions', () => {
     await press(page, 'Redrive 1 dead letter');
     await expectText(page, 'The events wait for workers.');
     await expectGoodLooks(page, 'subscription-progress');
-    await press(page, 'Delete');
+    await chooseAction(page, 'Delete');
     await page.getByLabel('Type its id to confirm').fill(id);
     await page.keyboard.press('Enter');
     await page.waitForURL('**/console/subscriptions');
@@ -344,7 +362,7 @@ describe('subscription page: actions', () => {
     const health = page.getByRole('region', { name: 'Health' });
     await expectText(page.getByRole('region', { name: 'Settings' }), 'The oldest event');
     await expectText(health, 'Could not load the progress.');
-    await press(page, 'Pause');
+    await chooseAction(page, 'Pause');
     await expectText(health, 'It has been paused since');
     await page.unroute('**/stats');
     await press(health, 'Try again');

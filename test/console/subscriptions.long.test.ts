@@ -1,5 +1,6 @@
 import type { Page } from 'playwright-core';
 
+import { certificate, privateKey } from '../support/certificate.js';
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import {
@@ -146,6 +147,47 @@ describe('subscription form', () => {
     await harness.millrace.must('DELETE', `/v1/subscriptions/${id}`);
   });
 
+  it('confirms all tenants, takes credentials, and asks for them again for another URL', async () => {
+    const strict = await harness.millrace.createTopic({ partitions: 1, requireTenant: true });
+    const id = uniqueName('secured');
+    const page = await harness.open(`/new-subscription?topic=${strict}`, { allowErrors });
+    await fill(page, { Id: id, URL: url });
+    await expectFault(page, 'Tenant', 'allTenants');
+    await page.getByRole('checkbox', { name: 'It gets the events of all tenants' }).check();
+    await unfold(page, 'OAuth 2.0');
+    await choose(page, 'Bearer token', 'From client credentials');
+    await fill(page, {
+      'Token URL': 'https://10.0.0.1/token',
+      'Client id': 'a',
+      'Client secret': 'b',
+    });
+    await expectFault(page, 'Token URL', 'its address is not public');
+    await unfold(page, 'Client certificate');
+    await choose(page, 'Mutual TLS', 'On');
+    await fill(page, {
+      URL: 'https://127.0.0.1:1/hook',
+      'Token URL': 'https://127.0.0.1:1/token',
+      Certificate: certificate,
+      'Private key': privateKey,
+    });
+    await press(page, 'Create subscription');
+    await expectText(page, 'whsec_');
+    expect(await read(id)).toMatchObject({
+      allTenants: true,
+      webhook: { oauth2: { clientId: 'a' }, clientCertificate: { subject: 'CN=hooks.test' } },
+    });
+
+    await page.goto(`/console/subscriptions/${id}/edit`);
+    await fill(page, { URL: 'https://127.0.0.1:2/hook' });
+    await expectFault(page, 'Client secret', 'must be given');
+    await fill(page, { 'Client secret': 'b' });
+    await expectFault(page, 'Private key', 'must be given');
+    await expectGoodLooks(page, 'change-credentials');
+    await choose(page, 'Mutual TLS', 'Off');
+    expect((await save(page))[1]).toBe(200);
+    expect(await read(id)).toMatchObject({ webhook: { clientCertificate: null } });
+  });
+
   it("explains a conflict, and keeps the other user's change and the stored headers", async () => {
     const headers = { authorization: 'Bearer hidden', old: '1' };
     const id = await harness.millrace.createWebhook(
@@ -193,9 +235,16 @@ const expectRows = (page: Page, ids: readonly string[]) =>
     (shown) => shown.join() === ids.join(),
   );
 
+/** The list keeps its first rows, so its module must know them before the page opens. */
+const untilListed = (query: string, count: number) =>
+  eventually(
+    () => harness.millrace.must('GET', `/v1/activity/subscriptions?${query}`),
+    ({ total }) => total === count,
+  );
+
 // The list of subscriptions.
 describe('subscription list', () => {
-  it('shows health, keeps its rows in place, and has its search in the URL', async () => {
+  it('shows health, keeps its rows in place, and has its order and search in the URL', async () => {
     const { millrace } = harness;
     const topic = await millrace.createTopic({ partitions: 1 });
     const stream = await millrace.createStream(topic, { tenant: HOSTILE });
@@ -203,24 +252,31 @@ describe('subscription list', () => {
       url: 'http://127.0.0.1:1/closed',
       retry: { scheduleSeconds: [] },
     });
+    await untilListed(`topic=${topic}`, 2);
     const page = await harness.open(`/subscriptions?topic=${topic}`);
     await expectHostileAsText(page);
     const queue = await millrace.createQueue(topic);
     await millrace.must('POST', `/v1/subscriptions/${stream}/pause`);
     for (let n = 0; n < 10; n += 1) await millrace.publish(topic, { n });
-    await expectText(page.getByRole('table'), 'failing');
+    await expectText(page.getByRole('table'), 'Failing');
     expect(await rowsOf(page).allTextContents()).toEqual([stream, webhook]);
     await page.getByRole('button', { name: 'Show changes' }).click();
     await expectRows(page, [queue, stream, webhook]);
     await expectGoodLooks(page, 'subscriptions');
 
+    await expectText(page.getByRole('table'), '100%');
+    await press(page, 'Errors');
+    await expectRows(page, [webhook, queue, stream]);
+    await page.getByRole('searchbox', { name: 'Tenant' }).fill(HOSTILE);
+    await expectRows(page, [stream]);
+    await page.getByRole('searchbox', { name: 'Tenant' }).fill('');
     await choose(page, 'Health', 'Failing');
     await expectRows(page, [webhook]);
     await choose(page, 'Kind', 'Queue');
     await expectText(page, 'No subscription matches.');
-    await page.getByRole('link', { name: 'Show all subscriptions' }).click();
+    await press(page, 'Clear the filters');
     await rowsOf(page).first().waitFor();
-    await page.getByLabel('Search').fill(queue.toUpperCase());
+    await page.getByRole('searchbox', { name: 'Search' }).fill(queue.toUpperCase());
     await expectRows(page, [queue]);
     await page.reload();
     await expectRows(page, [queue]);
@@ -235,6 +291,7 @@ describe('subscription list', () => {
     const ids = await Promise.all(
       Array.from({ length: 51 }, () => millrace.createStream(topic, { tenant })),
     );
+    await untilListed(`tenant=${tenant}`, 51);
     const page = await harness.open('/subscriptions', {
       key: await millrace.createKey({ scopes: ['manage'], tenant }),
     });

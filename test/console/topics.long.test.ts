@@ -186,7 +186,7 @@ const shows = (page: Page, id: string, text: string) =>
       await rowOf(page, id).waitFor();
       const changes = page.getByRole('button', { name: 'Show changes' });
       // In one step, because the button leaves when the next refresh undoes the change.
-      await changes.evaluateAll((buttons) => buttons[0]?.click());
+      await changes.evaluateAll((buttons) => buttons.forEach((button) => button.click()));
       return rowOf(page, id).innerText();
     },
     (shown) => shown.includes(text),
@@ -227,6 +227,8 @@ describe('an event', () => {
     await page.getByLabel('Subscription id').fill('');
     await shows(page, good.id, 'HTTP 200');
     await shows(page, stream, 'No reader is connected.');
+    expect(await rowOf(page, filtered.id).count()).toBe(0);
+    await press(page, '1 filtered out');
     await shows(page, filtered.id, 'data.action must be "closed"; it is "opened"');
     await expectText(page, 'Matched 4 of 5 subscriptions.');
     await expectHostileAsText(page);
@@ -239,8 +241,8 @@ describe('an event', () => {
     expect(filtered.receiver.requests[0]!.headers['webhook-id']).toBe(first!.messageId);
     await shows(page, dead.id, 'Open the dead letter');
     await page.getByRole('link', { name: 'Open the dead letter' }).click();
-    await page.getByRole('heading', { level: 1, name: dead.id }).waitFor();
-    await expectText(page, first!.messageId);
+    await page.waitForURL(`**/subscriptions/${dead.id}/dead-letters?letter=*`);
+    await expectText(page.getByRole('dialog'), first!.messageId);
   });
 
   it('is found by its message id, with its repeats', async () => {
@@ -279,6 +281,7 @@ describe('an event', () => {
     const other = await millrace.publish(topic, opened.data);
     const page = await harness.open(pathOf(mine), { key, allowErrors: /404 .*\/events\/0\/1/ });
     await expectText(page, 'Matched nothing: 0 of 1 subscription.');
+    await press(page, '1 filtered out');
     await expectText(rowOf(page, own), HOSTILE);
     await expectText(page.getByRole('figure', { name: 'Payload' }), HOSTILE);
     await expectHostileAsText(page);

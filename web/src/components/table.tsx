@@ -10,6 +10,8 @@ export interface Column<Row> {
   sort?: string;
   /** Aligns to the right, and sorts the largest first. */
   numeric?: boolean;
+  /** Sorts the largest first, like `numeric`. */
+  descending?: boolean;
   /** For a column of buttons or checkboxes. */
   hideHeader?: boolean;
   /** Takes the spare width, and cuts a longer text off. */
@@ -50,7 +52,7 @@ function Header<Row>({ column, sort: current, onSort }: Sorting & { column: Colu
       </th>
     );
   const order = current === sort ? 'ascending' : current === `-${sort}` ? 'descending' : undefined;
-  const descendNext = order ? order === 'ascending' : numeric;
+  const descendNext = order ? order === 'ascending' : numeric || column.descending;
   return (
     <th scope="col" className={classOf(column)} aria-sort={order}>
       <button type="button" onClick={() => onSort(descendNext ? `-${sort}` : sort)}>

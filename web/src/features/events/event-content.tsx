@@ -1,53 +1,99 @@
 import { Link } from '@tanstack/react-router';
-import { CopyButton, Empty, Facts, JsonView, Panel, TextView } from '../../components';
-import type { StoredEvent } from './queries';
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { hasStatus } from '../../api/client';
+import { Empty, Facts, Id, JsonView, Loaded, Notice, TextView, Time } from '../../components';
+import { useSession } from '../session/session';
+import { eventQuery, type EventPosition, type StoredEvent } from './queries';
 
-function Payload({ data, base64 }: { data: unknown; base64: unknown }) {
-  if (typeof base64 === 'string') return <TextView text={base64} label="Payload in base64" />;
+const DAY_MS = 86_400_000;
+const TITLE_CHARACTERS = 120;
+
+/** A CloudEvent in its JSON format. */
+type CloudEvent = Record<string, unknown>;
+
+/** An event's type, short enough for a heading. */
+export const titleOf = (type: unknown): string =>
+  typeof type === 'string' ? type.slice(0, TITLE_CHARACTERS) : 'Event';
+
+/** The data of an event. */
+export function Payload({ event: { data, data_base64: base64 } }: { event: CloudEvent }) {
+  if (typeof base64 === 'string')
+    return (
+      <>
+        <p className="muted small">Binary data, shown in base64.</p>
+        <TextView text={base64} label="Payload in base64" />
+      </>
+    );
   if (typeof data === 'string') return <TextView text={data} label="Payload" />;
   if (data === undefined) return <Empty title="This event has no payload." />;
   return <JsonView value={data} label="Payload" />;
 }
 
-/** The attributes, record headers and payload of an event. */
-export function EventContent({ stored }: { stored: StoredEvent }) {
-  const { messageId, topic, headers, storedAt } = stored;
-  const { data, data_base64: base64, ...attributes } = stored.event as Record<string, unknown>;
+interface DetailsProps {
+  event: CloudEvent;
+  messageId: string;
+  partition: number;
+  offset: number;
+  storedAt?: string | null;
+  headers?: object | false;
+}
+
+/** The attributes of an event, and where Kafka has it. */
+export function EventDetails({ event, messageId, headers, ...place }: DetailsProps) {
+  const { data: _data, data_base64: _base64, specversion: _version, ...attributes } = event;
   const texts = Object.entries(attributes).map(([name, value]) => [
     name,
     <code key={name}>{String(value)}</code>,
   ]);
-  const from = storedAt ? new Date(Date.parse(storedAt) - 86_400_000).toISOString() : undefined;
   return (
-    <div className="columns">
-      <Panel
-        title="Attributes"
-        actions={
-          <Link to="/events" search={{ messageId, topic, from }}>
-            Look for repeats
-          </Link>
-        }
-      >
-        <Facts
-          facts={{
-            'message id': (
-              <>
-                <code>{messageId}</code> <CopyButton text={messageId} label="Copy the message id" />
-              </>
-            ),
-            ...Object.fromEntries(texts),
-          }}
-        />
-        {headers && (
-          <>
-            <h3>Record headers</h3>
-            <JsonView value={headers} label="Record headers" />
-          </>
-        )}
-      </Panel>
-      <Panel title="Payload" description={base64 !== undefined && 'Binary data, shown in base64.'}>
-        <Payload data={data} base64={base64} />
-      </Panel>
-    </div>
+    <>
+      <Facts
+        facts={{
+          'Message id': <Id value={messageId} label="Copy the message id" />,
+          Stored: place.storedAt && <Time value={place.storedAt} />,
+          ...Object.fromEntries(texts),
+          Position: `Partition ${place.partition}, offset ${place.offset}`,
+        }}
+      />
+      {headers && <JsonView value={headers} label="Kafka headers" />}
+    </>
   );
+}
+
+/** A link to the search for other copies of an event. */
+export function RepeatsLink({ stored: { messageId, topic, storedAt } }: { stored: StoredEvent }) {
+  const from = storedAt ? new Date(Date.parse(storedAt) - DAY_MS).toISOString() : undefined;
+  return (
+    <Link className="small" to="/events" search={{ messageId, topic, from }}>
+      Look for repeats
+    </Link>
+  );
+}
+
+/**
+ * Reads an event, if the key may. `show` renders it, or the reason why there is none.
+ * @param messageId if set, another event at the position counts as none: its topic may be new
+ */
+export function useStoredEvent(position: EventPosition, messageId?: string) {
+  const { can, readsTopic } = useSession();
+  const enabled = can('consume') && readsTopic(position.topic);
+  const query = useQuery({ ...eventQuery(position), enabled });
+  const isOther = Boolean(messageId && query.data && query.data.messageId !== messageId);
+  function show(render: (stored: StoredEvent) => ReactNode) {
+    if (!enabled)
+      return <Notice>To see the payload, use a key with the scope consume for this topic.</Notice>;
+    if (isOther || hasStatus(query.error, 404))
+      return (
+        <Empty title="No payload to show.">
+          The event has expired, or your key may not see it.
+        </Empty>
+      );
+    return (
+      <Loaded query={query} what="the event">
+        {render}
+      </Loaded>
+    );
+  }
+  return { stored: isOther ? undefined : query.data, show };
 }

@@ -1,64 +1,105 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { hasStatus } from '../../api/client';
-import {
-  Empty,
-  ListChanged,
-  Loaded,
-  Pager,
-  Panel,
-  SearchField,
-  SelectField,
-} from '../../components';
+import { Button, Empty, ListChanged, Loaded, Pager, Panel, SearchField } from '../../components';
 import { useDebounced } from '../../hooks/use-debounced';
-import { useSetParams } from '../../hooks/use-param';
+import { useParam, useSetParams } from '../../hooks/use-param';
+import { formatCount } from '../../lib/format';
 import { FateRow } from './fate-row';
-import { summaryOf } from './fate-words';
-import { fateQuery, type Fate, type FateView, type EventPosition } from './queries';
+import { isMatch, summaryOf } from './fate-words';
+import { fateQuery, type EventPosition, type Fate, type SubscriptionFate } from './queries';
 import { axisOf } from './time-axis';
 import { AxisLabels, marksOf } from './track';
 
+/** The subscriptions that do not want the event. With many tenants, they are nearly all. */
+const FOLDS = [
+  { match: 'filtered', total: 'filtered', label: 'filtered out' },
+  { match: 'before-start', total: 'beforeStart', label: 'started later' },
+  { match: 'other-tenant', total: 'otherTenant', label: 'of other tenants' },
+] as const;
+
+interface TimelineProps {
+  latest: Fate;
+  position: EventPosition;
+  shows?: (row: SubscriptionFate) => boolean;
+}
+
 /** New attempts would move the rows below them, so the reader decides when they appear. */
-function Timeline({ latest, position }: { latest: Fate; position: EventPosition }) {
+function Timeline({ latest, position, shows = () => true }: TimelineProps) {
   const [fate, show] = useState(latest);
-  const times = fate.data.flatMap(marksOf).map(({ at }) => at);
+  const rows = fate.data.filter(shows);
+  const times = rows.flatMap(marksOf).map(({ at }) => at);
   const axis = axisOf(fate.storedAt, times);
   return (
-    <>
-      <div className="fate-summary spread">
-        <strong>{summaryOf(fate)}</strong>
+    <div className="fate-timeline">
+      {times.length > 0 && <AxisLabels axis={axis} />}
+      <ul className="fate-list">
+        {rows.map((row) => (
+          <FateRow
+            key={row.subscription.id}
+            row={row}
+            fate={fate}
+            position={position}
+            axis={axis}
+          />
+        ))}
+      </ul>
+      <div className="list-notice">
         <ListChanged changed={latest.data !== fate.data} update={() => show(latest)} />
       </div>
-      {fate.data.length > 0 ? (
-        <div>
-          {times.length > 0 && <AxisLabels axis={axis} />}
-          <ul className="fate-list">
-            {fate.data.map((row) => (
-              <FateRow
-                key={row.subscription.id}
-                row={row}
-                fate={fate}
-                position={position}
-                axis={axis}
-              />
-            ))}
-          </ul>
-        </div>
-      ) : (
-        fate.totals.subscriptions > 0 && (
-          <Empty title="No subscription fits this selection.">
-            Enter a whole id, or show all subscriptions.
-          </Empty>
-        )
-      )}
+    </div>
+  );
+}
+
+function Unfolded({
+  position,
+  match,
+}: {
+  position: EventPosition;
+  match: (typeof FOLDS)[number]['match'];
+}) {
+  const [cursor] = useParam('others');
+  const fate = useQuery(fateQuery(position, { match, cursor }));
+  return (
+    <>
+      <Loaded query={fate} what="the subscriptions">
+        {(latest) => <Timeline key={cursor} latest={latest} position={position} />}
+      </Loaded>
+      <Pager param="others" nextCursor={fate.data?.nextCursor} />
     </>
   );
 }
 
-/** What became of an event in each subscription. */
-export function FatePanel({ position, view: typed }: { position: EventPosition; view: FateView }) {
+function NotMatched({ position, totals }: { position: EventPosition; totals: Fate['totals'] }) {
+  const [opened] = useParam('match');
+  const [cursor] = useParam('cursor');
   const setParams = useSetParams();
-  const view = { ...typed, subscription: useDebounced(typed.subscription) };
+  return FOLDS.filter(({ total }) => totals[total] > 0).map(({ match, total, label }) => {
+    const isOpen = match === opened;
+    return (
+      <div key={match} className="fate-fold">
+        <Button
+          small
+          variant="quiet"
+          icon={isOpen ? 'down' : 'right'}
+          aria-expanded={isOpen}
+          onClick={() =>
+            setParams({ match: isOpen ? undefined : match, others: undefined, cursor })
+          }
+        >
+          {formatCount(totals[total])} {label}
+        </Button>
+        {isOpen && <Unfolded position={position} match={match} />}
+      </div>
+    );
+  });
+}
+
+/** What became of an event in each subscription. Those that do not want it are folded away. */
+export function FatePanel({ position }: { position: EventPosition }) {
+  const [cursor] = useParam('cursor');
+  const subscription = useDebounced(useParam('subscription')[0]);
+  const view = { subscription, cursor };
   const fate = useQuery(fateQuery(position, view));
   if (hasStatus(fate.error, 404))
     return (
@@ -70,26 +111,28 @@ export function FatePanel({ position, view: typed }: { position: EventPosition; 
       </Panel>
     );
   return (
-    <Panel title="Fate" description="What became of the event in each subscription of its topic.">
-      <div className="toolbar">
-        <SelectField
-          label="Show"
-          value={view.match ?? ''}
-          onChange={(match) => setParams({ match })}
-          options={{
-            '': 'All subscriptions',
-            matched: 'Matched',
-            'before-start': 'Started later',
-            filtered: 'Filtered out',
-            'other-tenant': 'Other tenants',
-          }}
-        />
-        <SearchField label="Subscription id" param="subscription" />
-      </div>
+    <Panel
+      title="Fate"
+      description={fate.data && summaryOf(fate.data)}
+      actions={<SearchField label="Subscription id" param="subscription" />}
+    >
       <Loaded query={fate} what="the event's fate">
-        {(latest) => <Timeline key={JSON.stringify(view)} latest={latest} position={position} />}
+        {(latest) =>
+          subscription && latest.data.length === 0 ? (
+            <Empty title="No subscription of this topic has this id." />
+          ) : (
+            <Timeline
+              key={JSON.stringify([position, view])}
+              latest={latest}
+              position={position}
+              shows={subscription ? undefined : isMatch}
+            />
+          )
+        }
       </Loaded>
-      <Pager nextCursor={fate.data?.nextCursor} />
+      {/* Millrace lists the matches first. */}
+      <Pager nextCursor={fate.data?.data.every(isMatch) ? fate.data.nextCursor : null} />
+      {fate.data && !subscription && <NotMatched position={position} totals={fate.data.totals} />}
     </Panel>
   );
 }

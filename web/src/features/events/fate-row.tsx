@@ -1,5 +1,5 @@
 import { Link } from '@tanstack/react-router';
-import { Badge, EventLink } from '../../components';
+import { Chip, EventLink } from '../../components';
 import { meaningOf, STATES } from './fate-words';
 import { MatchReason } from './match-reason';
 import type { Fate, EventPosition, SubscriptionFate } from './queries';
@@ -7,6 +7,13 @@ import { ResendButton } from './resend-button';
 import { Steps } from './steps';
 import type { TimeAxis } from './time-axis';
 import { Track } from './track';
+
+/** Whether the subscription is a webhook or a queue that is not going to get the event anyway. */
+const canResend = ({ subscription: { kind, status }, match, state }: SubscriptionFate): boolean =>
+  (kind === 'webhook' || kind === 'queue') &&
+  status !== 'broken' &&
+  !['unknown', 'other-tenant'].includes(match.result) &&
+  ['delivered', 'passed', 'gap', 'not-matched'].includes(state);
 
 function Causes({ row, position }: { row: SubscriptionFate; position: EventPosition }) {
   const { state, deadLetterId, waitsForOffset, hasEarlierAttempts } = row;
@@ -16,8 +23,9 @@ function Causes({ row, position }: { row: SubscriptionFate; position: EventPosit
     <>
       {deadLetterId && (
         <Link
-          to="/subscriptions/$id/dead-letters/$letter"
-          params={{ ...params, letter: deadLetterId }}
+          to="/subscriptions/$id/dead-letters"
+          params={params}
+          search={{ letter: deadLetterId }}
         >
           Open the dead letter
         </Link>
@@ -43,7 +51,7 @@ function Causes({ row, position }: { row: SubscriptionFate; position: EventPosit
         </Link>
       )}
       {hasEarlierAttempts && (
-        <Link to="/subscriptions/$id/attempts" params={params} search={event}>
+        <Link to="/subscriptions/$id/deliveries" params={params} search={event}>
           Earlier attempts
         </Link>
       )}
@@ -74,7 +82,7 @@ export function FateRow({
               {id}
             </Link>
           </h3>
-          <Badge tone={tone}>{label}</Badge>
+          <Chip tone={tone}>{label}</Chip>
           <span className="muted small">
             {[kind, tenant, status !== 'active' && status].filter(Boolean).join(' · ')}
           </span>
@@ -82,7 +90,13 @@ export function FateRow({
         <MatchReason row={row} />
         <div className="row small">
           <Causes row={row} position={position} />
-          <ResendButton row={row} position={position} />
+          {canResend(row) && (
+            <ResendButton
+              subscription={row.subscription}
+              place={position}
+              label={row.state === 'not-matched' ? 'Send anyway' : 'Resend'}
+            />
+          )}
         </div>
       </div>
       <div className="stack">

@@ -4,30 +4,30 @@ import type { Fate, SubscriptionFate } from './queries';
 
 type Words<Key extends string | undefined, Value = string> = Record<NonNullable<Key>, Value>;
 
-/** Each state's badge, and what it means if the badge does not say it all. */
+/** Each state's chip, and what it means if the chip does not say it all. */
 export const STATES: Words<
   SubscriptionFate['state'],
   [label: string, tone: Tone, meaning?: string]
 > = {
-  delivered: ['delivered', 'good'],
-  committed: ['committed', 'good', 'A reader has committed a cursor after the event.'],
-  written: ['in a file', 'good'],
-  pending: ['pending', 'info'],
-  due: ['due', 'info', 'The event is on its way, or next in line.'],
-  delayed: ['delayed', 'info'],
-  leased: ['leased', 'info', 'A worker has the message.'],
-  retrying: ['retrying', 'warn'],
-  parked: ['parked', 'warn'],
-  'dead-letter': ['dead letter', 'bad'],
-  gap: ['gap', 'bad', 'The event expired or became unreadable before the subscription read it.'],
+  delivered: ['Delivered', 'good'],
+  committed: ['Committed', 'good', 'A reader has committed a cursor after the event.'],
+  written: ['In a file', 'good'],
+  pending: ['Pending', 'info'],
+  due: ['Due', 'info', 'The event is on its way, or next in line.'],
+  delayed: ['Delayed', 'info'],
+  leased: ['Leased', 'info', 'A worker has the message.'],
+  retrying: ['Retrying', 'warn'],
+  parked: ['Parked', 'warn'],
+  'dead-letter': ['Dead letter', 'bad'],
+  gap: ['Gap', 'bad', 'The event expired or became unreadable before the subscription read it.'],
   passed: [
-    'passed',
+    'Passed',
     'neutral',
     'The subscription is past the event, but no delivery is on record.',
   ],
-  'not-matched': ['not matched', 'neutral'],
+  'not-matched': ['Not matched', 'neutral'],
   unavailable: [
-    'unknown',
+    'Unknown',
     'warn',
     'The module that delivers this kind did not reply, so the present state is unknown.',
   ],
@@ -81,7 +81,7 @@ function whyPassed(
     : 'A success takes some seconds to show.';
 }
 
-/** The present state in sentences; empty if the badge says it all. */
+/** The present state in sentences; empty if the chip says it all. */
 export const meaningOf = (row: SubscriptionFate, fate: Fate): string =>
   [
     STATES[row.state][2],
@@ -90,6 +90,10 @@ export const meaningOf = (row: SubscriptionFate, fate: Fate): string =>
   ]
     .filter(Boolean)
     .join(' ');
+
+/** Whether a subscription wants the event, or may have wanted it. */
+export const isMatch = ({ match: { result } }: SubscriptionFate): boolean =>
+  result === 'matched' || result === 'unknown';
 
 /** How many subscriptions the event matched. */
 export function summaryOf({ messageId, totals: { subscriptions, matched } }: Fate): string {

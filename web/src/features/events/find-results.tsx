@@ -12,17 +12,24 @@ import {
   type Column,
 } from '../../components';
 import { plural } from '../../lib/format';
+import { EventName } from './event-name';
 import { searchQuery, type Search, type SearchPage } from './queries';
 
 /** A forgotten tab must not read a whole log. */
 const REQUESTS_PER_RUN = 30;
 
 const COLUMNS: Column<SearchPage['data'][number]>[] = [
-  { header: 'Event', cell: (copy) => <EventLink position={copy}>{copy.type}</EventLink> },
+  {
+    header: 'Event',
+    wide: true,
+    cell: (copy) => (
+      <EventLink position={copy}>
+        <EventName type={copy.type} id={copy.eventId} />
+      </EventLink>
+    ),
+  },
   { header: 'Topic', cell: ({ topic }) => topic },
   { header: 'Stored', cell: ({ storedAt }) => <Time value={storedAt} /> },
-  { header: 'Partition', numeric: true, cell: ({ partition }) => partition },
-  { header: 'Offset', numeric: true, cell: ({ offset }) => offset },
 ];
 
 function Findings({ pages, isRunning }: { pages: SearchPage[]; isRunning: boolean }) {

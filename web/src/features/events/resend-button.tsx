@@ -2,45 +2,36 @@ import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api } from '../../api/client';
 import { Button, Confirm } from '../../components';
-import type { EventPosition, SubscriptionFate } from './queries';
+import type { Place } from './event-name';
 
-const canResend = ({ subscription: { kind, status }, match, state }: SubscriptionFate): boolean =>
-  (kind === 'webhook' || kind === 'queue') &&
-  status !== 'broken' &&
-  !['unknown', 'other-tenant'].includes(match.result) &&
-  ['delivered', 'passed', 'gap', 'not-matched'].includes(state);
+interface Props {
+  subscription: { id: string; status: string };
+  place: Place;
+  label?: string;
+}
 
-/** Sends an event to a webhook or a queue that is not going to get it anyway. */
-export function ResendButton({
-  row,
-  position: { partition, offset },
-}: {
-  row: SubscriptionFate;
-  position: EventPosition;
-}) {
-  const { id, status } = row.subscription;
+/** Sends an event to a webhook or a queue again, after a question. */
+export function ResendButton({ subscription: { id, status }, place, label = 'Resend' }: Props) {
   const [asks, setAsks] = useState(false);
   const resend = useMutation({
-    // Its variable is the row that it was started from.
-    mutationFn: (_from: SubscriptionFate) =>
+    mutationFn: () =>
       api('POST', '/v1/subscriptions/{id}/resend', {
         params: { id },
-        body: { events: [{ partition, offset }] },
+        body: { events: [{ partition: place.partition, offset: place.offset }] },
       }),
     onSuccess: () => setAsks(false),
   });
-  if (!canResend(row)) return null;
   return (
     <>
-      <Button onClick={() => setAsks(true)}>
-        {row.state === 'not-matched' ? 'Send anyway' : 'Resend'}
+      <Button small icon="send" onClick={() => setAsks(true)}>
+        {label}
       </Button>
-      <output>{resend.isSuccess && resend.variables === row && 'The resend has started.'}</output>
+      <output className="muted small">{resend.isSuccess && 'The resend has started.'}</output>
       {asks && (
         <Confirm
           title={`Send this event to ${id}?`}
           action="Send 1 event"
-          onConfirm={() => resend.mutate(row)}
+          onConfirm={resend.mutate}
           onClose={() => setAsks(false)}
           busy={resend.isPending}
           error={resend.error}

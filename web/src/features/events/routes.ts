@@ -13,7 +13,7 @@ export const eventRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
     path: 'topics/$topic/events/$partition/$offset',
-    validateSearch: textParams('match', 'subscription', 'cursor'),
+    validateSearch: textParams('match', 'subscription', 'cursor', 'others'),
     component: lazyRouteComponent(() => import('./event-page'), 'EventPage'),
   }),
 ] as const;

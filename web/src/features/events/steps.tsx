@@ -2,6 +2,7 @@ import { TextView, Time } from '../../components';
 import { formatSeconds } from '../../lib/format';
 import { ATTEMPTS, STEPS } from './fate-words';
 import type { SubscriptionFate } from './queries';
+import './events.css';
 
 const TRIGGERS = { schedule: '', probe: 'probe', operation: 'on request' };
 
@@ -41,12 +42,21 @@ function AttemptStep({
 }
 
 /** A subscription's attempts, oldest first, and its next step. */
-export function Steps({ row: { attempts, next } }: { row: SubscriptionFate }) {
+export function Steps({
+  row,
+}: {
+  row: Pick<SubscriptionFate, 'attempts'> & Partial<SubscriptionFate>;
+}) {
+  const { attempts, next } = row;
   if (attempts.length === 0 && !next) return null;
   return (
     <ol className="fate-steps small">
       {attempts.map((attempt, index) => (
-        <AttemptStep key={index} attempt={attempt} isLast={attempt === attempts.at(-1)} />
+        <AttemptStep
+          key={index}
+          attempt={attempt}
+          isLast={attempt === attempts.findLast(({ error }) => error)}
+        />
       ))}
       {next && (
         <li className="tone-info planned spread">

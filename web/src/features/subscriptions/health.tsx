@@ -1,5 +1,5 @@
-import { Badge, Time, type Tone } from '../../components';
-import { plural } from '../../lib/format';
+import { Chip, Time, type Tone } from '../../components';
+import { formatTime, plural } from '../../lib/format';
 import type { Subscription } from './queries';
 
 /** The health of a subscription. Millrace judges it, and the console only shows it. */
@@ -11,13 +11,19 @@ export const HEALTH: Record<Health['state'], { label: string; tone: Tone }> = {
   behind: { label: 'Behind', tone: 'warn' },
   failing: { label: 'Failing', tone: 'bad' },
   stalled: { label: 'Stalled', tone: 'bad' },
-  paused: { label: 'Paused', tone: 'warn' },
+  paused: { label: 'Paused', tone: 'neutral' },
   disabled: { label: 'Disabled', tone: 'bad' },
 };
 
-/** The state in one word. */
-export function HealthBadge({ health: { state } }: { health: Health }) {
-  return <Badge tone={HEALTH[state].tone}>{state}</Badge>;
+/** The state in one word. Its tooltip has the reason. Null: the state is unknown. */
+export function HealthChip({ health }: { health: Health | null }) {
+  if (!health) return <Chip title="The module that delivers it does not answer.">Unknown</Chip>;
+  const { label, tone } = HEALTH[health.state];
+  return (
+    <Chip tone={tone} title={`Since ${formatTime(health.since)}. ${health.message ?? ''}`.trim()}>
+      {label}
+    </Chip>
+  );
 }
 
 /** How many events a gap has, and why. */
@@ -31,9 +37,9 @@ const LOSS_LISTED_MS = 7 * 86_400_000;
 export function RecentLoss({ health: { lastGap } }: { health: Health }) {
   if (lastGap === null || Date.now() - Date.parse(lastGap.at) >= LOSS_LISTED_MS) return null;
   return (
-    <div className="small" title={lossText(lastGap)}>
-      <Badge tone="warn">lost events</Badge> <Time value={lastGap.at} relative />
-    </div>
+    <Chip tone="warn" title={`${lossText(lastGap)}, at ${formatTime(lastGap.at)}`}>
+      Lost events
+    </Chip>
   );
 }
 
@@ -44,30 +50,5 @@ export function LosesAt({ time }: { time: string }) {
     <>
       It may begin to lose events <Time value={time} relative />.
     </>
-  );
-}
-
-/** State, time and reason, for a cell of a table. */
-export function HealthSummary({ health }: { health: Health }) {
-  const { state, since, message, losesAt } = health;
-  return (
-    <div className="list-health">
-      <HealthBadge health={health} />{' '}
-      {state !== 'healthy' && (
-        <span className="muted small">
-          began <Time value={since} relative />
-        </span>
-      )}
-      {message && (
-        <div className="list-note muted small" title={message}>
-          {message}
-        </div>
-      )}
-      {losesAt && (
-        <div className="small">
-          <LosesAt time={losesAt} />
-        </div>
-      )}
-    </div>
   );
 }

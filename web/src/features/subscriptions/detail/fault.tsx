@@ -6,12 +6,12 @@ type Fault = Schemas['AttemptFaultView'];
 /** Why an attempt failed, with the start of the receiver's answer. */
 export function FaultView({ fault }: { fault: Fault }) {
   return (
-    <div className="stack">
-      <p>
+    <>
+      <p className="small">
         {fault.message} <code className="muted">{fault.code}</code>
       </p>
       {fault.answer && <TextView label="The receiver's answer" text={fault.answer} />}
-    </div>
+    </>
   );
 }
 
@@ -19,8 +19,7 @@ export function FaultView({ fault }: { fault: Fault }) {
 export function FaultCell({ fault }: { fault: Fault }) {
   return (
     <>
-      {fault.message}
-      {fault.answer && <div className="answer-start muted small mono">{fault.answer}</div>}
+      {fault.message} {fault.answer && <span className="name-detail mono">{fault.answer}</span>}
     </>
   );
 }

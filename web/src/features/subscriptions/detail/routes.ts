@@ -5,7 +5,7 @@ import { textParams } from '../../../lib/search-params';
 const subscriptionRoute = createRoute({
   getParentRoute: () => appRoute,
   path: 'subscriptions/$id',
-  validateSearch: textParams('operation', 'cursor'),
+  validateSearch: textParams('operation', 'cursor', 'delivery'),
   component: lazyRouteComponent(() => import('./subscription-page'), 'SubscriptionPage'),
 });
 const getParentRoute = () => subscriptionRoute;
@@ -21,9 +21,17 @@ export const subscriptionDetailRoutes = [
     }),
     createRoute({
       getParentRoute,
-      path: 'attempts',
-      validateSearch: textParams('status', 'since', 'until', 'partition', 'offset'),
-      component: lazyRouteComponent(() => import('./lists/attempts-tab'), 'AttemptsTab'),
+      path: 'deliveries',
+      validateSearch: textParams(
+        'status',
+        'type',
+        'eventId',
+        'since',
+        'until',
+        'partition',
+        'offset',
+      ),
+      component: lazyRouteComponent(() => import('./lists/deliveries-tab'), 'DeliveriesTab'),
     }),
     createRoute({
       getParentRoute,
@@ -34,12 +42,8 @@ export const subscriptionDetailRoutes = [
     createRoute({
       getParentRoute,
       path: 'dead-letters',
+      validateSearch: textParams('letter'),
       component: lazyRouteComponent(() => import('./dead-letters/letters-tab'), 'LettersTab'),
-    }),
-    createRoute({
-      getParentRoute,
-      path: 'dead-letters/$letter',
-      component: lazyRouteComponent(() => import('./dead-letters/letter-view'), 'LetterView'),
     }),
     createRoute({
       getParentRoute,

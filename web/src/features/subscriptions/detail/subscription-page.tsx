@@ -1,9 +1,11 @@
 import { useQuery } from '@tanstack/react-query';
 import { getRouteApi, Link, Outlet } from '@tanstack/react-router';
 import { hasStatus } from '../../../api/client';
-import { Badge, Empty, Loaded, PageHeader, Panel } from '../../../components';
+import { Badge, Empty, Id, Loaded, PageHeader, Panel } from '../../../components';
 import { useSession } from '../../session/session';
-import { HealthBadge } from '../health';
+import { OpenedDelivery } from '../deliveries/delivery-table';
+import { HealthChip } from '../health';
+import { KINDS } from '../kinds';
 import { subscriptionQuery } from '../queries';
 import { Actions } from './actions/actions';
 import { OperationPanel } from './actions/operation-panel';
@@ -19,39 +21,20 @@ const crumbs = (
 );
 
 function Header() {
-  const subscription = useSubscription();
-  const { id, name, kind, topic, tenant, status } = subscription;
-  const linked = useSession().readsTopic(topic) && status !== 'broken';
+  const { id, name, kind, topic, health, webhook, batch } = useSubscription();
+  const url = webhook?.url ?? batch?.files.url;
   return (
     <PageHeader
       title={name ?? id}
       crumbs={crumbs}
       badges={
         <>
-          {name && <Badge>{id}</Badge>}
-          <Badge>{kind}</Badge>
-          <HealthBadge health={subscription.health} />
+          <HealthChip health={health} />
+          <Badge>{KINDS[kind].label}</Badge>
         </>
       }
-      description={
-        <>
-          Events of{' '}
-          {linked ? (
-            <Link to="/topics/$topic" params={{ topic }}>
-              {topic}
-            </Link>
-          ) : (
-            topic
-          )}
-          {tenant && ` for the tenant ${tenant}`}
-          {subscription.allTenants && ' for all tenants'}
-        </>
-      }
-      actions={
-        <div className="row subscription-actions">
-          <Actions />
-        </div>
-      }
+      description={url ? <Id value={url} label="Copy the URL" /> : `Events of ${topic}`}
+      actions={<Actions />}
     />
   );
 }
@@ -102,6 +85,7 @@ export function SubscriptionPage() {
             {operation && <OperationPanel key={operation} id={operation} />}
             <SubscriptionTabs operation={operation} />
             <Outlet />
+            <OpenedDelivery />
           </SubscriptionContext>
         )}
       </Loaded>

@@ -16,8 +16,8 @@ export function SubscriptionTabs({ operation }: { operation?: string }) {
         Overview
       </Link>
       {kind !== 'stream' && (
-        <Link to="/subscriptions/$id/attempts" {...link}>
-          Attempts
+        <Link to="/subscriptions/$id/deliveries" {...link}>
+          Deliveries
         </Link>
       )}
       {(kind === 'webhook' || kind === 'queue') && (

@@ -66,7 +66,7 @@ export function EditPage() {
   );
   return (
     <>
-      <PageHeader title={`Change ${id}`} crumbs={crumbs} />
+      <PageHeader title={`Edit ${id}`} crumbs={crumbs} />
       <NeedsScope scope="manage">
         <LoadedForm id={id} />
       </NeedsScope>

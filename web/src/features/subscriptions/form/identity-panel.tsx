@@ -5,7 +5,7 @@ import { Checkbox, Failure, Panel } from '../../../components';
 import { useDebounced } from '../../../hooks/use-debounced';
 import { useSetParams } from '../../../hooks/use-param';
 import { KINDS } from '../kinds';
-import { IDENTITY, NAME } from './model/common-settings';
+import { ALL_TENANTS, IDENTITY, NAME } from './model/common-settings';
 import type { Draft } from './model/draft';
 import { SettingField } from './setting-field';
 import type { Form } from './use-form';
@@ -38,21 +38,22 @@ export function IdentityPanel({ form }: { form: Form }) {
     setParams({ kind }, { replace: true });
   }
   return (
-    <Panel title="Basics" description="You can change only the name later.">
+    <Panel title="Basics" description="The kind, id, topic, tenant and start cannot change later.">
       <div className="form-grid kind-choice" role="radiogroup" aria-label="Kind">
-        {Object.entries(KINDS).map(([kind, texts]) => (
+        {Object.entries(KINDS).map(([kind, { label, hint }]) => (
           <Checkbox
             key={kind}
             type="radio"
             name="kind"
             checked={kind === form.draft.kind}
             onChange={() => choose(kind as Draft['kind'])}
-            {...texts}
+            label={label}
+            hint={hint}
           />
         ))}
       </div>
       <div className="form-grid">
-        {[NAME, ...IDENTITY]
+        {[NAME, ...IDENTITY, ALL_TENANTS]
           .filter((setting) => form.settings.includes(setting))
           .map((setting) => (
             <SettingField

@@ -10,10 +10,10 @@ import { useForm } from './use-form';
 const route = getRouteApi('/app/new-subscription');
 
 function NewForm() {
-  const { topic, kind = '' } = route.useSearch();
+  const { topic, tenant, kind = '' } = route.useSearch();
   const navigate = useNavigate();
   const form = useForm(
-    newDraft(Object.hasOwn(KINDS, kind) ? (kind as Draft['kind']) : 'webhook', { topic }),
+    newDraft(Object.hasOwn(KINDS, kind) ? (kind as Draft['kind']) : 'webhook', { topic, tenant }),
     ({ id, webhook }) => webhook ?? navigate({ to: '/subscriptions/$id', params: { id } }),
   );
   const created = form.save.data;

@@ -7,7 +7,7 @@ export const subscriptionFormRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
     path: 'new-subscription',
-    validateSearch: textParams('topic', 'kind'),
+    validateSearch: textParams('topic', 'kind', 'tenant'),
     component: lazyRouteComponent(() => import('./new-page'), 'NewPage'),
   }),
   createRoute({

@@ -1,5 +1,5 @@
-import { DateTimeField, SelectField, TextField } from '../../../components';
-import { textOf, type Setting } from './model/setting';
+import { Checkbox, DateTimeField, Field, SelectField, TextField } from '../../../components';
+import { isHidden, textOf, type Setting } from './model/setting';
 import type { Form } from './use-form';
 
 const INPUTS = {
@@ -11,6 +11,7 @@ const INPUTS = {
 
 /** The default of an empty setting, as the dry run has returned it. */
 function defaultOf({ check, texts, stored }: Form, setting: Setting): string {
+  if (isHidden(setting, stored)) return 'Unchanged';
   if (setting.type === 'secret') return stored?.batch?.files.s3 ? 'Unchanged' : '';
   return setting.required || texts[setting.path] ? '' : textOf(setting, check.data);
 }
@@ -31,6 +32,37 @@ export function SettingField({
   const field = { label, hint, value, onChange, error: form.faults[path] };
   const fallback = defaultOf(form, setting);
   if (type === 'time') return <DateTimeField {...field} />;
+  if (type === 'flag')
+    return (
+      <div className="form-flag">
+        <Checkbox
+          label={label}
+          hint={hint}
+          checked={value !== ''}
+          onChange={(isOn) => onChange(isOn ? 'true' : '')}
+        />
+        {field.error && <div className="field-error">{field.error}</div>}
+      </div>
+    );
+  if (type === 'pem')
+    return (
+      <div className="form-wide">
+        <Field label={label} hint={hint} error={field.error}>
+          {(control) => (
+            <textarea
+              className="mono"
+              rows={4}
+              spellCheck={false}
+              autoComplete="off"
+              placeholder={fallback}
+              value={value}
+              onChange={(event) => onChange(event.target.value)}
+              {...control}
+            />
+          )}
+        </Field>
+      </div>
+    );
   if (!choices) {
     const input = INPUTS[type as keyof typeof INPUTS];
     return (

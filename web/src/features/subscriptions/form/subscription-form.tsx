@@ -3,7 +3,7 @@ import { Button, Facts, Failure, Panel } from '../../../components';
 import { DeliveryPanel } from './delivery-panel';
 import { FilterPanel } from './filter-panel';
 import { IdentityPanel } from './identity-panel';
-import { NAME } from './model/common-settings';
+import { ALL_TENANTS, NAME } from './model/common-settings';
 import { SettingField } from './setting-field';
 import type { Form } from './use-form';
 import './form.css';
@@ -52,11 +52,14 @@ export function SubscriptionForm({ form, cancel, conflict }: SubscriptionFormPro
           {stored ? (
             <Panel
               title="Basics"
-              description="To change more than the name, create another subscription."
+              description="For another kind, topic or tenant, create another subscription."
             >
               <Facts facts={{ Kind: stored.kind, Topic: stored.topic, Tenant: stored.tenant }} />
               <div className="form-grid">
                 <SettingField form={form} setting={NAME} />
+                {form.settings.includes(ALL_TENANTS) && (
+                  <SettingField form={form} setting={ALL_TENANTS} />
+                )}
               </div>
             </Panel>
           ) : (

@@ -7,7 +7,7 @@ export const subscriptionListRoutes = [
   createRoute({
     getParentRoute: () => appRoute,
     path: 'subscriptions',
-    validateSearch: textParams('q', 'topic', 'tenant', 'kind', 'health', 'cursor'),
+    validateSearch: textParams('q', 'topic', 'tenant', 'kind', 'health', 'sort', 'cursor'),
     component: lazyRouteComponent(() => import('./list-page'), 'ListPage'),
   }),
 ] as const;

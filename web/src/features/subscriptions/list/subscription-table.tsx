@@ -1,78 +1,147 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import { ListChanged, Table, type Column } from '../../../components';
+import type { Schemas } from '../../../api/client';
+import { Icon, ListChanged, Name, Sparkline, Table, Time, type Column } from '../../../components';
 import { useSteadyRows } from '../../../hooks/use-steady-rows';
-import { HealthSummary, RecentLoss } from '../health';
-import type { Subscription } from '../queries';
+import { formatCompact, formatCount } from '../../../lib/format';
+import { HealthChip, RecentLoss } from '../health';
+import { KINDS } from '../kinds';
+import { formatShare, toneOfErrors } from '../shares';
 
-function Name({ id, name, webhook, batch }: Subscription) {
-  // An endpoint's path may be secret.
-  const url = webhook ? webhook.url.split(/[/?]/)[2] : batch?.files.url;
-  return (
-    <div>
-      <Link to="/subscriptions/$id" params={{ id }}>
-        {name ?? id}
-      </Link>
-      {name && <div className="list-note muted small">{id}</div>}
-      {url && <div className="list-note muted small">{url}</div>}
-    </div>
-  );
+type Row = Schemas['SubscriptionFiguresView'];
+
+/** What all rows of a list have in common. */
+export interface Scope {
+  topic?: string;
+  tenant?: string;
 }
 
-const COLUMNS: Column<Subscription>[] = [
-  { header: 'Subscription', cell: (row) => <Name {...row} /> },
-  {
-    header: 'Health',
-    cell: ({ health }) => (
-      <>
-        <HealthSummary health={health} />
-        <RecentLoss health={health} />
-      </>
-    ),
-  },
-  { header: 'Kind', cell: ({ kind }) => kind },
-  {
-    header: 'Topic',
-    cell: ({ topic }) => (
-      <Link to="/topics/$topic" params={{ topic }}>
-        {topic}
-      </Link>
-    ),
-  },
-];
+const NOTHING = <span className="list-nothing muted">–</span>;
 
-const TENANT: Column<Subscription> = {
+const NAME: Column<Row> = {
+  header: 'Subscription',
+  sort: 'id',
+  wide: true,
+  cell: ({ id, name, kind, target }) => (
+    <>
+      <span className="list-kind muted" title={KINDS[kind].label}>
+        <Icon name={KINDS[kind].icon} />
+        <span className="visually-hidden">{KINDS[kind].label}</span>
+      </span>
+      <Name
+        title={
+          <Link className="list-name truncate" to="/subscriptions/$id" params={{ id }} title={id}>
+            {name ?? id}
+          </Link>
+        }
+        detail={target}
+      />
+    </>
+  ),
+};
+
+const HEALTH: Column<Row> = {
+  header: 'Health',
+  sort: 'health',
+  descending: true,
+  cell: ({ health }) => (
+    <>
+      <HealthChip health={health} /> {health && <RecentLoss health={health} />}
+    </>
+  ),
+};
+
+const TOPIC: Column<Row> = {
+  header: 'Topic',
+  secondary: true,
+  cell: ({ topic }) => (
+    <Link className="list-owner truncate" to="/topics/$topic" params={{ topic }} title={topic}>
+      {topic}
+    </Link>
+  ),
+};
+
+const TENANT: Column<Row> = {
   header: 'Tenant',
   cell: ({ tenant }) =>
     tenant ? (
-      <Link to="/subscriptions" search={{ tenant }}>
+      <Link className="list-owner truncate" to="/subscriptions" search={{ tenant }} title={tenant}>
         {tenant}
       </Link>
     ) : (
-      '–'
+      NOTHING
     ),
 };
 
-const uidOf = ({ uid }: Subscription) => uid;
+const FIGURES: Column<Row>[] = [
+  {
+    header: 'Delivered',
+    sort: 'delivered',
+    numeric: true,
+    cell: ({ delivered, trend }) => (
+      <>
+        <span title={formatCount(delivered)}>
+          {delivered ? `${formatCompact(delivered)}/h` : NOTHING}
+        </span>
+        {/* The running step would draw a drop. */}
+        <Sparkline values={trend.slice(0, -1)} />
+      </>
+    ),
+  },
+  {
+    header: 'Errors',
+    sort: 'errorRate',
+    numeric: true,
+    cell: ({ errorRate }) =>
+      errorRate ? (
+        <span className={`list-share tone-${toneOfErrors(errorRate)}`}>
+          {formatShare(errorRate)}
+        </span>
+      ) : (
+        NOTHING
+      ),
+  },
+  {
+    header: 'Backlog',
+    sort: 'backlog',
+    numeric: true,
+    cell: ({ backlog }) => (backlog ? formatCount(backlog) : NOTHING),
+  },
+  {
+    header: 'Last delivery',
+    sort: 'lastDelivery',
+    numeric: true,
+    secondary: true,
+    cell: ({ lastDeliveredAt }) => <Time value={lastDeliveredAt} relative />,
+  },
+];
 
-/** One page of subscriptions. Their health stays current, and the rows stay in place. */
+const uidOf = ({ uid }: Row) => uid;
+
+/** One page of subscriptions. Their figures stay current, and the rows stay in place. */
 export function SubscriptionTable(props: {
-  latest: readonly Subscription[];
+  latest: readonly Row[];
   view: string;
+  scope: Scope;
   empty: ReactNode;
 }) {
-  const { rows, ...changes } = useSteadyRows(props.latest, uidOf, props.view);
-  const columns = rows.some(({ tenant }) => tenant) ? [...COLUMNS, TENANT] : COLUMNS;
+  const { latest, view, scope, empty } = props;
+  const { rows, ...changes } = useSteadyRows(latest, uidOf, view);
+  const hasTenants = !scope.tenant && rows.some(({ tenant }) => tenant);
+  const columns = [NAME, HEALTH, !scope.topic && TOPIC, hasTenants && TENANT, ...FIGURES];
   return (
     <>
       <Table
         label="Subscriptions"
-        columns={columns}
+        columns={columns.filter((column) => column !== false)}
+        defaultSort="id"
         rows={rows}
         rowKey={uidOf}
-        empty={props.empty}
+        empty={empty}
       />
-      <ListChanged {...changes} />
+      <div className="list-notice">
+        <ListChanged {...changes} />
+      </div>
     </>
   );
 }

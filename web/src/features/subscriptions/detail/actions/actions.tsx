@@ -1,7 +1,8 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { Link } from '@tanstack/react-router';
+import { useNavigate } from '@tanstack/react-router';
+import { useState } from 'react';
 import { api } from '../../../../api/client';
-import { Button, Dialog, DialogButton, Failure } from '../../../../components';
+import { Button, Dialog, Failure, Menu, type Action } from '../../../../components';
 import { useSession } from '../../../session/session';
 import { subscriptionQuery } from '../../queries';
 import { useSubscription } from '../use-subscription';
@@ -9,62 +10,84 @@ import { DeleteDialog, FlushDialog, PurgeDialog } from './questions';
 import { SeekDialog } from './seek-dialog';
 import { TestDialog } from './test-dialog';
 
-const STATUS_CHANGES = {
-  active: { verb: 'pause', label: 'Pause' },
-  paused: { verb: 'resume', label: 'Resume' },
-  disabled: { verb: 'enable', label: 'Enable' },
-} as const;
+const TEST: Action = {
+  label: 'Send a test',
+  icon: 'send',
+  dialog: (close) => <TestDialog onClose={close} />,
+};
+const FLUSH: Action = {
+  label: 'Flush',
+  icon: 'file',
+  dialog: (close) => <FlushDialog onClose={close} />,
+};
+const REPLAY: Action = {
+  label: 'Replay',
+  icon: 'replay',
+  dialog: (close) => <SeekDialog onClose={close} />,
+};
+const PURGE: Action = {
+  label: 'Purge',
+  icon: 'close',
+  danger: true,
+  dialog: (close) => <PurgeDialog onClose={close} />,
+};
+const DELETE: Action = {
+  label: 'Delete',
+  icon: 'trash',
+  danger: true,
+  dialog: (close) => <DeleteDialog onClose={close} />,
+};
 
-function StatusButton({ id, status }: { id: string; status: keyof typeof STATUS_CHANGES }) {
-  const { verb, label } = STATUS_CHANGES[status];
+/** The actions that the subscription's kind and status, and the key, allow. The first is the main one. */
+function useActions(change: (verb: 'pause' | 'resume' | 'enable') => void): Action[] {
+  const { id, kind, status } = useSubscription();
+  const { can } = useSession();
+  const navigate = useNavigate();
+  const edit = () => void navigate({ to: '/subscriptions/$id/edit', params: { id } });
+  const actions: (Action | false)[] = [
+    status === 'paused' && { label: 'Resume', icon: 'play', onAction: () => change('resume') },
+    status === 'disabled' && { label: 'Enable', icon: 'play', onAction: () => change('enable') },
+    kind === 'webhook' && TEST,
+    kind === 'batch' && status === 'active' && FLUSH,
+    REPLAY,
+    { label: 'Edit', icon: 'edit', onAction: edit },
+    status === 'active' && { label: 'Pause', icon: 'pause', onAction: () => change('pause') },
+    kind === 'queue' && can('consume') && PURGE,
+    DELETE,
+  ];
+  return actions.filter((action) => action !== false);
+}
+
+/** One main action, and a menu with the others. */
+export function Actions() {
+  const { id, status } = useSubscription();
   const client = useQueryClient();
   const change = useMutation({
-    mutationFn: () => api('POST', `/v1/subscriptions/{id}/${verb}`, { params: { id } }),
+    mutationFn: (verb: 'pause' | 'resume' | 'enable') =>
+      api('POST', `/v1/subscriptions/{id}/${verb}`, { params: { id } }),
     onSettled: () => client.invalidateQueries(subscriptionQuery(id)),
   });
+  const [main = DELETE, ...others] = useActions(change.mutate);
+  // The action stays the one that was clicked, even if the status changes meanwhile.
+  const [opened, open] = useState<Action>();
+  if (status === 'broken') return <Menu items={[DELETE]} />;
   return (
     <>
       <Button
-        variant={status === 'active' ? undefined : 'primary'}
+        variant="primary"
+        icon={main.icon}
         busy={change.isPending}
-        onClick={() => change.mutate()}
+        onClick={main.onAction ?? (() => open(main))}
       >
-        {label}
+        {main.label}
       </Button>
+      <Menu items={others} />
+      {opened?.dialog?.(() => open(undefined))}
       {change.error && (
         <Dialog title="Could not change the status" onClose={change.reset}>
           <Failure error={change.error} />
         </Dialog>
       )}
-    </>
-  );
-}
-
-/** The actions that the subscription's kind and status, and the key, allow. */
-export function Actions() {
-  const { id, kind, status } = useSubscription();
-  const { can } = useSession();
-  const remove = (
-    <DialogButton dialog={(close) => <DeleteDialog onClose={close} />}>Delete</DialogButton>
-  );
-  if (status === 'broken') return remove;
-  return (
-    <>
-      <StatusButton id={id} status={status} />
-      {kind === 'webhook' && (
-        <DialogButton dialog={(close) => <TestDialog onClose={close} />}>Send a test</DialogButton>
-      )}
-      {kind === 'batch' && status === 'active' && (
-        <DialogButton dialog={(close) => <FlushDialog onClose={close} />}>Flush</DialogButton>
-      )}
-      <DialogButton dialog={(close) => <SeekDialog onClose={close} />}>Seek</DialogButton>
-      {kind === 'queue' && can('consume') && (
-        <DialogButton dialog={(close) => <PurgeDialog onClose={close} />}>Purge</DialogButton>
-      )}
-      <Link className="button" to="/subscriptions/$id/edit" params={{ id }}>
-        Edit
-      </Link>
-      {remove}
     </>
   );
 }

@@ -31,18 +31,24 @@ function Outcome({ operation }: { operation: Operation }) {
   const { type, status, total, delivered, failed } = operation;
   const setParams = useSetParams();
   const [cursor] = useParam('cursor');
-  const hide = <Button onClick={() => setParams({ operation: undefined, cursor })}>Hide</Button>;
+  const hide = (
+    <Button small onClick={() => setParams({ operation: undefined, cursor })}>
+      Hide
+    </Button>
+  );
   const { unit, done } = WORDS[type];
+  // A seek can also skip events, so it is not always a replay.
+  const name = type === 'seek' ? 'move' : type;
   const failures = failed > 0 ? `, ${formatCount(failed)} failed` : '';
   const figures = `${formatCount(delivered)} of ${plural(total, unit)} ${done}${failures}.`;
   if (status === 'done')
     return (
-      <Notice tone={failed > 0 ? 'warn' : 'good'} title={`The ${type} is done.`} action={hide}>
+      <Notice tone={failed > 0 ? 'warn' : 'good'} title={`The ${name} is done.`} action={hide}>
         {total === 0 ? 'Nothing was left to do.' : figures}
       </Notice>
     );
   return (
-    <Notice title={`The ${type} is running.`} action={hide}>
+    <Notice title={`The ${name} is running.`} action={hide}>
       <Progress label={figures} value={delivered + failed} max={total} />
       <span className="small">
         It continues if you leave this page. <Patience type={type} />

@@ -74,7 +74,7 @@ export function PurgeDialog({ onClose }: Closable) {
       )}
       <p>
         A purge drops all messages: also leased, delayed and redriven ones, and those that arrive
-        until you confirm. Dead letters stay. To skip a fixed range, use a seek.
+        until you confirm. Dead letters stay. To skip a fixed range, use Replay.
       </p>
     </Confirm>
   );

@@ -50,7 +50,7 @@ export function SeekPreview({ partitions }: { partitions: readonly Move[] }) {
   const summary = effects.filter(Boolean).join(' and ') || 'changes no offset';
   return (
     <>
-      <Notice tone={ahead + waiting > 0 ? 'warn' : 'info'} title={`This seek ${summary}.`}>
+      <Notice tone={ahead + waiting > 0 ? 'warn' : 'info'} title={`This ${summary}.`}>
         {showsOffsets &&
           (filter || tenant) &&
           'The numbers include events that the subscription does not match. '}
@@ -59,7 +59,7 @@ export function SeekPreview({ partitions }: { partitions: readonly Move[] }) {
       </Notice>
       {showsOffsets && (
         <Table
-          label="Offsets of the seek"
+          label="Offsets"
           columns={columns}
           rows={partitions}
           rowKey={(move) => move.partition}

@@ -1,20 +1,19 @@
-import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api, type Schemas } from '../../../../api/client';
 import {
-  Badge,
   Checkbox,
+  Chip,
   DialogButton,
   Empty,
   Panel,
   Time,
   type Column,
 } from '../../../../components';
-import { EventName } from '../event-name';
+import { EventName, PanelLink, usePanel } from '../../../events/event-name';
 import { FaultCell } from '../fault';
 import { List, useList } from '../lists/list';
-import { useSubscription } from '../use-subscription';
 import { DeleteLettersDialog } from './delete-letters-dialog';
+import { LetterPanel } from './letter-panel';
 import { RedriveDialog } from './redrive-dialog';
 
 type Letter = Schemas['DeadLetterSummaryView'];
@@ -23,15 +22,22 @@ type Letter = Schemas['DeadLetterSummaryView'];
 const keyOf = ({ id, deadAt }: Letter) => `${id} ${deadAt}`;
 
 const facts: Column<Letter>[] = [
-  { header: 'Event', cell: (letter) => <EventName event={letter} /> },
-  { header: 'Last error', cell: ({ error }) => <FaultCell fault={error} /> },
-  { header: 'Attempts', numeric: true, cell: ({ attempts }) => attempts },
-  { header: 'Dead since', cell: ({ deadAt }) => <Time value={deadAt} /> },
+  {
+    header: 'Event',
+    wide: true,
+    cell: ({ id, type, eventId }) => (
+      <PanelLink param="letter" value={id}>
+        <EventName type={type} id={eventId} />
+      </PanelLink>
+    ),
+  },
+  { header: 'Last error', wide: true, cell: ({ error }) => <FaultCell fault={error} /> },
+  { header: 'Attempts', numeric: true, secondary: true, cell: ({ attempts }) => attempts },
 ];
 
 /** The subscription's dead letters, to redrive or delete. */
 export function LettersTab() {
-  const { id } = useSubscription();
+  const [opened, closePanel] = usePanel('letter');
   const [deletions, setDeletions] = useState(0);
   const list = useList(
     ['dead-letters', deletions],
@@ -60,28 +66,17 @@ export function LettersTab() {
     },
     ...facts,
     {
-      header: 'Actions',
-      hideHeader: true,
-      cell: (letter) =>
-        list.isGone(letter) ? (
-          <Badge>gone</Badge>
-        ) : (
-          <Link
-            className="button"
-            to="/subscriptions/$id/dead-letters/$letter"
-            params={{ id, letter: letter.id }}
-          >
-            Inspect
-          </Link>
-        ),
+      header: 'Dead since',
+      numeric: true,
+      cell: (letter) => (list.isGone(letter) ? <Chip>Gone</Chip> : <Time value={letter.deadAt} />),
     },
   ];
   const actions = list.rows.length > 0 && (
     <>
-      <DialogButton dialog={(close) => <RedriveDialog byFilter onClose={close} />}>
+      <DialogButton small dialog={(close) => <RedriveDialog byFilter onClose={close} />}>
         Redrive by filter
       </DialogButton>
-      <DialogButton variant="primary" dialog={(close) => <RedriveDialog onClose={close} />}>
+      <DialogButton small dialog={(close) => <RedriveDialog onClose={close} />}>
         Redrive all
       </DialogButton>
     </>
@@ -93,7 +88,7 @@ export function LettersTab() {
       actions={actions}
     >
       {list.rows.length > 0 && (
-        <div className="row">
+        <div className="spread small">
           <Checkbox
             label="Select this page"
             checked={ids.length > 0 && ids.length === present.length}
@@ -101,12 +96,14 @@ export function LettersTab() {
           />
           <div className="row">
             <DialogButton
+              small
               disabled={ids.length === 0}
               dialog={(close) => <RedriveDialog ids={ids} onClose={close} />}
             >
               Redrive selected
             </DialogButton>
             <DialogButton
+              small
               disabled={ids.length === 0}
               dialog={(close) => (
                 <DeleteLettersDialog
@@ -126,11 +123,22 @@ export function LettersTab() {
         label="Dead letters"
         columns={columns}
         empty={
-          <Empty title="There are no dead letters.">
+          <Empty icon="check" title="There are no dead letters.">
             An event appears here when it has used up its attempts.
           </Empty>
         }
       />
+      {opened && (
+        <LetterPanel
+          key={opened}
+          id={opened}
+          onClose={closePanel}
+          onDeleted={() => {
+            closePanel();
+            setDeletions(deletions + 1);
+          }}
+        />
+      )}
     </Panel>
   );
 }

@@ -7,9 +7,17 @@ import { offsetRange } from './offset-range';
 type WrittenFile = ResponseOf<'GET', '/v1/subscriptions/{id}/files'>['data'][number];
 
 const columns: Column<WrittenFile>[] = [
-  { header: 'File', cell: ({ url }) => <span className="mono small">{url}</span> },
+  {
+    header: 'File',
+    wide: true,
+    cell: ({ url }) => (
+      <span className="mono" title={url}>
+        {url}
+      </span>
+    ),
+  },
   { header: 'Written', cell: ({ writtenAt }) => <Time value={writtenAt} /> },
-  { header: 'Partition', numeric: true, cell: ({ partition }) => partition },
+  { header: 'Partition', numeric: true, secondary: true, cell: ({ partition }) => partition },
   { header: 'Offsets', numeric: true, cell: offsetRange },
   { header: 'Events', numeric: true, cell: ({ events }) => formatCount(events) },
   { header: 'Size', numeric: true, cell: ({ sizeBytes }) => formatBytes(sizeBytes) },
@@ -34,7 +42,7 @@ export function FilesTab() {
         label="Files"
         columns={columns}
         empty={
-          <Empty title="There are no files yet.">
+          <Empty icon="file" title="There are no files yet.">
             Millrace writes a file when a batch reaches one of its limits, or when you flush.
           </Empty>
         }

@@ -36,7 +36,7 @@ export function GapsTab() {
         label="Gaps"
         columns={columns}
         empty={
-          <Empty title="There are no gaps.">
+          <Empty icon="check" title="There are no gaps.">
             The topic had every event that the subscription has reached.
           </Empty>
         }

@@ -25,6 +25,7 @@ export function useList<Row, More>(
   name: readonly unknown[],
   load: (request: PageRequest) => Promise<Page<Row> & More>,
   rowKey: (row: Row) => string,
+  { refreshes = true } = {},
 ) {
   const { id, uid } = useSubscription();
   const [cursor] = useParam('cursor');
@@ -33,7 +34,7 @@ export function useList<Row, More>(
   const query = useQuery({
     queryKey: ['delivery', uid, view],
     queryFn: ({ signal }) => load({ params: { id }, query: { cursor }, signal }),
-    refetchInterval: ({ state }) => (state.data ? REFRESH_MS : false),
+    refetchInterval: ({ state }) => (state.data && refreshes ? REFRESH_MS : false),
     gcTime: 0,
   });
   const steady = useSteadyRows<Row>(query.data?.data ?? [], rowKey, view);
@@ -72,9 +73,11 @@ export function List<Row>({ list, label, columns, empty }: ListProps<Row>) {
         )}
       </Loaded>
       <Pager nextCursor={list.nextCursor} />
-      <div className="list-notice">
-        <ListChanged {...list} />
-      </div>
+      {list.changed && (
+        <div className="list-notice">
+          <ListChanged {...list} />
+        </div>
+      )}
     </>
   );
 }

@@ -1,26 +1,66 @@
 import { api, type Schemas } from '../../../../api/client';
-import { Button, Empty, Failure, Panel, Time, type Column } from '../../../../components';
-import { useParam, useSetParams } from '../../../../hooks/use-param';
+import {
+  Button,
+  Empty,
+  Facts,
+  Failure,
+  Panel,
+  Section,
+  Time,
+  type Column,
+} from '../../../../components';
 import { plural } from '../../../../lib/format';
 import { OfflineNotice } from '../../../cluster/notices';
+import { placeText, readPlace, usePanel } from '../../../events/event-name';
+import { EventCell, EventPanel } from '../../../events/event-panel';
 import { useOperation } from '../actions/use-operation';
-import { EventName } from '../event-name';
-import { FaultCell } from '../fault';
+import { FaultCell, FaultView } from '../fault';
 import { lagOf } from '../totals';
 import { useSubscription } from '../use-subscription';
 import { List, useList } from './list';
-import { WaitingDialog } from './waiting-dialog';
 
 type Waiting = Schemas['WaitingEventView'];
 
-const keyOf = ({ partition, offset, messageId }: Waiting) => `${partition}.${offset}.${messageId}`;
+const keyOf = (event: Waiting) => `${placeText(event)}.${event.messageId}`;
 
 function NextAttempt({ event }: { event: Waiting }) {
   const { status, kind } = useSubscription();
   if (status !== 'active') return `None while ${status}`;
-  if (event.waitsFor) return 'After an earlier event of its key';
+  if (event.waitsFor) return 'After an earlier event';
   if (event.nextAttemptAt) return <Time value={event.nextAttemptAt} relative />;
   return kind === 'queue' ? 'Ready or leased' : 'Being sent';
+}
+
+/** The event that the URL names. It may have left the list. */
+function OpenedWaiting({ rows }: { rows: readonly Waiting[] }) {
+  const { id, topic } = useSubscription();
+  const [opened, close] = usePanel('event');
+  const place = readPlace(opened);
+  if (!place) return null;
+  const event = rows.find((each) => placeText(each) === opened);
+  return (
+    <EventPanel
+      key={opened}
+      position={{ topic, ...place }}
+      known={event}
+      subscription={id}
+      onClose={close}
+    >
+      {event && (
+        <Section title="Waiting">
+          <Facts
+            facts={{
+              'Next attempt': <NextAttempt event={event} />,
+              'Failed attempts': event.attempts,
+              Key: event.key,
+              'Waits for': event.waitsFor && <code>{event.waitsFor}</code>,
+            }}
+          />
+          {event.error && <FaultView fault={event.error} />}
+        </Section>
+      )}
+    </EventPanel>
+  );
 }
 
 /** The events that wait for another attempt. */
@@ -34,18 +74,15 @@ export function WaitingTab() {
   const retry = useOperation((messageIds?: string[]) =>
     api('POST', '/v1/subscriptions/{id}/retry-now', { params: { id }, body: { messageIds } }),
   );
-  const [opened] = useParam('event');
-  const setParams = useSetParams();
-  const open = (event?: string) => setParams({ event, cursor: list.cursor });
   const retryButton = (label: string, disabled: boolean, messageIds?: string[]) =>
     status === 'active' && (
-      <Button disabled={disabled} busy={retry.busy} onClick={() => retry.start(messageIds)}>
+      <Button small disabled={disabled} busy={retry.busy} onClick={() => retry.start(messageIds)}>
         {label}
       </Button>
     );
   const columns: Column<Waiting>[] = [
-    { header: 'Event', cell: (event) => <EventName event={event} /> },
-    { header: 'Last error', cell: ({ error }) => error && <FaultCell fault={error} /> },
+    { header: 'Event', wide: true, cell: (event) => <EventCell {...event} id={event.eventId} /> },
+    { header: 'Last error', wide: true, cell: ({ error }) => error && <FaultCell fault={error} /> },
     { header: 'Attempts', numeric: true, cell: ({ attempts }) => attempts },
     {
       header: 'Next attempt',
@@ -54,12 +91,7 @@ export function WaitingTab() {
     {
       header: 'Actions',
       hideHeader: true,
-      cell: (event) => (
-        <div className="row">
-          <Button onClick={() => open(keyOf(event))}>Inspect</Button>
-          {retryButton('Retry now', list.isGone(event), [event.messageId])}
-        </div>
-      ),
+      cell: (event) => retryButton('Retry now', list.isGone(event), [event.messageId]),
     },
   ];
   const inTopic = list.query.data ? lagOf(list.query.data) : 0;
@@ -69,7 +101,7 @@ export function WaitingTab() {
   return (
     <Panel
       title="Waiting events"
-      description={`Events that wait for their next attempt, or behind an earlier event of their key.${kind === 'queue' ? ' Retrying all leaves delayed messages that have never failed alone.' : ''}`}
+      description={`They wait for their next attempt, or behind an earlier event of their key.${kind === 'queue' ? ' Retrying all leaves delayed messages that have never failed alone.' : ''}`}
       actions={retryButton('Retry all now', isIdle)}
     >
       <Failure error={retry.error} title="Could not start the retry." />
@@ -78,23 +110,18 @@ export function WaitingTab() {
         label="Waiting events"
         columns={columns}
         empty={
-          <Empty title="No event waits for a retry.">
+          <Empty icon="clock" title="No event waits for a retry.">
             An event appears here after a failed attempt.
           </Empty>
         }
       />
       <OfflineNotice partitions={list.query.data?.offlinePartitions} />
       {inTopic > 0 && (
-        <p className="muted">
+        <p className="muted small">
           The topic holds up to {plural(inTopic, 'more event')} for this subscription.
         </p>
       )}
-      {opened && list.query.data && (
-        <WaitingDialog
-          event={list.rows.find((event) => keyOf(event) === opened)}
-          onClose={() => open()}
-        />
-      )}
+      <OpenedWaiting rows={list.rows.filter((event) => !list.isGone(event))} />
     </Panel>
   );
 }

@@ -11,7 +11,7 @@ export interface Finding {
   title: string;
   advice: string;
   /** The tab that shows the cause. */
-  tab?: 'attempts' | 'waiting' | 'dead-letters';
+  tab?: 'deliveries' | 'waiting' | 'dead-letters' | 'gaps';
 }
 
 type StatsWith<Field extends string> = Extract<SubscriptionStats, Record<Field, unknown>>;
@@ -126,7 +126,7 @@ function webhookPace(
       'warn',
       'Events have arrived faster than Millrace could send them.',
       pace,
-      'attempts',
+      'deliveries',
     );
   if ([...reasons].some((reason) => reason && reason !== 'batch'))
     return finding('info', `It is catching up on ${events}.`, pace);
@@ -157,7 +157,7 @@ function* ofWebhook(
       'warn',
       `The endpoint has accepted nothing since ${formatTime(stats.failingSince)}.`,
       advice,
-      'attempts',
+      'deliveries',
     );
   } else if (!full && lagOf(stats) > 0) yield webhookPace(stats, webhook);
   if (retrying + parked > 0) {

@@ -1,86 +1,95 @@
 import { Link } from '@tanstack/react-router';
-import { Loaded, Notice, Panel, Stat, Stats, Time } from '../../../../components';
-import { formatBytes, formatCount, formatSeconds } from '../../../../lib/format';
-import { FaultView } from '../fault';
-import { lagOf } from '../totals';
+import type { ReactNode } from 'react';
+import { Loaded, Panel, Time } from '../../../../components';
+import { formatTime } from '../../../../lib/format';
+import { HEALTH, LosesAt, lossText } from '../../health';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
-import { HealthNotices } from './health-notices';
 import { findingsOf, type Finding } from './findings';
 
-const LINKS = {
-  attempts: 'See the attempts',
-  waiting: 'See the waiting events',
-  'dead-letters': 'See the dead letters',
+const FIX_AND_ENABLE = 'Fix the receiver or change the URL, then enable it.';
+const ADVICE: Record<string, string> = {
+  requested: 'Resume it to continue.',
+  gone: FIX_AND_ENABLE,
+  failing: FIX_AND_ENABLE,
+  'topic-deleted': 'It cannot get events again. Delete it, and create another subscription.',
 };
 
-function figuresOf(stats: SubscriptionStats): Record<string, number | string> {
-  if ('backlog' in stats)
-    return {
-      Ready: stats.ready,
-      ...(stats.isCaughtUp === undefined && { 'Not read yet': stats.unread }),
-      Leased: stats.leased,
-      'Held back': stats.delayed + stats.blocked,
-      'Dead letters': stats.deadLetters,
-      'Oldest message': stats.oldestAgeSeconds > 0 ? formatSeconds(stats.oldestAgeSeconds) : '–',
-    };
-  // A tenant's key gets no partitions.
-  const lag = stats.partitions && { Lag: lagOf(stats) };
-  if ('readers' in stats) {
-    if (!stats.partitions) return { Readers: stats.readers };
-    const leased = stats.partitions.filter((each) => each.leased).length;
-    return {
-      ...lag,
-      Readers: stats.readers,
-      'Leased partitions': `${leased} of ${stats.partitions.length}`,
-    };
-  }
-  if ('written' in stats) {
-    const { files, events, sizeBytes } = stats.written;
-    return { ...lag, Files: files, 'Events in files': events, Size: formatBytes(sizeBytes) };
-  }
-  const { retrying, parked, deadLetters } = stats.pending;
-  return { ...lag, Retrying: retrying, 'Behind their key': parked, 'Dead letters': deadLetters };
-}
+const LINKS = {
+  deliveries: 'See the deliveries',
+  waiting: 'See the waiting events',
+  'dead-letters': 'See the dead letters',
+  gaps: 'See the gaps',
+};
 
-function FindingNotice({ tone, title, advice, tab }: Finding) {
+function Line({ tone, title, advice, tab }: Omit<Finding, 'advice'> & { advice: ReactNode }) {
   const { id } = useSubscription();
-  const link = tab && (
-    <Link className="button" to={`/subscriptions/$id/${tab}`} params={{ id }}>
-      {LINKS[tab]}
-    </Link>
-  );
   return (
-    <Notice tone={tone} title={title} action={link}>
-      {advice}
-    </Notice>
+    <li className={`tone-${tone}`}>
+      <div>
+        <strong>{title}</strong> <span className="muted">{advice}</span>
+      </div>
+      {tab && (
+        <Link to={`/subscriptions/$id/${tab}`} params={{ id }}>
+          {LINKS[tab]}
+        </Link>
+      )}
+    </li>
   );
 }
 
-function Diagnosis({ stats }: { stats: SubscriptionStats }) {
-  const findings = findingsOf(useSubscription(), stats);
+/** What Millrace itself has judged. It is known even if the module that delivers is away. */
+function Judged({ stats }: { stats?: SubscriptionStats | null }) {
+  const { state, reason, message, since, losesAt, lastGap } = useSubscription().health;
+  // The findings say the same, with more advice.
+  const isTold =
+    state === 'failing' && !losesAt && stats && 'failingSince' in stats && stats.failingSince;
   return (
     <>
-      {findings.map((each, index) => (
-        <FindingNotice key={index} {...each} />
-      ))}
-      <Stats>
-        {Object.entries(figuresOf(stats)).map(([label, value]) => (
-          <Stat
-            key={label}
-            label={label}
-            value={typeof value === 'number' ? formatCount(value) : value}
-          />
-        ))}
-      </Stats>
-      {'lastFailure' in stats && stats.lastFailure && (
-        <details open={stats.failingSince !== null}>
-          <summary>
-            Last failure: <Time value={stats.lastFailure.at} relative />
-          </summary>
-          <FaultView fault={stats.lastFailure.error} />
-        </details>
+      {state !== 'healthy' && !isTold && (
+        <Line
+          tone={HEALTH[state].tone}
+          title={`It has been ${state} since ${formatTime(since)}.`}
+          advice={
+            <>
+              {message} {state !== 'failing' && ADVICE[reason ?? '']}{' '}
+              {losesAt && <LosesAt time={losesAt} />}
+            </>
+          }
+        />
+      )}
+      {lastGap && (
+        <Line
+          tone="warn"
+          title="It has lost events."
+          tab="gaps"
+          advice={
+            <>
+              {lossText(lastGap)}, <Time value={lastGap.at} relative />.
+            </>
+          }
+        />
       )}
     </>
+  );
+}
+
+/** The failure that still stops delivery. */
+function LastFailure({ stats }: { stats: SubscriptionStats }) {
+  const isDisabled = useSubscription().status === 'disabled';
+  if (!('lastFailure' in stats) || !stats.lastFailure) return null;
+  if (!stats.failingSince && !isDisabled) return null;
+  const { at, error } = stats.lastFailure;
+  return (
+    <Line
+      tone="neutral"
+      title="Last failure:"
+      advice={
+        <>
+          <Time value={at} relative />. {error.message}
+          {error.answer && <code className="truncate">{error.answer}</code>}
+        </>
+      }
+    />
   );
 }
 
@@ -88,12 +97,18 @@ function Diagnosis({ stats }: { stats: SubscriptionStats }) {
 export function HealthPanel() {
   const subscription = useSubscription();
   const query = useStats();
+  const stats = subscription.status === 'broken' ? null : query.data;
   return (
     <Panel title="Health">
-      <HealthNotices />
-      {subscription.status !== 'broken' && (
+      <ul className="findings">
+        <Judged stats={stats} />
+        {stats &&
+          findingsOf(subscription, stats).map((each, index) => <Line key={index} {...each} />)}
+        {stats && <LastFailure stats={stats} />}
+      </ul>
+      {stats !== null && (
         <Loaded query={query} what="the progress">
-          {(stats) => <Diagnosis stats={stats} />}
+          {() => null}
         </Loaded>
       )}
     </Panel>

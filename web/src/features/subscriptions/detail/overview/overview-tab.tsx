@@ -1,6 +1,8 @@
 import { ActivityPlots } from '../../../start/activity-plots';
 import { useSubscription } from '../use-subscription';
+import { Figures } from './figures';
 import { HealthPanel } from './health-panel';
+import { LastDeliveries } from './last-deliveries';
 import { PartitionsPanel } from './partitions-panel';
 import { SecretPanel } from './secret-panel';
 import { SettingsPanel } from './settings-panel';
@@ -10,11 +12,19 @@ export function OverviewTab() {
   const { id, kind } = useSubscription();
   return (
     <>
-      <HealthPanel />
-      <ActivityPlots subscription={id} />
-      <PartitionsPanel />
-      <SettingsPanel />
-      {kind === 'webhook' && <SecretPanel />}
+      <Figures />
+      <div className="with-aside">
+        <div className="stack">
+          <HealthPanel />
+          {kind !== 'stream' && <LastDeliveries />}
+          <ActivityPlots subscription={id} />
+          <PartitionsPanel />
+        </div>
+        <div className="stack">
+          <SettingsPanel />
+          {kind === 'webhook' && <SecretPanel />}
+        </div>
+      </div>
     </>
   );
 }

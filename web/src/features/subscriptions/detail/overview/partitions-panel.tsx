@@ -12,7 +12,7 @@ const BEHIND = {
   halted: 'Behind since it was paused or disabled',
   breaker: 'Behind since its breaker opened',
   filter: 'Went back for a changed filter',
-  seek: 'Behind since a seek',
+  seek: 'Behind since a replay',
   batch: 'Collects a batch',
 };
 
@@ -44,7 +44,7 @@ export function PartitionsPanel() {
   const furthest =
     rows.length > 1 && worst.lag > 0 ? ` Partition ${worst.partition} is furthest behind.` : '';
   const more = rows.length > SHOWN_AT_FIRST && (
-    <Button onClick={() => setAll(all ? undefined : 'all')}>
+    <Button small onClick={() => setAll(all ? undefined : 'all')}>
       {all ? 'Show fewer' : `Show all ${formatCount(rows.length)}`}
     </Button>
   );

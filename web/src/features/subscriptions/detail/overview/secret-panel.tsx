@@ -4,8 +4,8 @@ import { api } from '../../../../api/client';
 import {
   Button,
   Confirm,
-  CopyButton,
   DialogButton,
+  Id,
   Loaded,
   Panel,
   SelectField,
@@ -27,9 +27,10 @@ function Secrets() {
     <Loaded query={query} what="the secret">
       {({ secrets }) =>
         secrets.map(({ secret, expiresAt }) => (
-          <div key={secret} className="row">
-            <code>{secret}</code>
-            <CopyButton text={secret} label="Copy the secret" />
+          <div key={secret}>
+            <div>
+              <Id value={secret} label="Copy the secret" />
+            </div>
             <span className="muted small">
               {expiresAt ? (
                 <>
@@ -92,8 +93,11 @@ export function SecretPanel() {
   const [shown, setShown] = useState(false);
   const actions = (
     <>
-      <Button onClick={() => setShown(!shown)}>{shown ? 'Conceal' : 'Reveal'}</Button>
+      <Button small icon="eye" onClick={() => setShown(!shown)}>
+        {shown ? 'Conceal' : 'Reveal'}
+      </Button>
       <DialogButton
+        small
         dialog={(close) => <RotateDialog onClose={close} onRotated={() => setShown(true)} />}
       >
         Rotate
@@ -101,12 +105,15 @@ export function SecretPanel() {
     </>
   );
   return (
-    <Panel
-      title="Signing secret"
-      description="The receiver uses it to check that a request comes from Millrace."
-      actions={actions}
-    >
-      {shown && <Secrets />}
+    <Panel title="Signing secret">
+      {shown ? (
+        <Secrets />
+      ) : (
+        <p className="muted small">
+          The receiver uses it to check that a request comes from Millrace.
+        </p>
+      )}
+      <div className="row">{actions}</div>
     </Panel>
   );
 }

@@ -1,28 +1,30 @@
+import { Link } from '@tanstack/react-router';
 import type { Schemas } from '../../../../api/client';
-import { Facts, JsonView, Panel, Time } from '../../../../components';
+import { Facts, Id, JsonView, Panel, Section, Time, TopicLink } from '../../../../components';
 import { formatBytes, formatCount, formatSeconds, plural } from '../../../../lib/format';
+import { useSession } from '../../../session/session';
 import type { Subscription } from '../../queries';
 import { useSubscription } from '../use-subscription';
 
 const ORDER = { none: 'None', key: 'By key' };
 
 const pauses = (seconds: number[]) => seconds.map(formatSeconds).join(', ');
+const perSecond = (limit: number | null) => (limit === null ? 'None' : `${limit} per second`);
 const limits = ({ maxEvents, maxBytes, maxSeconds }: Schemas['WebhookBatchView']) =>
   `${plural(maxEvents, 'event')}, ${formatBytes(maxBytes)} or ${formatSeconds(maxSeconds)}`;
 
 const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) => ({
-  URL: <code>{webhook.url}</code>,
   Payload: webhook.payload,
   Order: ORDER[webhook.ordering],
-  'Pauses before retries': pauses(webhook.retry.scheduleSeconds) || 'No retries',
+  'Retries after': pauses(webhook.retry.scheduleSeconds) || 'No retries',
   Timeout: formatSeconds(webhook.timeoutSeconds),
-  'Concurrent requests': webhook.maxInFlight ?? 'Automatic',
-  'Requests per second': webhook.maxPerSecond ?? 'No limit',
+  Concurrency: webhook.maxInFlight ?? 'Automatic',
+  'Rate limit': perSecond(webhook.maxPerSecond),
   'A batch closes at': webhook.batch && limits(webhook.batch),
   'Trace context': !webhook.batch && ((webhook.traceHeaders ?? !tenant) ? 'Sent' : 'Held back'),
   // Their values may be credentials.
   Headers: Object.keys(webhook.headers).join(', ') || null,
-  'OAuth 2.0 tokens from': webhook.oauth2 && <code>{webhook.oauth2.tokenUrl}</code>,
+  'OAuth 2.0': webhook.oauth2 && <code>{webhook.oauth2.tokenUrl}</code>,
   'Client certificate':
     webhook.clientCertificate &&
     `${webhook.clientCertificate.subject}, until ${webhook.clientCertificate.expiresAt.slice(0, 10)}`,
@@ -30,16 +32,15 @@ const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) =>
 
 const queueFacts = (queue: Schemas['QueueView']) => ({
   Lease: formatSeconds(queue.leaseSeconds),
-  'Deliveries per message': queue.maxDeliveries ?? 'No limit',
+  Deliveries: queue.maxDeliveries ?? 'No limit',
   Order: ORDER[queue.ordering],
   Delay: queue.delaySeconds > 0 && formatSeconds(queue.delaySeconds),
-  'Pauses before retries': pauses(queue.backoffSeconds) || 'None',
-  'Outstanding messages': formatCount(queue.maxOutstanding),
-  'Messages per second': queue.maxPerSecond ?? 'No limit',
+  'Retries after': pauses(queue.backoffSeconds) || 'None',
+  Outstanding: formatCount(queue.maxOutstanding),
+  'Rate limit': perSecond(queue.maxPerSecond),
 });
 
 const batchFacts = ({ files, ...batch }: Schemas['BatchView']) => ({
-  Destination: <code>{files.url}</code>,
   'S3 endpoint': files.s3?.endpoint,
   Region: files.s3?.region,
   Format: `${files.format}, ${files.compression}`,
@@ -59,27 +60,36 @@ function startOf(start: Subscription['start']) {
 
 /** The subscription's definition. */
 export function SettingsPanel() {
-  const { webhook, queue, batch, filter, start, recordHeaders, createdAt, tenant } =
+  const { id, topic, tenant, allTenants, status, filter, webhook, queue, batch, ...more } =
     useSubscription();
+  const isBroken = status === 'broken';
+  const isLinked = useSession().readsTopic(topic) && !isBroken;
+  const edit = !isBroken && (
+    <Link className="button small" to="/subscriptions/$id/edit" params={{ id }}>
+      Edit
+    </Link>
+  );
   return (
-    <Panel title="Settings">
-      <div className="setting-list">
-        {webhook && <Facts facts={webhookFacts(webhook, tenant)} />}
-        {queue && <Facts facts={queueFacts(queue)} />}
-        {batch && <Facts facts={batchFacts(batch)} />}
-        <Facts
-          facts={{
-            Created: <Time value={createdAt} />,
-            Start: startOf(start),
-            'Kafka headers': recordHeaders.join(', ') || null,
-            Filter: filter ? (
-              <JsonView label="Filter" value={filter} />
-            ) : (
-              'None: every event matches'
-            ),
-          }}
-        />
-      </div>
+    <Panel title="Settings" actions={edit}>
+      <Facts
+        facts={{
+          Id: <Id value={id} />,
+          Topic: isLinked ? <TopicLink topic={topic} /> : topic,
+          Tenant: tenant ?? (allTenants && 'All tenants'),
+          Filter: !filter && 'None',
+          ...(webhook && webhookFacts(webhook, tenant)),
+          ...(queue && queueFacts(queue)),
+          ...(batch && batchFacts(batch)),
+          'Kafka headers': more.recordHeaders.join(', ') || null,
+          Start: startOf(more.start),
+          Created: <Time value={more.createdAt} />,
+        }}
+      />
+      {filter && (
+        <Section title="Filter">
+          <JsonView label="Filter" value={filter} />
+        </Section>
+      )}
     </Panel>
   );
 }

@@ -6,14 +6,6 @@ export const IDENTITY: readonly Setting[] = [
   { path: 'topic', label: 'Topic', required: true },
   { path: 'tenant', label: 'Tenant', hint: "Only this tenant's events. Empty: all." },
   {
-    path: 'allTenants',
-    label: 'Confirm all events',
-    hint: 'Some topics need this, so that a forgotten field shares no events.',
-    type: 'boolean',
-    choices: { '': 'No', true: 'Yes, it gets those of all tenants' },
-    when: ({ tenant }) => !tenant?.trim(),
-  },
-  {
     path: 'start',
     label: 'Start',
     choices: {
@@ -40,7 +32,16 @@ export const IDENTITY: readonly Setting[] = [
   },
 ];
 
-/** The one basic setting that can change. */
+/** Confirms a subscription without a tenant. */
+export const ALL_TENANTS: Setting = {
+  path: 'allTenants',
+  label: 'It gets the events of all tenants',
+  hint: 'A topic that requires a tenant needs this confirmation.',
+  type: 'flag',
+  when: ({ tenant }) => !tenant?.trim(),
+};
+
+/** The name, which can change. */
 export const NAME: Setting = {
   path: 'name',
   label: 'Name',

@@ -53,6 +53,29 @@ describe('the request of a draft', () => {
     expect([adding('Kept'), adding('Gone')]).toEqual(['kept', undefined]);
   });
 
+  it('keeps a hidden secret, and replaces the parameters of a token request', () => {
+    const oauth2 = { clientId: 'a', clientSecret: '[hidden]', parameters: { old: '1' } };
+    const patch = (edits: Texts) =>
+      bodyOf(newDraft('webhook', edits), { webhook: { oauth2 } } as unknown as Subscription);
+    expect(patch({ 'webhook.oauth2.clientSecret': '' })).toEqual({});
+    expect(patch({ 'webhook.oauth2.parameters': '{"new":"2"}' })).toEqual({
+      webhook: { oauth2: { parameters: { old: null, new: '2' } } },
+    });
+    expect(patch({ 'webhook.oauth2': '', 'webhook.oauth2.clientId': 'b' })).toEqual({
+      webhook: { oauth2: null },
+    });
+  });
+
+  it('confirms all tenants only for a subscription without a tenant', () => {
+    const draft = newDraft('stream', { allTenants: 'true' });
+    expect(bodyOf(draft, { tenant: null } as Subscription)).toEqual({ allTenants: true });
+    expect(bodyOf(draft, { tenant: 'acme' } as Subscription)).toEqual({});
+    expect(bodyOf(newDraft('stream', { allTenants: 'true', tenant: 'acme' }))).toEqual({
+      kind: 'stream',
+      tenant: 'acme',
+    });
+  });
+
   it('leaves out input that no longer applies', () => {
     const draft = newDraft('batch', {
       start: 'offsets',

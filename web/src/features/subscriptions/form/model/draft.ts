@@ -1,7 +1,7 @@
 import type { Subscription } from '../../queries';
 import { BATCH } from './batch-settings';
-import { FILTER, IDENTITY, NAME, RECORD_HEADERS } from './common-settings';
-import { filterPatch, isObject } from './filter-patch';
+import { ALL_TENANTS, FILTER, IDENTITY, NAME, RECORD_HEADERS } from './common-settings';
+import { filterPatch, isObject, replacing } from './filter-patch';
 import { QUEUE } from './queue-settings';
 import { textOf, valueOf, type Group, type Setting, type Texts } from './setting';
 import { WEBHOOK } from './webhook-settings';
@@ -34,6 +34,7 @@ export const newDraft = (kind: Draft['kind'], edits: Texts = {}): Draft => ({
 /** The settings of a kind, apart from its identity. */
 export const settingsOf = (kind: Draft['kind']): Setting[] => [
   NAME,
+  ALL_TENANTS,
   FILTER,
   ...GROUPS[kind].flatMap(({ settings }) => settings),
 ];
@@ -44,7 +45,11 @@ export function textsOf({ kind, edits }: Draft, stored?: Subscription): Texts {
     setting.path,
     edits[setting.path] ?? textOf(setting, stored),
   ]);
-  return { ...edits, ...Object.fromEntries(texts) };
+  return {
+    ...edits,
+    ...(stored?.tenant && { tenant: stored.tenant }),
+    ...Object.fromEntries(texts),
+  };
 }
 
 /** The settings that the draft can set in its present state. */
@@ -78,7 +83,9 @@ export function bodyOf(draft: Draft, stored?: Subscription): Record<string, unkn
     const present = valueOf(setting, textOf(setting, stored));
     const wanted = valueOf(setting, texts[setting.path]);
     if (JSON.stringify(wanted) === JSON.stringify(present)) continue;
-    put(body, setting.path, stored && setting === FILTER ? filterPatch(present, wanted) : wanted);
+    const replaces = stored && setting.type === 'json';
+    const patch = setting === FILTER ? filterPatch : replacing;
+    put(body, setting.path, replaces ? patch(present, wanted) : wanted);
   }
   const headers = draft.kind === 'webhook' ? headerChanges(draft) : [];
   if (headers.length > 0) put(body, 'webhook.headers', Object.fromEntries(headers));

@@ -18,9 +18,9 @@ const PATHS: Record<string, string> = {
   'SUBSCRIPTIONS.ID_TAKEN': 'id',
   'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID': 'queue.backoffSeconds',
   'SUBSCRIPTIONS.RECORD_HEADERS_FORBIDDEN': 'recordHeaders',
-  'WEBHOOKS.ADDRESS_FORBIDDEN': 'webhook.url',
   'SUBSCRIPTIONS.WEBHOOK_BATCH_CONFLICT': 'webhook.batch',
   'SUBSCRIPTIONS.WEBHOOK_BATCH_INVALID': 'webhook.batch.',
+  'SUBSCRIPTIONS.WEBHOOK_CREDENTIALS_INVALID': 'webhook.',
   'SUBSCRIPTIONS.WEBHOOK_SCHEDULE_INVALID': 'webhook.retry.scheduleSeconds',
   'WEBHOOKS.SECRET_INVALID': 'webhook.secret',
   'WEBHOOKS.URL_INVALID': 'webhook.url',
@@ -32,6 +32,10 @@ function pathOf({ code, problem }: MillraceError, texts: Texts): string | undefi
   if (code === 'SUBSCRIPTIONS.WEBHOOK_HEADERS_INVALID') {
     const forwarded = valueOf(RECORD_HEADERS, texts['recordHeaders']) as unknown[] | null;
     return forwarded?.includes(problem['header']) ? 'recordHeaders' : 'webhook.headers';
+  }
+  if (code === 'WEBHOOKS.ADDRESS_FORBIDDEN') {
+    const hasHost = (path: string) => texts[path]?.includes(String(problem['host']));
+    return ['webhook.url', 'webhook.oauth2.tokenUrl'].find(hasHost) ?? 'webhook.url';
   }
   const path = PATHS[code] ?? PATHS[code.split('.')[0]!];
   return path?.endsWith('.') ? `${path}${problem['field']}` : path;

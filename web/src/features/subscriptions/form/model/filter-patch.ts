@@ -8,7 +8,8 @@ export const isObject = (value: unknown): value is Record<string, unknown> =>
 const hasNull = (value: unknown): boolean =>
   isObject(value) && Object.values(value).some((member) => member === null || hasNull(member));
 
-function replacing(present: unknown, wanted: unknown): unknown {
+/** The merge patch that replaces an object, and so removes the members that it lacks. */
+export function replacing(present: unknown, wanted: unknown): unknown {
   if (!isObject(present) || !isObject(wanted)) return wanted;
   return Object.fromEntries([
     ...Object.keys(present).map((name) => [name, null]),

@@ -32,17 +32,23 @@ const words = (text: string) => text.split(/[\s,]+/).filter(Boolean);
 const number = (text: string) => (Number.isFinite(Number(text)) ? Number(text) : text);
 
 const UNLIMITED = 'unlimited';
+/** What a subscription shows in place of a secret. */
+const HIDDEN = '[hidden]';
 
 const READERS = {
   text: String,
   url: String,
   secret: String,
+  /** Text of several lines. */
+  pem: String,
   number,
   /** A number whose null means no limit, instead of the default. */
   limit: (text: string) => (text.toLowerCase() === UNLIMITED ? null : number(text)),
   words,
   numbers: (text: string) => (text === 'none' ? [] : words(text).map(number)),
   boolean: (text: string) => text === 'true',
+  /** A checkbox. */
+  flag: () => true,
   /** An object that is present or null. */
   switch: () => ({}),
   time: (text: string) => fromLocalInput(text) ?? text,
@@ -55,10 +61,21 @@ export function valueOf({ type = 'text' }: Setting, text = ''): unknown {
   return type === 'limit' ? undefined : null;
 }
 
-/** The text of a control for a subscription's value. */
-export function textOf({ path, type }: Setting, subscription: object | undefined): string {
+function valueAt(path: string, subscription: object | undefined): unknown {
   let value: unknown = subscription;
   for (const name of path.split('.')) value = (value as Record<string, unknown> | null)?.[name];
+  return value;
+}
+
+/** Whether a subscription has a secret for a setting. Its control is empty, which keeps it. */
+export const isHidden = ({ path, type }: Setting, subscription: object | undefined): boolean =>
+  (type === 'secret' || type === 'pem') && valueAt(path, subscription) === HIDDEN;
+
+/** The text of a control for a subscription's value. */
+export function textOf(setting: Setting, subscription: object | undefined): string {
+  const { path, type } = setting;
+  const value = valueAt(path, subscription);
+  if (isHidden(setting, subscription) || (type === 'flag' && !value)) return '';
   if (value === null && type === 'limit') return UNLIMITED;
   if (value === undefined || value === null) return '';
   if (type === 'switch') return 'on';

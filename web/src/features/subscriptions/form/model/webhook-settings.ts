@@ -1,4 +1,5 @@
 import { ORDERINGS, RECORD_HEADERS } from './common-settings';
+import { CREDENTIALS } from './credential-settings';
 import type { Group, Texts } from './setting';
 
 const batched = (texts: Texts) => Boolean(texts['webhook.batch']);
@@ -97,4 +98,5 @@ export const WEBHOOK: readonly Group[] = [
       },
     ],
   },
+  ...CREDENTIALS,
 ];

@@ -1,0 +1,43 @@
+import { Link } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+import { Name } from '../../components';
+import { useParam, useSetParams } from '../../hooks/use-param';
+
+/** An event in a list: its type and its id. Only an expired event may lack them. */
+export function EventName({ type, id }: { type: string | null; id?: string | null }) {
+  return <Name title={type ?? 'Expired event'} detail={id && <span className="mono">{id}</span>} />;
+}
+
+/** A link that opens a side panel: it adds a search parameter to the page's URL. */
+export function PanelLink(props: { param: string; value: string; children: ReactNode }) {
+  const search = (old: object) => ({ ...old, [props.param]: props.value });
+  return (
+    // The router knows the parameters' types only for a given route.
+    <Link to="." search={search as never} resetScroll={false}>
+      {props.children}
+    </Link>
+  );
+}
+
+/** The value of a `PanelLink`'s parameter, and a function that closes its panel. */
+export function usePanel(param: string): [opened: string | undefined, close: () => void] {
+  const [opened] = useParam(param);
+  const [cursor] = useParam('cursor');
+  const setParams = useSetParams();
+  return [opened, () => setParams({ [param]: undefined, cursor })];
+}
+
+/** Where an event is in its topic. */
+export interface Place {
+  partition: number;
+  offset: number;
+}
+
+/** A place as the value of a search parameter. */
+export const placeText = ({ partition, offset }: Place): string => `${partition}.${offset}`;
+
+/** The place at the start of a text, if it has one. */
+export function readPlace(text = ''): Place | undefined {
+  const [, partition, offset] = /^(\d{1,9})\.(\d{1,15})(?:\.|$)/.exec(text) ?? [];
+  return offset ? { partition: Number(partition), offset: Number(offset) } : undefined;
+}

@@ -1,0 +1,83 @@
+import type { ReactNode } from 'react';
+import type { Schemas } from '../../../api/client';
+import { Chip, Table, Time, type Column } from '../../../components';
+import { formatSeconds } from '../../../lib/format';
+import { EventName, PanelLink, placeText, readPlace, usePanel } from '../../events/event-name';
+import { ATTEMPTS } from '../../events/fate-words';
+import { DeliveryPanel } from './delivery-panel';
+
+/** An attempt in a list. */
+export type Attempt = Schemas['ListedAttemptView'];
+
+const TRIGGERS = { schedule: undefined, probe: 'A probe', operation: 'On request' };
+
+/** Tells the attempts of a list apart. */
+export const attemptKey = (attempt: Attempt): string =>
+  [attempt.subscription, placeText(attempt), attempt.at, attempt.number, attempt.status].join();
+
+const EVENT: Column<Attempt> = {
+  header: 'Event',
+  wide: true,
+  cell: (attempt) => (
+    <PanelLink param="delivery" value={`${placeText(attempt)}.${attempt.subscription}`}>
+      <EventName type={attempt.type} id={attempt.eventId} />
+    </PanelLink>
+  ),
+};
+
+const STATUS: Column<Attempt> = {
+  header: 'Status',
+  cell: ({ status, responseStatus, error }) => (
+    <Chip tone={ATTEMPTS[status][1]} title={error?.message}>
+      {status === 'dead-lettered' ? 'Dead letter' : ATTEMPTS[status][0]}
+      {responseStatus && ` ${responseStatus}`}
+    </Chip>
+  ),
+};
+
+const SUBSCRIPTION: Column<Attempt> = { header: 'Subscription', cell: (row) => row.subscription };
+
+const FIGURES: Column<Attempt>[] = [
+  {
+    header: 'Attempt',
+    numeric: true,
+    secondary: true,
+    cell: ({ number, trigger }) => <span title={TRIGGERS[trigger]}>{number ?? '–'}</span>,
+  },
+  {
+    header: 'Duration',
+    numeric: true,
+    secondary: true,
+    cell: ({ durationMs }) => (durationMs === null ? '–' : formatSeconds(durationMs / 1000)),
+  },
+];
+
+const timeColumn = (relative: boolean): Column<Attempt> => ({
+  header: 'Time',
+  numeric: true,
+  cell: ({ at }) => <Time value={at} relative={relative} />,
+});
+
+/** The columns of a list of one subscription's attempts. */
+export const attemptColumns = [EVENT, STATUS, ...FIGURES, timeColumn(false)];
+
+/** The panel of the delivery that the search parameter `delivery` names, if any. */
+export function OpenedDelivery() {
+  const [opened = '', close] = usePanel('delivery');
+  const place = readPlace(opened);
+  const id = place && opened.slice(placeText(place).length + 1);
+  return place && id && <DeliveryPanel key={opened} id={id} place={place} onClose={close} />;
+}
+
+/** Recent attempts, each of which opens its delivery in an `OpenedDelivery`. */
+export function DeliveryTable(props: {
+  label: string;
+  rows: readonly Attempt[];
+  empty: ReactNode;
+  /** Whether the attempts are those of several subscriptions. */
+  mixed?: boolean;
+}) {
+  const { mixed, ...table } = props;
+  const columns = [EVENT, STATUS, ...(mixed ? [SUBSCRIPTION] : []), ...FIGURES, timeColumn(true)];
+  return <Table columns={columns} rowKey={attemptKey} {...table} />;
+}

@@ -1,0 +1,99 @@
+import { useQuery } from '@tanstack/react-query';
+import { api, hasStatus, type Schemas } from '../../../../api/client';
+import {
+  Chip,
+  DialogButton,
+  Empty,
+  Facts,
+  Id,
+  Loaded,
+  Menu,
+  Section,
+  SidePanel,
+  Time,
+  type Closable,
+} from '../../../../components';
+import { EventDetails, Payload, titleOf } from '../../../events/event-content';
+import { OpenEventButton } from '../../../events/event-panel';
+import { FaultView } from '../fault';
+import { useSubscription } from '../use-subscription';
+import { DeleteLettersDialog } from './delete-letters-dialog';
+import { RedriveDialog } from './redrive-dialog';
+
+type Letter = Schemas['DeadLetterWithEventView'];
+
+function Contents({ letter }: { letter: Letter }) {
+  return (
+    <>
+      <Section title="Payload">
+        <Payload event={letter.event} />
+      </Section>
+      <Section title="Last error">
+        <FaultView fault={letter.error} />
+        <Facts
+          facts={{ Attempts: letter.attempts, 'Dead since': <Time value={letter.deadAt} /> }}
+        />
+      </Section>
+      <Section title="Details">
+        <EventDetails {...letter} headers={letter.headers.length > 0 && letter.headers} />
+      </Section>
+    </>
+  );
+}
+
+function LetterActions({ letter, onDeleted }: { letter: Letter; onDeleted: () => void }) {
+  const { topic } = useSubscription();
+  const ids = [letter.id];
+  const remove = (close: () => void) => (
+    <DeleteLettersDialog ids={ids} onClose={close} onDeleted={onDeleted} />
+  );
+  return (
+    <>
+      <OpenEventButton position={{ ...letter, topic }} />
+      <DialogButton
+        small
+        variant="primary"
+        dialog={(close) => <RedriveDialog ids={ids} onClose={close} />}
+      >
+        Redrive
+      </DialogButton>
+      <Menu
+        label="Actions of the dead letter"
+        items={[{ label: 'Delete', icon: 'trash', danger: true, dialog: remove }]}
+      />
+    </>
+  );
+}
+
+/** One dead letter with its event and its error. */
+export function LetterPanel(props: Closable & { id: string; onDeleted: () => void }) {
+  const { id, uid } = useSubscription();
+  const { id: deadLetterId, onClose, onDeleted } = props;
+  const query = useQuery({
+    queryKey: ['dead-letter', uid, deadLetterId],
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/subscriptions/{id}/dead-letters/{deadLetterId}', {
+        params: { id, deadLetterId },
+        signal,
+      }),
+    gcTime: 0,
+  });
+  const letter = query.data;
+  return (
+    <SidePanel
+      title={titleOf(letter?.type)}
+      subtitle={letter && <Id value={letter.eventId} label="Copy the event's id" />}
+      badges={letter && <Chip tone="bad">Dead letter</Chip>}
+      actions={letter && <LetterActions letter={letter} onDeleted={onDeleted} />}
+      onClose={onClose}
+    >
+      {hasStatus(query.error, 404) ? (
+        <Empty title="There is no such dead letter.">It may have been redriven or deleted.</Empty>
+      ) : (
+        <Loaded query={query} what="the dead letter">
+          {(found) => <Contents letter={found} />}
+        </Loaded>
+      )}
+    </SidePanel>
+  );
+}

@@ -1,0 +1,121 @@
+import { getRouteApi } from '@tanstack/react-router';
+import { useState } from 'react';
+import { api } from '../../../../api/client';
+import {
+  Button,
+  ChoiceField,
+  DateTimeField,
+  Empty,
+  SearchField,
+  Time,
+} from '../../../../components';
+import { useDebounced } from '../../../../hooks/use-debounced';
+import { useSetParams } from '../../../../hooks/use-param';
+import { fromLocalInput, toLocalInput } from '../../../../lib/format';
+import { attemptColumns, attemptKey, type Attempt } from '../../deliveries/delivery-table';
+import { useSubscription } from '../use-subscription';
+import { List, useList } from './list';
+import { NoDeliveries } from './no-deliveries';
+
+const route = getRouteApi('/app/subscriptions/$id/deliveries');
+const MESSAGE_ID = /^msg_[a-z2-7]{26}$/;
+
+function Filters() {
+  const { kind } = useSubscription();
+  const { since, until, offset } = route.useSearch();
+  const setParams = useSetParams();
+  const [showsTimes, setShowsTimes] = useState(false);
+  const statuses = {
+    delivered: 'Delivered',
+    failed: 'Failed',
+    ...(kind !== 'batch' && { 'dead-lettered': 'Dead letter' }),
+    ...(kind === 'queue' && { released: 'Released' }),
+  };
+  const time = (name: string, value?: string) => ({
+    value: toLocalInput(value),
+    onChange: (text: string) => setParams({ [name]: fromLocalInput(text) }, { replace: true }),
+  });
+  return (
+    <search className="toolbar">
+      {kind === 'webhook' && (
+        <>
+          <SearchField label="Event id or message id" param="eventId" />
+          <SearchField label="Event type" param="type" />
+        </>
+      )}
+      <ChoiceField label="Status" param="status" options={statuses} />
+      {showsTimes || since || until ? (
+        <>
+          <DateTimeField label="Since" {...time('since', since)} />
+          <DateTimeField label="Until" {...time('until', until)} />
+        </>
+      ) : (
+        <Button icon="calendar" onClick={() => setShowsTimes(true)}>
+          Time range
+        </Button>
+      )}
+      {offset && (
+        <Button icon="close" onClick={() => setParams({ partition: undefined, offset: undefined })}>
+          One event
+        </Button>
+      )}
+    </search>
+  );
+}
+
+/** The conditions in the URL, as a query. */
+function useFilters() {
+  const { status, since, until, partition, offset, ...typed } = route.useSearch();
+  const type = useDebounced(typed.type?.trim() || undefined);
+  const id = useDebounced(typed.eventId?.trim() || undefined);
+  return {
+    status: status as Attempt['status'] | undefined,
+    since,
+    until,
+    type,
+    [MESSAGE_ID.test(id ?? '') ? 'messageId' : 'eventId']: id,
+    ...(partition && offset && { partition: Number(partition), offset: Number(offset) }),
+  };
+}
+
+/** The subscription's attempts, newest first, by status, time and event. */
+export function DeliveriesTab() {
+  const filters = useFilters();
+  const { status: _status, since: _since, until: _until, ...search } = filters;
+  const list = useList(
+    ['attempts', filters],
+    (request) =>
+      api('GET', '/v1/subscriptions/{id}/attempts', {
+        ...request,
+        query: { ...request.query, ...filters },
+      }),
+    attemptKey,
+    // A search is a scan, so it is not repeated unasked.
+    { refreshes: !Object.values(search).some(Boolean) },
+  );
+  const { completeSince, nextCursor } = list.query.data ?? {};
+  const isNarrowed = Object.values(filters).some((value) => value !== undefined);
+  const unmatched = nextCursor ? (
+    <Empty title="Nothing found so far.">The next page searches older deliveries.</Empty>
+  ) : (
+    <Empty icon="search" title="No delivery matches.">
+      A type or an id must be complete.
+    </Empty>
+  );
+  return (
+    <>
+      <Filters />
+      <List
+        list={list}
+        label="Deliveries"
+        columns={attemptColumns}
+        empty={isNarrowed ? unmatched : <NoDeliveries isRecorded={completeSince !== null} />}
+      />
+      {completeSince && (
+        <p className="muted small">
+          Each attempt has a row. Those before <Time value={completeSince} /> may be missing.
+        </p>
+      )}
+    </>
+  );
+}

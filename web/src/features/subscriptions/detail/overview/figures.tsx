@@ -1,0 +1,131 @@
+import { Link } from '@tanstack/react-router';
+import { Sparkline, Stat, Stats } from '../../../../components';
+import { formatBytes, formatCount, formatSeconds } from '../../../../lib/format';
+import { useRange, useSeries } from '../../../start/range';
+import { formatShare, toneOfErrors } from '../../shares';
+import { lagOf } from '../totals';
+import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
+
+const UNKNOWN = '–';
+
+/** What the subscription has delivered in the time range of its plots. */
+function Delivered() {
+  const { id, kind } = useSubscription();
+  const series = useSeries({ subscription: id });
+  const range = useRange();
+  const points = series.data?.data ?? [];
+  const sum = (figure: 'delivered' | 'failed') =>
+    points.reduce((total, point) => total + point[figure], 0);
+  const [delivered, failed] = [sum('delivered'), sum('failed')];
+  const errors = failed / (delivered + failed);
+  return (
+    <>
+      {kind !== 'stream' && (
+        <Stat
+          label="Success rate"
+          value={Number.isNaN(errors) ? UNKNOWN : formatShare(1 - errors)}
+          tone={toneOfErrors(errors)}
+          hint={failed > 0 ? `${range.label}, ${formatCount(failed)} failed` : range.label}
+        />
+      )}
+      <Stat
+        label="Delivered"
+        value={series.data ? formatCount(delivered) : UNKNOWN}
+        hint={range.label}
+        // The running minute would draw a drop.
+        chart={<Sparkline values={points.slice(0, -1).map((point) => point.delivered)} />}
+      />
+    </>
+  );
+}
+
+function Count({
+  label,
+  count,
+  hint,
+  tab,
+}: {
+  label: string;
+  count: number;
+  hint?: string | false;
+  tab?: 'waiting' | 'dead-letters';
+}) {
+  const { id } = useSubscription();
+  const text = formatCount(count);
+  const link = tab && count > 0 && (
+    <Link to={`/subscriptions/$id/${tab}`} params={{ id }}>
+      {text}
+    </Link>
+  );
+  return (
+    <Stat
+      label={label}
+      value={link || text}
+      hint={hint}
+      tone={link && tab === 'dead-letters' ? 'bad' : undefined}
+    />
+  );
+}
+
+/** What waits now. The figures depend on the kind. */
+function Waiting({ stats }: { stats: SubscriptionStats }) {
+  if ('backlog' in stats) {
+    const { ready, unread, leased, delayed, blocked, deadLetters, oldestAgeSeconds: age } = stats;
+    return (
+      <>
+        <Count
+          label="Ready"
+          count={ready}
+          hint={
+            unread > 0
+              ? `${formatCount(unread)} not read yet`
+              : age > 0 && `The oldest is ${formatSeconds(age)} old`
+          }
+        />
+        <Count label="Leased" count={leased} />
+        <Count label="Held back" count={delayed + blocked} tab="waiting" />
+        <Count label="Dead letters" count={deadLetters} tab="dead-letters" />
+      </>
+    );
+  }
+  return (
+    <>
+      {/* A tenant's key gets no partitions. */}
+      {stats.partitions && (
+        <Count label="Lag" count={lagOf(stats)} hint="Events, matching or not" />
+      )}
+      {'readers' in stats && <Count label="Readers" count={stats.readers} />}
+      {'written' in stats && (
+        <Count
+          label="Files"
+          count={stats.written.files}
+          hint={formatBytes(stats.written.sizeBytes)}
+        />
+      )}
+      {'pending' in stats && (
+        <>
+          <Count
+            label="Waiting"
+            count={stats.pending.retrying + stats.pending.parked}
+            hint={
+              stats.pending.parked > 0 && `${formatCount(stats.pending.parked)} behind their key`
+            }
+            tab="waiting"
+          />
+          <Count label="Dead letters" count={stats.pending.deadLetters} tab="dead-letters" />
+        </>
+      )}
+    </>
+  );
+}
+
+/** The subscription's main figures. The panels below them report a request that fails. */
+export function Figures() {
+  const { data: stats } = useStats();
+  return (
+    <Stats>
+      <Delivered />
+      {stats && <Waiting stats={stats} />}
+    </Stats>
+  );
+}

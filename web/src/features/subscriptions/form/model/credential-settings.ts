@@ -1,0 +1,75 @@
+import type { Group, Setting } from './setting';
+
+/** A switch, and the settings below its path, which apply while it is on. */
+const switched = (toggle: Setting, settings: readonly Setting[]): Setting[] => [
+  { ...toggle, type: 'switch' },
+  ...settings.map((setting): Setting => ({
+    ...setting,
+    path: `${toggle.path}.${setting.path}`,
+    when: (texts) => Boolean(texts[toggle.path]),
+  })),
+];
+
+/** How a webhook proves its identity, apart from the signature. */
+export const CREDENTIALS: readonly Group[] = [
+  {
+    title: 'OAuth 2.0',
+    settings: switched(
+      {
+        path: 'webhook.oauth2',
+        label: 'Bearer token',
+        choices: { '': 'None', on: 'From client credentials' },
+      },
+      [
+        { path: 'tokenUrl', label: 'Token URL', type: 'url', required: true },
+        { path: 'clientId', label: 'Client id', required: true },
+        { path: 'clientSecret', label: 'Client secret', type: 'secret', required: true },
+        { path: 'scope', label: 'Scopes', hint: 'Separated by spaces.' },
+        {
+          path: 'authentication',
+          label: 'Send the secret',
+          choices: { basic: 'With HTTP Basic', body: 'In the body' },
+        },
+        {
+          path: 'parameters',
+          label: 'Further parameters',
+          hint: 'Such as {"audience": "orders"}.',
+          type: 'json',
+        },
+        {
+          path: 'useClientCertificate',
+          label: 'The token request uses the client certificate',
+          type: 'flag',
+        },
+      ],
+    ),
+  },
+  {
+    title: 'Client certificate',
+    settings: switched(
+      { path: 'webhook.clientCertificate', label: 'Mutual TLS', choices: { '': 'Off', on: 'On' } },
+      [
+        {
+          path: 'certificate',
+          label: 'Certificate',
+          hint: 'In PEM, followed by its intermediate certificates.',
+          type: 'pem',
+          required: true,
+        },
+        {
+          path: 'key',
+          label: 'Private key',
+          hint: 'In PEM, without a passphrase. Millrace never shows it again.',
+          type: 'pem',
+          required: true,
+        },
+        {
+          path: 'ca',
+          label: "Authorities of the receiver's certificate",
+          hint: 'In PEM. Empty: the usual ones.',
+          type: 'pem',
+        },
+      ],
+    ),
+  },
+];

@@ -1,0 +1,113 @@
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { Link, useSearch } from '@tanstack/react-router';
+import { api, type RequestOptions } from '../../../api/client';
+import { Button, ChoiceField, Empty, Loaded, Pager, SearchField } from '../../../components';
+import { useDebounced } from '../../../hooks/use-debounced';
+import { useSetParams } from '../../../hooks/use-param';
+import { plural } from '../../../lib/format';
+import { HEALTH } from '../health';
+import { KINDS } from '../kinds';
+import { useRights } from '../use-rights';
+import { exampleCode } from './example-code';
+import { SubscriptionTable, type Scope } from './subscription-table';
+import './list.css';
+
+type ListQuery = RequestOptions<'GET', '/v1/activity/subscriptions'>['query'];
+
+const REFRESH_MS = 5_000;
+const TYPING_MS = 120;
+
+const labelsOf = (choices: Record<string, { label: string }>) =>
+  Object.fromEntries(Object.entries(choices).map(([value, { label }]) => [value, label]));
+
+/** The conditions in the URL. Those that one types follow when the typing pauses. */
+function useConditions() {
+  const params = useSearch({ strict: false }) as Record<string, string | undefined>;
+  const { kind, health, topic, sort, cursor } = params;
+  const q = useDebounced(params['q']?.trim() || undefined, TYPING_MS);
+  const tenant = useDebounced(params['tenant'] || undefined, TYPING_MS);
+  const order = sort?.startsWith('-') ? 'desc' : undefined;
+  return {
+    conditions: { q, kind, health, topic, tenant },
+    paging: { sort: sort?.replace(/^-/, ''), order, cursor },
+  };
+}
+
+function NoSubscriptions({ scope, conditions }: { scope: Scope; conditions: object }) {
+  const setParams = useSetParams();
+  const cleared = Object.fromEntries(Object.keys(conditions).map((name) => [name, undefined]));
+  if (Object.values(conditions).some(Boolean))
+    return (
+      <Empty
+        icon="search"
+        title="No subscription matches."
+        action={<Button onClick={() => setParams(cleared)}>Clear the filters</Button>}
+      />
+    );
+  return (
+    <Empty icon="branches" title="There are no subscriptions yet." code={exampleCode(scope)}>
+      A subscription delivers a topic's events as webhooks, a queue, a stream or files.
+    </Empty>
+  );
+}
+
+/**
+ * The subscriptions that the key sees, with their figures: all, or those of a topic or a tenant.
+ * Millrace searches, sorts and pages them. It uses the search parameters `q`, `kind`, `health`,
+ * `topic`, `tenant`, `sort` and `cursor`, and needs the scope `manage`.
+ */
+export function SubscriptionList(scope: Scope) {
+  const { conditions, paging } = useConditions();
+  const setParams = useSetParams();
+  const { creates, tenant: own } = useRights();
+  const tenant = own ?? scope.tenant;
+  const query = { ...conditions, ...paging, ...scope } as ListQuery;
+  const list = useQuery({
+    queryKey: ['subscriptions', query],
+    queryFn: async ({ signal }) => ({
+      ...(await api('GET', '/v1/activity/subscriptions', { query, signal })),
+      view: JSON.stringify(query),
+    }),
+    placeholderData: keepPreviousData,
+    refetchInterval: REFRESH_MS,
+    // The table holds its first rows, so they must not come from an earlier visit.
+    gcTime: 0,
+  });
+  return (
+    <div className="subscription-list stack">
+      <search className="toolbar">
+        <SearchField label="Search" placeholder="Search by id, name, topic or URL" />
+        {!tenant && <SearchField label="Tenant" param="tenant" />}
+        <ChoiceField label="Kind" param="kind" options={labelsOf(KINDS)} />
+        <ChoiceField label="Health" param="health" options={labelsOf(HEALTH)} />
+        {conditions.topic && (
+          <Button icon="close" onClick={() => setParams({ topic: undefined })}>
+            Topic {conditions.topic}
+          </Button>
+        )}
+        {(scope.topic || scope.tenant) && creates && (
+          <Link className="button list-create" to="/new-subscription" search={scope}>
+            New subscription
+          </Link>
+        )}
+      </search>
+      <Loaded query={list} what="the subscriptions">
+        {({ data, view }) => (
+          <SubscriptionTable
+            latest={data}
+            view={view}
+            scope={{ ...scope, tenant }}
+            empty={<NoSubscriptions scope={scope} conditions={conditions} />}
+          />
+        )}
+      </Loaded>
+      <div className="spread">
+        <span className="muted small">
+          {list.data?.total ? `${plural(list.data.total, 'subscription')}. ` : null}
+          {list.data?.total ? 'Deliveries and errors are those of the last hour.' : null}
+        </span>
+        <Pager nextCursor={list.data?.nextCursor} />
+      </div>
+    </div>
+  );
+}
