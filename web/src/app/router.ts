@@ -4,6 +4,7 @@ import { queryClient } from '../api/query-client';
 import { auditRoutes } from '../features/audit/routes';
 import { clusterRoutes } from '../features/cluster/routes';
 import { eventRoutes } from '../features/events/routes';
+import { jobRoutes } from '../features/jobs/routes';
 import { keyRoutes } from '../features/keys/routes';
 import { scheduleRoutes } from '../features/schedules/routes';
 import { sessionRoutes } from '../features/session/routes';
@@ -12,6 +13,7 @@ import { startRoutes } from '../features/start/routes';
 import { subscriptionDetailRoutes } from '../features/subscriptions/detail/routes';
 import { subscriptionFormRoutes } from '../features/subscriptions/form/routes';
 import { subscriptionListRoutes } from '../features/subscriptions/list/routes';
+import { tenantRoutes } from '../features/tenants/routes';
 import { topicRoutes } from '../features/topics/routes';
 import { parseSearch, stringifySearch } from '../lib/search-params';
 import { BrokenPage, UnknownPage } from './fallback-pages';
@@ -26,6 +28,8 @@ const routeTree = rootRoute.addChildren([
     ...subscriptionListRoutes,
     ...subscriptionFormRoutes,
     ...subscriptionDetailRoutes,
+    ...tenantRoutes,
+    ...jobRoutes,
     ...scheduleRoutes,
     ...sourceRoutes,
     ...clusterRoutes,

@@ -50,7 +50,7 @@ async function tenants(prefix: string, signal: AbortSignal): Promise<Found[]> {
     title: name ?? id,
     detail: name ? id : undefined,
     icon: 'users',
-    link: linkOptions({ to: '/subscriptions', search: { tenant: id } }),
+    link: linkOptions({ to: '/tenants/$id', params: { id } }),
   }));
 }
 

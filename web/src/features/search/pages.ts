@@ -18,6 +18,7 @@ const PAGE_GROUPS: readonly { title?: string; pages: readonly Page[] }[] = [
       { to: '/events', label: 'Events', icon: 'webhook' },
       { to: '/topics', label: 'Topics', icon: 'waves' },
       { to: '/subscriptions', label: 'Subscriptions', icon: 'branches' },
+      { to: '/tenants', label: 'Tenants', icon: 'users', scope: 'manage' },
     ],
   },
   {
@@ -25,6 +26,7 @@ const PAGE_GROUPS: readonly { title?: string; pages: readonly Page[] }[] = [
     pages: [
       { to: '/sources', label: 'Sources', icon: 'inbound', scope: 'manage' },
       { to: '/schedules', label: 'Schedules', icon: 'clock', scope: 'manage' },
+      { to: '/batch-jobs', label: 'Batch jobs', icon: 'box', scope: 'manage' },
     ],
   },
   {

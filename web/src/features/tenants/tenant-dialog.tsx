@@ -1,0 +1,95 @@
+import { useNavigate } from '@tanstack/react-router';
+import { useState } from 'react';
+import { api, hasStatus } from '../../api/client';
+import { ConfirmRequest, JsonEditor, TextField, type Closable } from '../../components';
+import { readJson } from '../../lib/json';
+import { hasMetadata, QUERY_KEY, type Tenant } from './tenant';
+
+const limitOf = (text: string): number | null => (text === '' ? null : Number(text));
+
+/** A PUT replaces a tenant, so the form of a new one must not use an id that exists. */
+async function requireUnused(id: string): Promise<void> {
+  try {
+    await api('GET', '/v1/tenants/{id}', { params: { id } });
+  } catch (error) {
+    if (hasStatus(error, 404)) return;
+    throw error;
+  }
+  throw new Error('A tenant with this id exists. Choose another id.');
+}
+
+interface Props extends Closable {
+  /** The tenant to change. */
+  stored?: Tenant;
+  /** The id that a new tenant starts with. */
+  id?: string;
+}
+
+/** Creates a tenant, or changes its name, limits and metadata. */
+export function TenantDialog({ stored, onClose, ...given }: Props) {
+  const navigate = useNavigate();
+  const [id, setId] = useState(stored?.id ?? given.id ?? '');
+  const [name, setName] = useState(stored?.name ?? '');
+  const [endpoints, setEndpoints] = useState(String(stored?.limits.endpoints ?? ''));
+  const [rate, setRate] = useState(String(stored?.limits.eventsPerSecond ?? ''));
+  const [notes, setNotes] = useState(
+    hasMetadata(stored) ? JSON.stringify(stored?.metadata, null, 2) : '',
+  );
+  const metadata = readJson(notes);
+  async function send() {
+    if (!stored) await requireUnused(id);
+    const body = {
+      name: name || null,
+      // Millrace checks its shape.
+      metadata: metadata.value as Tenant['metadata'] | undefined,
+      limits: { endpoints: limitOf(endpoints), eventsPerSecond: limitOf(rate) },
+    };
+    await api('PUT', '/v1/tenants/{id}', { params: { id }, body });
+    if (!stored) await navigate({ to: '/tenants/$id', params: { id } });
+  }
+  return (
+    <ConfirmRequest
+      title={stored ? 'Edit the tenant' : 'New tenant'}
+      action={stored ? 'Save' : 'Create the tenant'}
+      disabled={metadata.error !== undefined}
+      send={send}
+      changes={QUERY_KEY}
+      onClose={onClose}
+    >
+      {!stored && (
+        <TextField
+          label="Id"
+          required
+          hint="Its events carry this in the attribute tenant."
+          value={id}
+          onChange={setId}
+        />
+      )}
+      <TextField label="Name" value={name} onChange={setName} />
+      <div className="columns">
+        <TextField
+          label="Endpoint limit"
+          type="number"
+          min={0}
+          value={endpoints}
+          onChange={setEndpoints}
+        />
+        <TextField
+          label="Events per second"
+          type="number"
+          min={1}
+          value={rate}
+          onChange={setRate}
+        />
+      </div>
+      <JsonEditor
+        label="Metadata"
+        hint="Your own notes. The tenant never sees them."
+        placeholder='{"plan": "pro"}'
+        rows={4}
+        value={notes}
+        onChange={setNotes}
+      />
+    </ConfirmRequest>
+  );
+}

@@ -1,0 +1,190 @@
+import { useQuery } from '@tanstack/react-query';
+import { Link, useParams } from '@tanstack/react-router';
+import { api, MillraceError } from '../../api/client';
+import {
+  DialogButton,
+  Empty,
+  Facts,
+  Id,
+  Loaded,
+  Menu,
+  Notice,
+  PageHeader,
+  Panel,
+  Stat,
+  Stats,
+  Time,
+} from '../../components';
+import { formatCount } from '../../lib/format';
+import { NeedsScope } from '../session/needs-scope';
+import { useSession } from '../session/session';
+import { DeliveryTable, OpenedDelivery } from '../subscriptions/deliveries/delivery-table';
+import { SubscriptionList } from '../subscriptions/list/subscription-list';
+import { DeleteDialog, DeletionPanel, ReleaseDialog } from './deletion';
+import { PortalLinkDialog } from './portal-link-dialog';
+import {
+  endpointsOf,
+  hasMetadata,
+  QUERY_KEY,
+  REFRESH_MS,
+  TenantChip,
+  useManagesTenants,
+  type Tenant,
+} from './tenant';
+import { TenantDialog } from './tenant-dialog';
+
+const LAST_DELIVERIES = 10;
+
+/** The tenant, or null if it is not registered. Such a tenant can still have subscriptions. */
+async function readTenant(id: string, signal: AbortSignal): Promise<Tenant | null> {
+  try {
+    return await api('GET', '/v1/tenants/{id}', { params: { id }, signal });
+  } catch (error) {
+    if (error instanceof MillraceError && error.code === 'ACCESS.TENANT_NOT_FOUND') return null;
+    throw error;
+  }
+}
+
+function Actions({ id, tenant }: { id: string; tenant: Tenant | null }) {
+  const isAdmin = useSession().can('admin');
+  if (tenant && tenant.status !== 'active')
+    return (
+      isAdmin &&
+      tenant.status === 'deleted' && (
+        <DialogButton dialog={(close) => <ReleaseDialog id={id} onClose={close} />}>
+          Release the id
+        </DialogButton>
+      )
+    );
+  return (
+    <>
+      <DialogButton
+        variant="primary"
+        icon="external"
+        dialog={(close) => <PortalLinkDialog id={id} onClose={close} />}
+      >
+        Open the portal
+      </DialogButton>
+      <Menu
+        items={[
+          {
+            label: tenant ? 'Edit' : 'Register',
+            icon: 'edit',
+            dialog: (close) => (
+              <TenantDialog id={id} stored={tenant ?? undefined} onClose={close} />
+            ),
+          },
+          isAdmin && {
+            label: 'Delete',
+            icon: 'trash',
+            danger: true,
+            dialog: (close) => <DeleteDialog id={id} onClose={close} />,
+          },
+        ]}
+      />
+    </>
+  );
+}
+
+function Figures(tenant: Tenant) {
+  const { activity, limits } = tenant;
+  const rate = limits.eventsPerSecond;
+  return (
+    <Stats>
+      <Stat label="Endpoints" value={endpointsOf(tenant)} />
+      <Stat label="Rate limit" value={rate === null ? 'None' : `${formatCount(rate)}/s`} />
+      <Stat label="Last event" value={<Time value={activity?.lastPublishedAt} relative />} />
+      <Stat label="Last delivery" value={<Time value={activity?.lastDeliveredAt} relative />} />
+    </Stats>
+  );
+}
+
+function LastDeliveries({ id }: { id: string }) {
+  const query = { tenant: id, limit: LAST_DELIVERIES };
+  const attempts = useQuery({
+    queryKey: [QUERY_KEY, 'attempts', id],
+    queryFn: ({ signal }) => api('GET', '/v1/activity/attempts', { query, signal }),
+  });
+  return (
+    <Panel title="Last deliveries">
+      <Loaded query={attempts} what="the deliveries">
+        {({ data }) => (
+          <DeliveryTable
+            label="Last deliveries"
+            rows={data}
+            mixed
+            empty={<Empty icon="webhook" title="Its webhooks have had no delivery yet." />}
+          />
+        )}
+      </Loaded>
+      <OpenedDelivery />
+    </Panel>
+  );
+}
+
+function Details({ id, tenant }: { id: string; tenant: Tenant | null }) {
+  const isAdmin = useSession().can('admin');
+  if (tenant && tenant.status !== 'active')
+    return (
+      <>
+        <Notice tone="warn" title="This tenant is deleted.">
+          Millrace refuses its id until an admin releases it.
+        </Notice>
+        {isAdmin && <DeletionPanel id={id} />}
+      </>
+    );
+  return (
+    <>
+      {tenant ? (
+        <Figures {...tenant} />
+      ) : (
+        <Notice tone="info" title="This tenant is not registered.">
+          Events and subscriptions can still name it. Register it to give it a name and limits.
+        </Notice>
+      )}
+      <Panel title="Subscriptions">
+        <SubscriptionList tenant={id} />
+      </Panel>
+      <LastDeliveries id={id} />
+      {hasMetadata(tenant) && (
+        <Panel title="Metadata">
+          <Facts facts={tenant?.metadata ?? {}} />
+        </Panel>
+      )}
+    </>
+  );
+}
+
+/** One tenant: its figures, subscriptions and last deliveries, or the progress of its deletion. */
+export function TenantPage() {
+  const { id } = useParams({ from: '/app/tenants/$id' });
+  const manages = useManagesTenants();
+  const query = useQuery({
+    queryKey: [QUERY_KEY, 'one', id],
+    queryFn: ({ signal }) => readTenant(id, signal),
+    enabled: useSession().can('manage'),
+    refetchInterval: ({ state }) => (state.data?.status === 'deleting' ? 1_000 : REFRESH_MS),
+    gcTime: 0,
+  });
+  const tenant = query.data;
+  return (
+    <>
+      <PageHeader
+        title={tenant?.name ?? id}
+        crumbs={
+          <Link to="/tenants" activeOptions={{ exact: true }}>
+            Tenants
+          </Link>
+        }
+        badges={tenant && <TenantChip {...tenant} />}
+        description={tenant?.name && <Id value={id} />}
+        actions={manages && tenant !== undefined && <Actions id={id} tenant={tenant} />}
+      />
+      <NeedsScope scope="manage">
+        <Loaded query={query} what="the tenant">
+          {(found) => <Details id={id} tenant={found} />}
+        </Loaded>
+      </NeedsScope>
+    </>
+  );
+}
