@@ -33,6 +33,8 @@ export const testWebhook = defineRequest({
   description: 'Sends a test event to the endpoint of a webhook subscription.',
   schema: aboutSubscription({ event: s.nullable(s.anyObject()) }),
   replySchema: testDeliverySchema,
+  // A customer's endpoint may hang. The quota `webhook_requests` limits tests, and is fair to tenants.
+  concurrency: 1_000,
 });
 
 /** The request that carries an event to a webhook. Millrace does not keep those that it has sent. */

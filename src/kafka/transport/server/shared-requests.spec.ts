@@ -1,8 +1,10 @@
 import type { MessageHandler } from '@nestjs/microservices';
 
 import { queueRequests } from '#kafka/contracts/queues.contracts.js';
+import { testWebhook } from '#kafka/contracts/webhooks.contracts.js';
 import { MessageSigner } from '../wire/message-signer.js';
 import { withoutContent } from './consumed-record.js';
+import { PartitionLane } from './partition-lane.js';
 import { SharedRequests } from './shared-requests.js';
 
 describe('a request in a shared topic', () => {
@@ -31,6 +33,18 @@ describe('a request in a shared topic', () => {
       name: contract.name,
       concurrency: 2,
     });
+  });
+
+  it('starts a test of a webhook while hundreds of other tests hang', () => {
+    shared.add({ contract: testWebhook, handler: (async () => undefined) as MessageHandler });
+    const started: number[] = [];
+    const lane = new PartitionLane(shared.rules, ({ offset }) => {
+      started.push(offset);
+      return new Promise(() => undefined);
+    });
+    for (let offset = 0; offset <= 500; offset += 1)
+      lane.enqueue({ ...recordOf(testWebhook.name, Number.MAX_SAFE_INTEGER), offset });
+    expect(started.at(-1)).toBe(500);
   });
 
   it('takes no room there if it is late, and gets no queue for an invented name', () => {
