@@ -50,6 +50,8 @@ export interface Caller {
 
 /** The list of more subscriptions costs as much as a search. */
 const FEW_SUBSCRIPTIONS = 20;
+/** So does a longer page, because Postgres reads a whole page of each subscription. */
+const SHORT_PAGE = 100;
 /** The list of one event reaches back by so many failures. */
 const MAX_OF_EVENT = 2_000;
 
@@ -135,7 +137,10 @@ export class ListAttempts {
     const selection = selectionOf(filter);
     const uids = subscriptions.map(({ uid }) => uid);
     const read = () => this.store.packsBefore(uids, statusesOf(filter.status), selection);
-    const isCheap = selection.names === undefined && uids.length <= FEW_SUBSCRIPTIONS;
+    const isCheap =
+      selection.names === undefined &&
+      uids.length <= FEW_SUBSCRIPTIONS &&
+      filter.limit <= SHORT_PAGE;
     const scanned = await (isCheap ? read() : this.scan(caller, read));
     return this.show(caller, subscriptions, pageIn(scanned, selection));
   }
