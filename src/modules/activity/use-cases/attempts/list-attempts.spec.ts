@@ -26,7 +26,12 @@ async function scansOf(webhooks: number, filter: Partial<AttemptFilter>): Promis
     quotas,
   );
   const caller = { principal: ADMIN, gone: new AbortController().signal };
-  await list.ofTenant(caller, 'acme', { since: undefined, until: undefined, limit: 100, ...filter });
+  await list.ofTenant(caller, 'acme', {
+    since: undefined,
+    until: undefined,
+    limit: 100,
+    ...filter,
+  });
   return held;
 }
 
@@ -39,7 +44,10 @@ describe('a list of attempts', () => {
     ['a long page', 20, { limit: 500 }],
     ['many webhooks', 21, {}],
     ['a search', 1, { type: 'order.created' }],
-  ])('takes a scan for %s, so that one tenant cannot fill Postgres', async (_, webhooks, filter) => {
-    expect(await scansOf(webhooks, filter)).toBe(1);
-  });
+  ])(
+    'takes a scan for %s, so that one tenant cannot fill Postgres',
+    async (_, webhooks, filter) => {
+      expect(await scansOf(webhooks, filter)).toBe(1);
+    },
+  );
 });
