@@ -20,6 +20,6 @@ describe('The console', () => {
     await page.getByRole('heading', { name: 'Topics', level: 1 }).waitFor();
     await page.getByRole('link', { name: topic }).click();
     await page.getByRole('link', { name: 'push' }).click();
-    await expectText(page, event!.messageId);
+    await expectText(page.getByRole('dialog'), event!.messageId);
   });
 });

@@ -23,7 +23,9 @@ const harness = useConsole();
 const link = (page: Page, name: string) =>
   page.getByRole('main').getByRole('link', { name, exact: true });
 const field = (page: Page, name: string) => page.getByLabel(name, { exact: true });
-const types = (page: Page) => page.locator('tbody a').allTextContents();
+const typeCells = (page: Page) => page.locator('tbody .name > :first-child');
+const types = (page: Page) => typeCells(page).allTextContents();
+const shown = (page: Page, type: string) => typeCells(page).filter({ hasText: type }).waitFor();
 const numbered = (length: number) => Array.from({ length }, (_, n) => ({ type: `n${n}`, data: n }));
 
 const topicWith = async (events: Parameters<typeof publishAll>[2], partitions = 1) => {
@@ -43,7 +45,7 @@ describe('topics', () => {
     await field(page, 'Partitions').fill('2');
     await expectGoodLooks(page, 'topic-new');
     await press(page, 'Create the topic');
-    await expectText(page, 'No recent events.');
+    await expectText(page, `/v1/topics/${topic}/events?type=`);
     const queue = await harness.millrace.createQueue(topic);
     await link(page, 'Subscriptions').click();
     await link(page, queue).waitFor();
@@ -54,10 +56,32 @@ describe('topics', () => {
     await link(page, 'Topics').click();
     await field(page, 'Search by name').pressSequentially(topic.slice(3));
     await eventually(
-      () => types(page),
+      () => page.locator('tbody a').allTextContents(),
       (names) => names.join() === topic,
     );
+  });
+
+  it('sorts topics by their figures, and still lists them without figures', async () => {
+    const { millrace } = harness;
+    const q = uniqueName('shop');
+    const quiet = await millrace.createTopic({ partitions: 1 }, `${q}.a`);
+    const busy = await millrace.createTopic({ partitions: 1, portal: true }, `${q}.b`);
+    await millrace.createStream(busy);
+    await publishAll(millrace, busy, numbered(3));
+    await untilMatches(() => millrace.must('GET', `/v1/activity/topics?q=${busy}`), {
+      data: [{ published: 3, subscriptions: 1 }],
+    });
+    const page = await harness.open(`/topics?q=${q}`, { allowErrors: /status of 502/ });
+    const first = rowsOf(page, 'Topics').first();
+    await expectText(first, quiet);
+    await press(page, 'Subscriptions');
+    await expectText(first, busy);
+    await expectText(first, '3/h');
     await expectGoodLooks(page, 'topics');
+    await page.route('**/v1/activity/topics*', (route) => route.fulfill({ status: 502 }));
+    await page.reload();
+    await expectText(page, 'Could not load the figures.');
+    await expectText(first, quiet);
   });
 
   it('follows a topic, and stands still while it is read or paused', async () => {
@@ -70,14 +94,18 @@ describe('topics', () => {
     await expectText(page, 'Fetched 1 new event, skipped none.');
     expect(await types(page)).toEqual(before);
     await page.mouse.move(0, 0);
-    await link(page, 'first').waitFor();
+    await shown(page, 'first');
     await press(page, 'Pause');
     await harness.millrace.publish(topic, {}, { type: 'second' });
     await expectText(page, 'Fetched 2 new events');
     expect(await types(page)).toEqual(['first', ...before]);
     await press(page, 'Resume');
-    await link(page, 'second').waitFor();
+    await shown(page, 'second');
     await expectGoodLooks(page, 'topic-live');
+    await typeCells(page).last().click();
+    await expectText(page.getByRole('dialog').getByRole('figure'), '"action"');
+    await page.reload();
+    await expectText(page.getByRole('dialog').getByRole('figure'), '"action"');
   });
 
   it('accounts for every event of a flood that came during an outage', async () => {
@@ -167,6 +195,9 @@ describe('topics', () => {
     await link(page, 'Search').click();
     await expectText(page, 'found 1.');
     await expectGoodLooks(page, 'topic-hostile');
+    await link(page, 'Event types').click();
+    await expectText(page, 'This topic describes no event types yet.');
+    expect(await page.getByRole('button', { name: 'New event type' }).count()).toBe(0);
   });
 
   it('says that a topic does not exist', async () => {
@@ -189,7 +220,7 @@ const shows = (page: Page, id: string, text: string) =>
       await changes.evaluateAll((buttons) => buttons.forEach((button) => button.click()));
       return rowOf(page, id).innerText();
     },
-    (shown) => shown.includes(text),
+    (said) => said.includes(text),
   );
 
 // The pages Event and Find.
@@ -320,15 +351,16 @@ describe('the ways into a topic', () => {
   });
 
   it('sets the window, and says that an event was a duplicate', async () => {
-    const page = await harness.open(`/topics/${topic}/publish`);
-    await press(page, 'Duplicates…');
-    await fill(page, { 'Window in seconds': '86400' });
-    await confirm(page, 'Save');
+    const page = await harness.open(`/topics/${topic}/settings`);
+    await choose(page, 'Drop duplicates for: unit', 'days');
+    await fill(page, { 'Drop duplicates for': '1' });
+    await press(page, 'Save');
     await expectText(page, 'drops duplicates for 1 d');
     await untilMatches(
       () => harness.millrace.must('POST', `/v1/topics/${topic}/events?id=twice`, { json: {} }),
       { duplicate: true },
     );
+    await link(page, 'Publish').click();
     await fill(page, { Id: 'twice' });
     await press(page, 'Publish the event');
     await expectText(page, 'Millrace has dropped this duplicate.');
@@ -344,7 +376,7 @@ describe('the ways into a topic', () => {
     }
     const key = await millrace.createKey({ scopes: ['manage'], tenant: 'acme' });
     const own = await harness.open(`/topics/${topic}/scheduled`, { key });
-    await press(rowsOf(own, 'Scheduled events').filter({ hasText: 'reminder' }), 'Move…');
+    await chooseAction(own, 'Move', 'Actions of reminder');
     const year = new Date().getUTCFullYear() + 2;
     await fillTime(own, 'Publish at', `${year}-03-01T09:30:00`);
     await confirm(own, 'Change the time');
@@ -368,7 +400,7 @@ describe('the ways into a topic', () => {
     await expectText(rows.first(), 'failed');
     await expectHostileAsText(page);
     await expectGoodLooks(page, 'scheduled-events');
-    await press(rows.last(), 'Cancel…');
+    await chooseAction(page, 'Cancel', `Actions of ${HOSTILE}`);
     await confirm(page, 'Delete the event');
     await expectRows(page, 'Scheduled events', 1);
     await expectText(rows, 'reminder');

@@ -20,6 +20,8 @@ export function rowOf({ partition, offset, storedAt, event }: EventPage['data'][
     offset,
     storedAt,
     type: startOf(String(event['type'])),
+    id: startOf(String(event['id'])),
+    tenant: startOf(String(event['tenant'] ?? '')),
     key: startOf(String(event['partitionkey'] ?? '')),
     preview: startOf(payload ?? 'Deeply nested JSON'),
   };

@@ -1,28 +1,32 @@
 import type { ReactNode } from 'react';
-import { EventLink, Table, Time, type Column } from '../../components';
+import { Table, Time, type Column } from '../../components';
+import { useParam } from '../../hooks/use-param';
+import { placeText } from '../events/event-name';
+import { EventCell } from '../events/event-panel';
 import type { EventRow } from './event-page';
 
-const placeOf = ({ partition, offset }: EventRow) => `${partition}:${offset}`;
-
-const columns = (topic: string): Column<EventRow>[] => [
+const COLUMNS: Column<EventRow>[] = [
   {
-    header: 'Type',
-    cell: ({ type, partition, offset }) => (
-      <EventLink position={{ topic, partition, offset }}>{type}</EventLink>
-    ),
+    header: 'Event',
+    wide: true,
+    cell: ({ type, id, partition, offset }) => <EventCell {...{ type, id, partition, offset }} />,
+  },
+  { header: 'Tenant', cell: ({ tenant }) => tenant },
+  { header: 'Key', secondary: true, cell: ({ key }) => key },
+  {
+    header: 'Payload',
+    secondary: true,
+    cell: ({ preview }) => <code className="muted">{preview}</code>,
   },
   { header: 'Stored', cell: ({ storedAt }) => <Time value={storedAt} /> },
-  { header: 'Partition:offset', cell: placeOf },
-  { header: 'Key', cell: ({ key }) => key },
-  { header: 'Payload', cell: ({ preview }) => <code className="muted">{preview}</code> },
 ];
 
-/** Events, one on a line. Each leads to its own page. */
-export function EventTable(props: { topic: string; rows: readonly EventRow[]; empty: ReactNode }) {
-  const { topic, ...table } = props;
+/** Events, one on a line. Each opens in the view's `OpenedEvent`. */
+export function EventTable(props: { rows: readonly EventRow[]; empty: ReactNode }) {
+  const [opened] = useParam('event');
   return (
     <div className="event-table">
-      <Table label="Events" columns={columns(topic)} rowKey={placeOf} {...table} />
+      <Table label="Events" columns={COLUMNS} rowKey={placeText} selectedKey={opened} {...props} />
     </div>
   );
 }

@@ -8,12 +8,16 @@ import { Confirm, TextField } from '../../components';
 export function NewTopicDialog({ onClose }: { onClose: () => void }) {
   const [topic, setTopic] = useState('');
   const [partitions, setPartitions] = useState('');
+  const [replicas, setReplicas] = useState('');
   const navigate = useNavigate();
   const create = useMutation({
     mutationFn: () =>
       api('PUT', '/v1/topics/{topic}', {
         params: { topic },
-        body: { partitions: Number(partitions) || undefined },
+        body: {
+          partitions: Number(partitions) || undefined,
+          replicationFactor: Number(replicas) || undefined,
+        },
       }),
     onSuccess: ({ name }) => navigate({ to: '/topics/$topic', params: { topic: name } }),
   });
@@ -42,6 +46,15 @@ export function NewTopicDialog({ onClose }: { onClose: () => void }) {
         value={partitions}
         onChange={setPartitions}
         hint="Readers share a topic by partition. You can add partitions later, but not remove them."
+      />
+      <TextField
+        label="Replicas"
+        type="number"
+        min={1}
+        placeholder="The broker's default"
+        value={replicas}
+        onChange={setReplicas}
+        hint="You cannot change this later. All other settings are on the topic's page."
       />
     </Confirm>
   );

@@ -1,12 +1,19 @@
 import { queryOptions } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
 import { api, type RequestOptions } from '../../api/client';
+import { useSession } from '../session/session';
 import type { EventPage } from './event-page';
 
 type Path = '/v1/topics/{topic}/events';
 
 /** The name of the topic in the URL. */
 export const useTopicName = (): string => useParams({ from: '/app/topics/$topic' }).topic;
+
+/** Whether the key may change topics and event types. A tenant's key may not. */
+export function useChangesCatalog(): boolean {
+  const { can, tenant } = useSession();
+  return can('manage') && tenant === null;
+}
 
 /** A topic's settings. Needs the scope `manage`. */
 export const topicQuery = (topic: string) =>

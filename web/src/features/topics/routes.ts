@@ -5,7 +5,7 @@ import { textParams } from '../../lib/search-params';
 const listRoute = createRoute({
   getParentRoute: () => appRoute,
   path: '/topics',
-  validateSearch: textParams('q', 'cursor'),
+  validateSearch: textParams('q', 'sort', 'cursor'),
   component: lazyRouteComponent(() => import('./topics-page'), 'TopicsPage'),
 });
 
@@ -24,13 +24,13 @@ export const topicRoutes = [
     createRoute({
       getParentRoute,
       path: '/',
-      validateSearch: textParams('filter', 'key'),
+      validateSearch: textParams('filter', 'key', 'event'),
       component: lazyRouteComponent(() => import('./tail/tail-view'), 'TailView'),
     }),
     createRoute({
       getParentRoute,
       path: 'search',
-      validateSearch: textParams('from', 'partition', 'key', 'filter', 'cursor'),
+      validateSearch: textParams('from', 'partition', 'key', 'filter', 'cursor', 'event'),
       component: lazyRouteComponent(() => import('./search/search-view'), 'SearchView'),
     }),
     createRoute({
@@ -47,7 +47,7 @@ export const topicRoutes = [
     createRoute({
       getParentRoute,
       path: 'subscriptions',
-      validateSearch: textParams('cursor'),
+      validateSearch: textParams('q', 'tenant', 'kind', 'health', 'sort', 'cursor'),
       component: lazyRouteComponent(() => import('./subscriptions-view'), 'SubscriptionsView'),
     }),
     createRoute({
@@ -55,6 +55,17 @@ export const topicRoutes = [
       path: 'activity',
       validateSearch: textParams('range', 'plots'),
       component: lazyRouteComponent(() => import('./activity-view'), 'ActivityView'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'types',
+      validateSearch: textParams('q', 'type', 'version'),
+      component: lazyRouteComponent(() => import('./types/types-view'), 'TypesView'),
+    }),
+    createRoute({
+      getParentRoute,
+      path: 'settings',
+      component: lazyRouteComponent(() => import('./settings/settings-view'), 'SettingsView'),
     }),
   ]),
 ] as const;

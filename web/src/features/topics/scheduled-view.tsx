@@ -2,15 +2,15 @@ import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, type Schemas } from '../../api/client';
 import {
-  Badge,
   Button,
+  Chip,
   ChoiceField,
   ConfirmRequest,
-  DialogButton,
   Empty,
   Loaded,
+  Notice,
   Pager,
-  Panel,
+  Menu,
   Table,
   DateTimeField,
   Time,
@@ -19,6 +19,8 @@ import {
 } from '../../components';
 import { useParam } from '../../hooks/use-param';
 import { fromLocalInput, toLocalInput } from '../../lib/format';
+import { EventName } from '../events/event-name';
+import { NoEvents } from './no-events';
 import { useTopicName } from './queries';
 
 type Scheduled = Schemas['ScheduledEventView'];
@@ -46,6 +48,11 @@ function TimeDialog({ event, onClose }: Closable & { event: Scheduled }) {
       changes={QUERY_KEY}
       onClose={onClose}
     >
+      {event.error && (
+        <Notice tone="warn" title="Publishing has failed.">
+          {event.error.message}
+        </Notice>
+      )}
       <DateTimeField
         label="Publish at"
         required
@@ -57,54 +64,65 @@ function TimeDialog({ event, onClose }: Closable & { event: Scheduled }) {
   );
 }
 
+function CancelDialog({ event, onClose }: Closable & { event: Scheduled }) {
+  return (
+    <ConfirmRequest
+      title={`Cancel ${event.id}?`}
+      action="Delete the event"
+      danger
+      send={() => api('DELETE', PATH, addressOf(event))}
+      changes={QUERY_KEY}
+      onClose={onClose}
+    >
+      <p>Millrace deletes the event, and never publishes it. You cannot undo this.</p>
+    </ConfirmRequest>
+  );
+}
+
 function Actions({ event }: { event: Scheduled }) {
   return (
-    <div className="row">
-      <DialogButton dialog={(close) => <TimeDialog event={event} onClose={close} />}>
-        {event.status === 'failed' ? 'Retry…' : 'Move…'}
-      </DialogButton>
-      <DialogButton
-        dialog={(close) => (
-          <ConfirmRequest
-            title={`Cancel ${event.id}?`}
-            action="Delete the event"
-            danger
-            send={() => api('DELETE', PATH, addressOf(event))}
-            changes={QUERY_KEY}
-            onClose={close}
-          >
-            <p>Millrace deletes the event, and never publishes it. You cannot undo this.</p>
-          </ConfirmRequest>
-        )}
-      >
-        Cancel…
-      </DialogButton>
-    </div>
+    <Menu
+      label={`Actions of ${event.id}`}
+      items={[
+        {
+          label: event.status === 'failed' ? 'Retry' : 'Move',
+          icon: 'clock',
+          dialog: (close) => <TimeDialog event={event} onClose={close} />,
+        },
+        {
+          label: 'Cancel',
+          icon: 'trash',
+          danger: true,
+          dialog: (close) => <CancelDialog event={event} onClose={close} />,
+        },
+      ]}
+    />
   );
 }
 
 const COLUMNS: Column<Scheduled>[] = [
-  { header: 'Id', cell: ({ id }) => <strong>{id}</strong> },
-  { header: 'Type', cell: ({ type }) => <span className="whole-words">{type}</span> },
-  { header: 'Key', cell: ({ key }) => key },
+  { header: 'Event', wide: true, cell: ({ type, id }) => <EventName type={type} id={id} /> },
+  {
+    header: 'Status',
+    cell: ({ status, error }) =>
+      status === 'failed' ? (
+        <Chip tone="bad" title={error?.message}>
+          Failed
+        </Chip>
+      ) : (
+        <Chip>Waiting</Chip>
+      ),
+  },
   { header: 'Tenant', cell: ({ tenant }) => tenant },
+  { header: 'Key', secondary: true, cell: ({ key }) => key },
   {
     header: 'Due',
     cell: ({ publishAt }) => (
-      <div className="nowrap">
-        <Time value={publishAt} />
-        <div className="muted small">
-          <Time value={publishAt} relative />
-        </div>
-      </div>
-    ),
-  },
-  {
-    header: 'Status',
-    cell: ({ status, error }) => (
       <>
-        <Badge tone={status === 'failed' ? 'bad' : 'neutral'}>{status}</Badge>
-        {error && <div className="muted small">{error.message}</div>}
+        <Time value={publishAt} />{' '}
+        <span className="muted">
+          <Time value={publishAt} relative />
+        </span>
       </>
     ),
   },
@@ -123,17 +141,16 @@ export function ScheduledView() {
       api('GET', '/v1/topics/{topic}/scheduled-events', { params: { topic }, query, signal }),
   });
   return (
-    <Panel
-      title="Scheduled events"
-      description="Failed ones come first, and stay until you retry or cancel them."
-      actions={<Button onClick={() => events.refetch()}>Refresh</Button>}
-    >
+    <>
       <div className="toolbar">
         <ChoiceField
           label="Status"
           param="status"
           options={{ waiting: 'Waiting', failed: 'Failed' }}
         />
+        <Button className="topic-action" onClick={() => events.refetch()}>
+          Refresh
+        </Button>
       </div>
       <Loaded query={events} what="the scheduled events">
         {({ data }) => (
@@ -143,14 +160,18 @@ export function ScheduledView() {
             rows={data}
             rowKey={({ tenant, source, id }) => JSON.stringify([tenant, source, id])}
             empty={
-              <Empty title="There are no such events.">
-                To publish one later, post it to <code>/v1/topics/{topic}/scheduled-events</code>.
-              </Empty>
+              status ? (
+                <Empty icon="search" title="There are no such events." />
+              ) : (
+                <NoEvents title="No event waits for its time." delaySeconds={3600}>
+                  Millrace can keep an event, and publish it later.
+                </NoEvents>
+              )
             }
           />
         )}
       </Loaded>
       <Pager nextCursor={events.data?.nextCursor} />
-    </Panel>
+    </>
   );
 }

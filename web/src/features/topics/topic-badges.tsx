@@ -1,12 +1,16 @@
 import type { Schemas } from '../../api/client';
-import { Badge } from '../../components';
+import { Badge, Chip } from '../../components';
+
+type Marks = Partial<Pick<Schemas['TopicView'], 'status' | 'managed' | 'requireTenant' | 'portal'>>;
 
 /** Marks a topic that is unusual. */
-export function TopicBadges({ topic }: { topic: Schemas['TopicView'] }) {
+export function TopicBadges({ topic }: { topic: Marks }) {
   return (
     <>
-      {topic.status === 'missing' && <Badge tone="bad">Missing in Kafka</Badge>}
-      {!topic.managed && <Badge>Adopted</Badge>}
+      {topic.status === 'missing' && <Chip tone="bad">Missing in Kafka</Chip>}
+      {!topic.managed && <Badge title="Millrace does not change it in Kafka.">Adopted</Badge>}
+      {topic.requireTenant && <Badge>Tenant required</Badge>}
+      {topic.portal && <Badge tone="info">In the portal</Badge>}
     </>
   );
 }

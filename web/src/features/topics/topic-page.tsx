@@ -2,44 +2,46 @@ import './topics.css';
 import { useQuery } from '@tanstack/react-query';
 import { Link, Outlet, useMatches } from '@tanstack/react-router';
 import { hasStatus, type Schemas } from '../../api/client';
-import { DialogButton, Empty, Failure, PageHeader, Tabs } from '../../components';
+import { Empty, Failure, PageHeader, Tabs } from '../../components';
 import { formatSeconds, plural } from '../../lib/format';
 import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
-import { DeduplicationDialog } from './deduplication-dialog';
 import { topicQuery, useTopicName } from './queries';
 import { TopicBadges } from './topic-badges';
 import { checkingOf, retentionOf } from './topic-words';
 
 const SCHEDULED = '/topics/$topic/scheduled';
 
+/** One of a view's scopes is enough. */
 const VIEWS = [
-  { to: '/topics/$topic', label: 'Live', scope: 'consume' },
-  { to: '/topics/$topic/search', label: 'Search', scope: 'consume' },
-  { to: '/topics/$topic/publish', label: 'Publish', scope: 'publish' },
-  { to: SCHEDULED, label: 'Scheduled', scope: 'manage' },
-  { to: '/topics/$topic/subscriptions', label: 'Subscriptions', scope: 'manage' },
-  { to: '/topics/$topic/activity', label: 'Activity', scope: 'manage' },
+  { to: '/topics/$topic', label: 'Live', scopes: ['consume'] },
+  { to: '/topics/$topic/search', label: 'Search', scopes: ['consume'] },
+  { to: '/topics/$topic/subscriptions', label: 'Subscriptions', scopes: ['manage'] },
+  { to: '/topics/$topic/activity', label: 'Activity', scopes: ['manage'] },
+  { to: '/topics/$topic/types', label: 'Event types', scopes: ['consume', 'manage'] },
+  { to: '/topics/$topic/publish', label: 'Publish', scopes: ['publish'] },
+  { to: SCHEDULED, label: 'Scheduled', scopes: ['manage'] },
+  { to: '/topics/$topic/settings', label: 'Settings', scopes: ['manage'] },
 ] as const;
 
 const summaryOf = (topic: Schemas['TopicView']) =>
   [
     plural(topic.partitions, 'partition'),
     `keeps events ${retentionOf(topic)}`,
-    `schemas are ${checkingOf(topic)}`,
-    topic.deduplicationSeconds > 0
-      ? `drops duplicates for ${formatSeconds(topic.deduplicationSeconds)}`
-      : 'keeps duplicates',
-    ...(topic.requireTenant ? ['requires a tenant'] : []),
-  ].join(' · ');
+    topic.checkSchemas && `schemas are ${checkingOf(topic)}`,
+    topic.deduplicationSeconds > 0 &&
+      `drops duplicates for ${formatSeconds(topic.deduplicationSeconds)}`,
+  ]
+    .filter(Boolean)
+    .join(' · ');
 
 function Views({ topic, path }: { topic: string; path?: string }) {
   const session = useSession();
-  const { scope } = VIEWS.find(({ to }) => to === path) ?? VIEWS[0];
+  const { scopes } = VIEWS.find(({ to }) => to === path) ?? VIEWS[0];
   return (
     <>
       <Tabs label="Views of the topic">
-        {VIEWS.filter((view) => session.can(view.scope)).map(({ to, label }) => (
+        {VIEWS.filter((view) => view.scopes.some(session.can)).map(({ to, label }) => (
           <Link
             key={to}
             to={to}
@@ -50,8 +52,8 @@ function Views({ topic, path }: { topic: string; path?: string }) {
           </Link>
         ))}
       </Tabs>
-      <NeedsScope scope={scope}>
-        <Outlet />
+      <NeedsScope scope={scopes.find(session.can) ?? scopes[0]}>
+        <Outlet key={topic} />
       </NeedsScope>
     </>
   );
@@ -78,14 +80,6 @@ export function TopicPage() {
         }
         badges={data && <TopicBadges topic={data} />}
         description={data ? summaryOf(data) : isLoading && '…'}
-        actions={
-          data &&
-          session.tenant === null && (
-            <DialogButton dialog={(close) => <DeduplicationDialog topic={data} onClose={close} />}>
-              Duplicates…
-            </DialogButton>
-          )
-        }
       />
       {!allowed ? (
         <Empty title="Your key may not see this topic." />

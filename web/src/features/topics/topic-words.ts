@@ -4,7 +4,11 @@ import { formatBytes, formatSeconds } from '../../lib/format';
 type Topic = Schemas['TopicView'];
 
 /** Completes "keeps events …". */
-export function retentionOf({ retentionSeconds, retentionBytes }: Topic): string {
+export function retentionOf(
+  topic: Partial<Pick<Topic, 'retentionSeconds' | 'retentionBytes'>>,
+): string {
+  const { retentionSeconds, retentionBytes = -1 } = topic;
+  if (retentionSeconds === undefined) return '–';
   const limits = [
     retentionSeconds >= 0 && `for ${formatSeconds(retentionSeconds)}`,
     retentionBytes >= 0 && `up to ${formatBytes(retentionBytes)} per partition`,
@@ -13,8 +17,18 @@ export function retentionOf({ retentionSeconds, retentionBytes }: Topic): string
 }
 
 /** Completes "schemas are …". */
-export function checkingOf(topic: Topic): string {
+export function checkingOf(
+  topic: Pick<Topic, `${'check' | 'enforce' | 'require'}Schemas`>,
+): string {
   if (topic.requireSchemas) return 'required';
   if (topic.enforceSchemas) return 'enforced';
   return topic.checkSchemas ? 'checked' : 'not checked';
 }
+
+/** What a topic does with its schemas, the mildest first. */
+export const CHECKINGS = {
+  off: 'Do not check events',
+  check: 'Count events that do not match',
+  enforce: 'Refuse events that do not match',
+  require: 'Also refuse types without a schema',
+};

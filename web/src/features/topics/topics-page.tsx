@@ -1,75 +1,100 @@
+import './topics.css';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { Link, useSearch } from '@tanstack/react-router';
-import { useState } from 'react';
-import { api, type Schemas } from '../../api/client';
+import { useSearch } from '@tanstack/react-router';
+import { api, type RequestOptions } from '../../api/client';
 import {
-  Button,
+  DialogButton,
   Empty,
+  Failure,
   Loaded,
   PageHeader,
   Pager,
-  Panel,
   SearchField,
-  Table,
-  type Column,
 } from '../../components';
 import { useDebounced } from '../../hooks/use-debounced';
+import { plural } from '../../lib/format';
 import { useSession } from '../session/session';
+import { topicCode } from './example-code';
 import { NewTopicDialog } from './new-topic-dialog';
-import { TopicBadges } from './topic-badges';
-import { checkingOf, retentionOf } from './topic-words';
+import { useChangesCatalog } from './queries';
+import { FiguresTable, SettingsTable } from './topic-table';
 
-const COLUMNS: Column<Schemas['TopicView']>[] = [
-  {
-    header: 'Topic',
-    cell: (topic) => (
-      <span className="row">
-        <Link to="/topics/$topic" params={{ topic: topic.name }}>
-          {topic.name}
-        </Link>
-        <TopicBadges topic={topic} />
-      </span>
-    ),
-  },
-  { header: 'Keeps events', cell: retentionOf },
-  { header: 'Schemas', cell: checkingOf },
-  { header: 'Partitions', numeric: true, cell: ({ partitions }) => partitions },
-  { header: 'Replicas', numeric: true, cell: ({ replicationFactor }) => replicationFactor },
-];
+type FiguresQuery = RequestOptions<'GET', '/v1/activity/topics'>['query'];
 
-function TopicList() {
-  const { q, cursor } = useSearch({ from: '/app/topics' });
-  const query = { q: useDebounced(q, 150), cursor };
-  const topics = useQuery({
+const REFRESH_MS = 5_000;
+const TYPING_MS = 150;
+const LARGEST_PAGE = 200;
+
+const useFigures = (query: FiguresQuery, enabled: boolean) =>
+  useQuery({
+    queryKey: ['topics', 'figures', query],
+    queryFn: async ({ signal }) => ({
+      ...(await api('GET', '/v1/activity/topics', { query, signal })),
+      view: JSON.stringify(query),
+    }),
+    enabled,
+    placeholderData: keepPreviousData,
+    refetchInterval: REFRESH_MS,
+    // The table holds its first rows, so they must not come from an earlier visit.
+    gcTime: 0,
+  });
+
+/** Only the catalog knows which topics Kafka has lost. It also stands in for missing figures. */
+const useCatalog = (query: { q?: string; cursor?: string }) =>
+  useQuery({
     queryKey: ['topics', 'page', query],
-    queryFn: ({ signal }) => api('GET', '/v1/topics', { query, signal }),
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/topics', { query: { ...query, limit: LARGEST_PAGE }, signal }),
     placeholderData: keepPreviousData,
     gcTime: 0,
   });
-  const empty = query.q ? (
-    <Empty title="No topic has this text in its name." />
-  ) : (
-    <Empty title="There are no topics that your key may see.">
+
+function NoTopics({ searched }: { searched: boolean }) {
+  const code = useChangesCatalog() ? topicCode() : undefined;
+  if (searched) return <Empty icon="search" title="No topic has this text in its name." />;
+  return (
+    <Empty icon="box" title="There are no topics that your key may see." code={code}>
       A topic stores events. Create one, publish to it, and subscribe to it.
     </Empty>
   );
+}
+
+function TopicList() {
+  const { sort, cursor, ...search } = useSearch({ from: '/app/topics' });
+  const q = useDebounced(search.q, TYPING_MS);
+  const seesFigures = useSession().can('manage');
+  const order = sort?.startsWith('-') ? 'desc' : undefined;
+  const query = { q, cursor, sort: sort?.replace(/^-/, ''), order } as FiguresQuery;
+  const figures = useFigures(query, seesFigures);
+  const catalog = useCatalog({ q, cursor: seesFigures ? undefined : cursor });
+  const empty = <NoTopics searched={Boolean(q)} />;
+  const plain = !seesFigures || (figures.errorUpdateCount > 0 && !figures.data);
+  const total = figures.data?.total;
   return (
     <>
-      <div className="toolbar">
+      <search className="toolbar">
         <SearchField label="Search by name" />
+      </search>
+      {plain ? (
+        <>
+          <Loaded query={catalog} what="the topics">
+            {({ data }) => <SettingsTable rows={data} empty={empty} />}
+          </Loaded>
+          <Failure title="Could not load the figures." error={figures.error} />
+        </>
+      ) : (
+        <Loaded query={figures} what="the topics">
+          {({ data, view }) => (
+            <FiguresTable latest={data} view={view} catalog={catalog.data?.data} empty={empty} />
+          )}
+        </Loaded>
+      )}
+      <div className="spread">
+        <span className="muted small">
+          {total ? `${plural(total, 'topic')}. Events are those of the last hour.` : null}
+        </span>
+        <Pager nextCursor={(seesFigures ? figures : catalog).data?.nextCursor} />
       </div>
-      <Loaded query={topics} what="the topics">
-        {({ data }) => (
-          <Table
-            label="Topics"
-            columns={COLUMNS}
-            rows={data}
-            rowKey={({ uid }) => uid}
-            empty={empty}
-          />
-        )}
-      </Loaded>
-      <Pager nextCursor={topics.data?.nextCursor} />
     </>
   );
 }
@@ -77,30 +102,23 @@ function TopicList() {
 /** The topics that the key may see. */
 export function TopicsPage() {
   const session = useSession();
-  const [creating, setCreating] = useState(false);
-  const mayCreate =
-    session.can('manage') && session.tenant === null && session.topics?.length !== 0;
+  const create = useChangesCatalog() && session.topics?.length !== 0 && (
+    <DialogButton
+      variant="primary"
+      icon="plus"
+      dialog={(close) => <NewTopicDialog onClose={close} />}
+    >
+      New topic
+    </DialogButton>
+  );
   return (
     <>
-      <PageHeader
-        title="Topics"
-        description="Open a topic to watch, search and publish its events."
-        actions={
-          mayCreate && (
-            <Button variant="primary" onClick={() => setCreating(true)}>
-              New topic
-            </Button>
-          )
-        }
-      />
-      <Panel>
-        {session.can('manage') || session.can('consume') ? (
-          <TopicList />
-        ) : (
-          <Empty title="Your key may not list topics.">It needs the scope consume or manage.</Empty>
-        )}
-      </Panel>
-      {creating && <NewTopicDialog onClose={() => setCreating(false)} />}
+      <PageHeader title="Topics" actions={create} />
+      {session.can('manage') || session.can('consume') ? (
+        <TopicList />
+      ) : (
+        <Empty title="Your key may not list topics.">It needs the scope consume or manage.</Empty>
+      )}
     </>
   );
 }

@@ -11,7 +11,8 @@ import {
   TextField,
 } from '../../../components';
 import { useDraft } from '../../../hooks/use-draft';
-import { readJson } from '../../../lib/json';
+import { compactJson, readJson } from '../../../lib/json';
+import { indentJson } from '../../../lib/json-tokens';
 import { useSession } from '../../session/session';
 import { useTopicName } from '../queries';
 import { schemaFaults } from './schema-faults';
@@ -45,10 +46,7 @@ function Stored({
   );
   return (
     <Notice tone={duplicate ? 'warn' : 'good'} action={link}>
-      {duplicate
-        ? 'Millrace has dropped this duplicate. The first event is'
-        : 'Millrace has stored the event'}{' '}
-      in partition {partition} at offset {offset}.
+      {duplicate ? 'Millrace has dropped this duplicate.' : 'Millrace has stored the event.'}
     </Notice>
   );
 }
@@ -60,7 +58,7 @@ export function PublishView() {
   const typesId = useId();
   const { draft, field } = useDraft(BLANK);
   const lookup = useSchema(topic, draft.type || topic);
-  const { schema } = lookup;
+  const { schema, example } = lookup;
   const faults = useMemo(
     () => (schema?.schema === undefined ? [] : schemaFaults(schema.schema, draft.payload)),
     [schema, draft.payload],
@@ -103,14 +101,23 @@ export function PublishView() {
             }
             {...field('payload')}
           />
-          <Button
-            type="submit"
-            variant="primary"
-            busy={publish.isPending}
-            disabled={readJson(draft.payload).value === undefined}
-          >
-            {faults.length > 0 ? 'Publish anyway' : 'Publish the event'}
-          </Button>
+          <div className="row">
+            <Button
+              type="submit"
+              variant="primary"
+              busy={publish.isPending}
+              disabled={readJson(draft.payload).value === undefined}
+            >
+              {faults.length > 0 ? 'Publish anyway' : 'Publish the event'}
+            </Button>
+            {example !== undefined && (
+              <Button
+                onClick={() => field('payload').onChange(indentJson(compactJson(example) ?? ''))}
+              >
+                Use the type's example
+              </Button>
+            )}
+          </div>
           <Failure error={publish.error} />
           {publish.data && 'offset' in publish.data && <Stored {...publish.data} />}
         </form>

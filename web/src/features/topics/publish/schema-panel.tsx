@@ -12,7 +12,7 @@ function Content({ readable, schema, loading, error, types }: Lookup) {
   return (
     <Empty title="This type has no schema.">
       The editor checks only the syntax.{' '}
-      {types.length > 0 && 'The field Type suggests the types that have one.'}
+      {types.length > 0 && "The field Type suggests the topic's event types."}
     </Empty>
   );
 }

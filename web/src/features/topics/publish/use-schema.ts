@@ -1,44 +1,24 @@
 import { useQuery } from '@tanstack/react-query';
-import { api } from '../../../api/client';
 import { useSession } from '../../session/session';
+import { ANY_TYPE, typeQuery, typesQuery } from '../types/queries';
 
-async function typesWithSchemas(topic: string, signal: AbortSignal): Promise<string[]> {
-  const types: string[] = [];
-  let cursor: string | undefined;
-  do {
-    const query = { cursor, limit: 200 };
-    const page = await api('GET', '/v1/topics/{topic}/schemas', {
-      params: { topic },
-      query,
-      signal,
-    });
-    types.push(
-      ...page.data.filter(({ newestVersion }) => newestVersion > 0).map(({ type }) => type),
-    );
-    cursor = page.nextCursor ?? undefined;
-  } while (cursor);
-  return types;
-}
-
-/** The types that have schemas, and the schema that applies to one type. */
+/** The types of the catalogue, and the schema and the first example of one type. */
 export function useSchema(topic: string, eventType: string) {
-  const readable = useSession().can('manage');
-  const list = useQuery({
-    queryKey: ['schemas', topic],
-    queryFn: ({ signal }) => typesWithSchemas(topic, signal),
-    enabled: readable,
-  });
-  const type = [eventType, '*'].find((name) => list.data?.includes(name));
-  const one = useQuery({
-    queryKey: ['schemas', topic, type],
-    queryFn: ({ signal }) =>
-      api('GET', '/v1/topics/{topic}/schemas/{type}', { params: { topic, type: type! }, signal }),
-    enabled: type !== undefined,
+  const { can } = useSession();
+  const readable = can('manage') || can('consume');
+  const list = useQuery({ ...typesQuery(topic), enabled: readable });
+  const find = (name: string) => list.data?.find(({ type }) => type === name);
+  const checked = [eventType, ANY_TYPE].find((name) => find(name)?.newestVersion);
+  const one = useQuery({ ...typeQuery(topic, checked ?? ''), enabled: checked !== undefined });
+  const own = useQuery({
+    ...typeQuery(topic, eventType),
+    enabled: Boolean(find(eventType)?.exampleCount),
   });
   return {
     readable,
-    types: list.data?.filter((name) => name !== '*') ?? [],
-    schema: one.data,
+    types: list.data?.map(({ type }) => type).filter((type) => type !== ANY_TYPE) ?? [],
+    schema: one.data?.body,
+    example: own.data?.body.examples[0],
     loading: list.isLoading || one.isLoading,
     error: list.error ?? one.error,
   };

@@ -4,6 +4,7 @@ import { Empty, Loaded, Notice, Pager, Panel } from '../../../components';
 import { useSetParams } from '../../../hooks/use-param';
 import { formatCount, plural } from '../../../lib/format';
 import { OfflineNotice } from '../../cluster/notices';
+import { OpenedEvent } from '../../events/event-panel';
 import { stringifySearch } from '../../../lib/search-params';
 import { countOf, hasCounts, rowOf, unreadableOf, type EventPage } from '../event-page';
 import { EventTable } from '../event-table';
@@ -22,7 +23,7 @@ function reachOf(page: EventPage, direction: string): string {
   return `This page scanned ${examined} and found ${formatCount(page.data.length)}. ${rest}`;
 }
 
-function Results({ topic, page }: { topic: string; page: EventPage }) {
+function Results({ page }: { page: EventPage }) {
   const unreadable = unreadableOf(page);
   const empty = page.nextCursor ? (
     <Empty title="No match so far.">The next page scans further.</Empty>
@@ -38,7 +39,7 @@ function Results({ topic, page }: { topic: string; page: EventPage }) {
           {hasCounts(page) ? plural(unreadable, 'unreadable event') : 'unreadable events'}.
         </Notice>
       )}
-      <EventTable topic={topic} rows={page.data.map(rowOf)} empty={empty} />
+      <EventTable rows={page.data.map(rowOf)} empty={empty} />
     </>
   );
 }
@@ -81,17 +82,23 @@ export function SearchView() {
         }
         actions={
           (filter || key) && (
-            <Link to="/topics/$topic" params={{ topic }} search={{ filter, key }}>
+            <Link
+              className="button small"
+              to="/topics/$topic"
+              params={{ topic }}
+              search={{ filter, key }}
+            >
               Follow new matches
             </Link>
           )
         }
       >
         <Loaded query={events} what="the events">
-          {(page) => <Results topic={topic} page={page} />}
+          {(page) => <Results page={page} />}
         </Loaded>
         <Pager nextCursor={events.data?.nextCursor} />
       </Panel>
+      <OpenedEvent topic={topic} />
     </>
   );
 }

@@ -2,11 +2,14 @@ import { useQuery } from '@tanstack/react-query';
 import { Link, useSearch } from '@tanstack/react-router';
 import { useRef, useState } from 'react';
 import { MillraceError } from '../../../api/client';
-import { Badge, Button, Empty, Failure, Loading, Notice, Panel } from '../../../components';
+import { Button, Chip, Empty, Failure, Loading, Notice } from '../../../components';
+import { useParam } from '../../../hooks/use-param';
 import { plural } from '../../../lib/format';
 import { OfflineNotice } from '../../cluster/notices';
+import { OpenedEvent } from '../../events/event-panel';
 import { useSession } from '../../session/session';
 import { EventTable } from '../event-table';
+import { NoEvents } from '../no-events';
 import { readEvents, useTopicName } from '../queries';
 import { advance, TAIL_ROWS, type Tail } from './tail';
 import { useReading } from './use-reading';
@@ -46,45 +49,39 @@ function LiveTail({ topic, search }: TailProps) {
   const reading = useReading(list);
   const [paused, setPaused] = useState(false);
   const [rows, setRows] = useState(latest?.rows);
-  const held = paused || (reading && Boolean(rows?.length));
+  const [opened] = useParam('event');
+  const held = paused || ((reading || opened !== undefined) && Boolean(rows?.length));
   if (rows !== latest?.rows && !(held && rows)) setRows(latest?.rows);
   const state = paused ? 'Paused' : held ? 'Held while you read' : 'Following';
+  const empty =
+    search.filter || search.key ? (
+      <Empty title="No recent events.">New matches appear here as they arrive.</Empty>
+    ) : (
+      <NoEvents title="No recent events.">New events appear here as they arrive.</NoEvents>
+    );
   return (
-    <Panel
-      title="Live tail"
-      description={
-        <div className="tail-status">
-          <p>
-            The newest {TAIL_ROWS} events at most.{' '}
-            <Link to="/topics/$topic/search" params={{ topic }} search={search}>
-              Search older and skipped events
-            </Link>
-          </p>
-          <p>{latest && statusOf(latest, tenant)}</p>
-        </div>
-      }
-      actions={
-        <>
-          <Badge tone={error ? 'bad' : held ? 'warn' : 'good'}>
-            {error ? 'Interrupted' : state}
-          </Badge>
-          <Button onClick={() => setPaused(!paused)}>{paused ? 'Resume' : 'Pause'}</Button>
-        </>
-      }
-    >
+    <>
+      <div className="toolbar tail-bar">
+        <Button icon={paused ? 'play' : 'pause'} onClick={() => setPaused(!paused)}>
+          {paused ? 'Resume' : 'Pause'}
+        </Button>
+        <p className="tail-status muted small">
+          {latest && statusOf(latest, tenant)}{' '}
+          <Link to="/topics/$topic/search" params={{ topic }} search={search}>
+            Search older events
+          </Link>
+        </p>
+        <Chip tone={error ? 'bad' : held ? 'warn' : 'good'}>{error ? 'Interrupted' : state}</Chip>
+      </div>
       <OfflineNotice partitions={latest?.offline} />
       {!rows && !error && <Loading what="the newest events" />}
       {rows && (
         <div ref={list}>
-          <EventTable
-            topic={topic}
-            rows={rows}
-            empty={<Empty title="No recent events.">New events appear here as they arrive.</Empty>}
-          />
+          <EventTable rows={rows} empty={empty} />
         </div>
       )}
       <Failure title="Could not read the topic." error={error} onRetry={refetch} />
-    </Panel>
+    </>
   );
 }
 
@@ -116,6 +113,7 @@ export function TailView() {
         </Notice>
       )}
       <LiveTail key={`${filter} ${key}`} topic={topic} search={{ filter, key }} />
+      <OpenedEvent topic={topic} />
     </>
   );
 }

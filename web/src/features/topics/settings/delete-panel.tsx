@@ -1,0 +1,67 @@
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useNavigate } from '@tanstack/react-router';
+import { useState } from 'react';
+import { api, hasStatus, type Schemas } from '../../../api/client';
+import { Confirm, DialogButton, Panel, TextField, type Closable } from '../../../components';
+
+interface Props {
+  topic: Schemas['TopicView'];
+  etag: string;
+}
+
+const effectOf = ({ managed }: Props['topic']) =>
+  managed
+    ? 'Deletes the topic with all its events and event types. You cannot undo this.'
+    : 'Millrace forgets the topic and its event types. The events stay in Kafka.';
+
+function DeleteDialog({ topic, etag, onClose }: Props & Closable) {
+  const [typed, setTyped] = useState('');
+  const client = useQueryClient();
+  const navigate = useNavigate();
+  const queryKey = ['topic', topic.name];
+  const deletion = useMutation({
+    mutationFn: () =>
+      api('DELETE', '/v1/topics/{topic}', {
+        params: { topic: topic.name },
+        query: { data: topic.managed ? 'delete' : undefined },
+        headers: { 'if-match': etag },
+      }),
+    onSuccess: async () => {
+      await navigate({ to: '/topics' });
+      await client.invalidateQueries({ queryKey, refetchType: 'none' });
+    },
+    onError: (error) => hasStatus(error, 412) && client.invalidateQueries({ queryKey }),
+  });
+  return (
+    <Confirm
+      title={`Delete ${topic.name}?`}
+      action={topic.managed ? 'Delete the topic and its events' : 'Remove the topic'}
+      danger
+      disabled={typed !== topic.name}
+      busy={deletion.isPending}
+      error={deletion.error}
+      onConfirm={deletion.mutate}
+      onClose={onClose}
+    >
+      <p>{effectOf(topic)}</p>
+      <TextField label="Type the topic's name" value={typed} onChange={setTyped} />
+    </Confirm>
+  );
+}
+
+/** Deletes a topic once its name was typed. */
+export function DeletePanel(props: Props) {
+  return (
+    <Panel>
+      <div className="spread">
+        <div>
+          <h2>Delete the topic</h2>
+          <p className="muted small">{effectOf(props.topic)} Delete its subscriptions first.</p>
+        </div>
+        <DialogButton dialog={(close) => <DeleteDialog {...props} onClose={close} />}>
+          Delete…
+        </DialogButton>
+      </div>
+    </Panel>
+  );
+}

@@ -1,0 +1,95 @@
+import type { ReactNode } from 'react';
+import type { Schemas } from '../../../api/client';
+import { Checkbox, Panel, SelectField, TextField } from '../../../components';
+import { plural } from '../../../lib/format';
+import { CHECKINGS } from '../topic-words';
+import { AmountField } from './amount-field';
+import { UNITS, type AmountName, type Draft } from './settings';
+
+function Group({ title, children }: { title: string; children: ReactNode }) {
+  return (
+    <div className="settings-group">
+      <h2>{title}</h2>
+      <div className="stack">{children}</div>
+    </div>
+  );
+}
+
+interface Props {
+  topic: Schemas['TopicView'];
+  draft: Draft;
+  onEdit: (edit: Partial<Draft>) => void;
+  readOnly: boolean;
+}
+
+/** The fields of all settings. Those that Kafka holds are fixed in an adopted topic. */
+export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
+  const fixedInKafka = readOnly || !topic.managed;
+  const field = <Name extends keyof Draft>(name: Name) => ({
+    value: draft[name],
+    onChange: (value: Draft[Name]) => onEdit({ [name]: value }),
+    disabled: readOnly,
+  });
+  const amount = (name: AmountName) => ({ ...field(name), units: UNITS[name] });
+  const flag = (name: 'requireTenant' | 'portal') => {
+    const { value, ...control } = field(name);
+    return { ...control, checked: value };
+  };
+  return (
+    <Panel>
+      <Group title="Tenants">
+        <Checkbox
+          label="Require a tenant"
+          hint="Refuses events without a tenant, and subscriptions that name neither one nor all tenants."
+          {...flag('requireTenant')}
+        />
+        <Checkbox
+          label="Show in the portal"
+          hint="Customers can read the event types, and add endpoints that get their own events."
+          {...flag('portal')}
+        />
+      </Group>
+      <Group title="Publishing">
+        <SelectField label="Schemas" options={CHECKINGS} {...field('checking')} />
+        <AmountField
+          label="Drop duplicates for"
+          hint="Stores an event with the same tenant, source and id once, for 7 days at most. Publishing then needs Postgres."
+          {...amount('deduplicationSeconds')}
+        />
+        <AmountField
+          label="Largest event"
+          hint="Key, headers and payload together."
+          {...amount('maxEventBytes')}
+        />
+      </Group>
+      <Group title="Storage">
+        {!topic.managed && (
+          <p className="muted small">
+            Millrace has adopted this topic. Change its storage in Kafka.
+          </p>
+        )}
+        <AmountField
+          label="Keep events for"
+          hint="Older events are deleted, even if a subscription has not delivered them."
+          {...amount('retentionSeconds')}
+          disabled={fixedInKafka}
+        />
+        <AmountField
+          label="Keep per partition"
+          hint="Above this size, the oldest events are deleted."
+          {...amount('retentionBytes')}
+          disabled={fixedInKafka}
+        />
+        <TextField
+          label="Partitions"
+          type="number"
+          required
+          min={topic.partitions}
+          hint={`You can add partitions, but not remove them. Each has ${plural(topic.replicationFactor, 'replica')}.`}
+          {...field('partitions')}
+          disabled={fixedInKafka}
+        />
+      </Group>
+    </Panel>
+  );
+}

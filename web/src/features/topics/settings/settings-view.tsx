@@ -1,0 +1,138 @@
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import { useState } from 'react';
+import { api, getWithETag, hasStatus, type Schemas } from '../../../api/client';
+import { Button, Confirm, Failure, Loaded, Notice } from '../../../components';
+import { useChangesCatalog, useTopicName } from '../queries';
+import { DeletePanel } from './delete-panel';
+import { SettingFields } from './setting-fields';
+import { changesOf, draftOf, risksOf, type Draft } from './settings';
+
+interface Stored {
+  body: Schemas['TopicView'];
+  etag: string;
+}
+
+/** Holds only the edits, so that a refresh shows somebody else's change beside them. */
+function useSettings({ body: topic, etag }: Stored) {
+  const client = useQueryClient();
+  const [edits, setEdits] = useState<Partial<Draft>>({});
+  const draft = { ...draftOf(topic), ...edits };
+  const changes = changesOf(topic, draft);
+  const risks = risksOf(topic, changes);
+  const save = useMutation({
+    mutationFn: () =>
+      api('PUT', '/v1/topics/{topic}', {
+        params: { topic: topic.name },
+        headers: { 'if-match': etag },
+        body: { ...changes, allowReorder: risks.reorders },
+      }),
+    onSettled: async (saved) => {
+      await client.invalidateQueries({ queryKey: ['topic', topic.name] });
+      // What was typed during the request stays.
+      if (saved) setEdits((now) => (now === edits ? {} : now));
+    },
+  });
+  return { draft, changed: Object.keys(changes).length > 0, risks, save, setEdits };
+}
+
+function Risks({ deletes, reorders }: ReturnType<typeof risksOf>) {
+  return (
+    <>
+      {deletes && (
+        <p>The topic deletes the events beyond the new limit, also those that are not delivered.</p>
+      )}
+      {reorders && (
+        <p>
+          With more partitions, a key's new events may overtake its old ones. You cannot remove
+          partitions.
+        </p>
+      )}
+    </>
+  );
+}
+
+function SettingsForm(stored: Stored) {
+  const { body: topic } = stored;
+  const { draft, changed, risks, save, setEdits } = useSettings(stored);
+  const [asking, setAsking] = useState(false);
+  const mayChange = useChangesCatalog();
+  // Any PUT creates a managed topic again that Kafka has lost.
+  const recreates = topic.status === 'missing' && topic.managed;
+  function confirm() {
+    setAsking(false);
+    save.mutate();
+  }
+  return (
+    <form
+      className="stack"
+      onSubmit={(event) => {
+        event.preventDefault();
+        if (risks.deletes || risks.reorders) setAsking(true);
+        else save.mutate();
+      }}
+    >
+      <SettingFields
+        topic={topic}
+        draft={draft}
+        readOnly={!mayChange}
+        onEdit={(edit) => setEdits((edits) => ({ ...edits, ...edit }))}
+      />
+      {mayChange && (
+        <div className="settings-actions stack">
+          {hasStatus(save.error, 412) ? (
+            <Notice tone="bad" title="Somebody has changed this topic.">
+              The form now shows their settings with your changes. Check them, and save again.
+            </Notice>
+          ) : (
+            <Failure error={save.error} />
+          )}
+          <div className="row">
+            <Button
+              type="submit"
+              variant="primary"
+              busy={save.isPending || !(changed || recreates)}
+            >
+              {recreates ? 'Create it again, empty' : 'Save'}
+            </Button>
+            {changed && <Button onClick={() => setEdits({})}>Discard</Button>}
+            <output className="muted small">{save.isSuccess && !changed && 'Saved.'}</output>
+          </div>
+        </div>
+      )}
+      {asking && (
+        <Confirm
+          title="You cannot undo this change"
+          action="Save anyway"
+          danger
+          onConfirm={confirm}
+          onClose={() => setAsking(false)}
+        >
+          <Risks {...risks} />
+        </Confirm>
+      )}
+    </form>
+  );
+}
+
+/** All settings of a topic, and its deletion. A tenant's key can only read them. */
+export function SettingsView() {
+  const topic = useTopicName();
+  const mayChange = useChangesCatalog();
+  const query = useQuery({
+    queryKey: ['topic', topic, 'tagged'],
+    queryFn: ({ signal }) => getWithETag('/v1/topics/{topic}', { params: { topic }, signal }),
+    gcTime: 0,
+  });
+  return (
+    <div className="stack">
+      <Loaded query={query} what="the settings">
+        {(stored) => (
+          <>
+            <SettingsForm key={stored.body.uid} {...stored} />
+            {mayChange && <DeletePanel topic={stored.body} etag={stored.etag} />}
+          </>
+        )}
+      </Loaded>
+    </div>
+  );
+}

@@ -1,0 +1,50 @@
+import * as fc from 'fast-check';
+import { changesOf, draftOf, risksOf, type Settings } from './settings';
+
+const topic: Settings = {
+  partitions: 4,
+  retentionSeconds: 604_800,
+  retentionBytes: -1,
+  deduplicationSeconds: 0,
+  maxEventBytes: 1_000_000,
+  checkSchemas: true,
+  enforceSchemas: true,
+  requireSchemas: false,
+  requireTenant: false,
+  portal: false,
+};
+
+describe("the form of a topic's settings", () => {
+  it('changes nothing that nobody has touched', () => {
+    const limit = fc.oneof(fc.constantFrom(-1, 0, 5400), fc.maxSafeNat());
+    fc.assert(
+      fc.property(limit, limit, (retentionSeconds, retentionBytes) => {
+        const stored = { ...topic, retentionSeconds, retentionBytes };
+        expect(changesOf(stored, draftOf(stored))).toEqual({});
+      }),
+    );
+  });
+
+  it('converts units and the use of schemas', () => {
+    const draft = draftOf(topic);
+    expect(draft).toMatchObject({
+      retentionSeconds: { count: '7', unit: 'days' },
+      retentionBytes: { unit: 'No limit' },
+      checking: 'enforce',
+    });
+    const retentionBytes = { count: '1.1', unit: 'GB' };
+    expect(changesOf(topic, { ...draft, retentionBytes, checking: 'check' })).toEqual({
+      retentionBytes: 1_100_000_000,
+      enforceSchemas: false,
+    });
+  });
+
+  it.each([
+    [{ retentionSeconds: 0 }, true, false],
+    [{ retentionBytes: 1e12 }, true, false],
+    [{ retentionSeconds: -1 }, false, false],
+    [{ retentionSeconds: 604_801, partitions: 5 }, false, true],
+  ])('knows the risks of %j', (changes, deletes, reorders) => {
+    expect(risksOf(topic, changes)).toEqual({ deletes, reorders });
+  });
+});

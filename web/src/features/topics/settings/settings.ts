@@ -1,0 +1,97 @@
+/** A unit's size, in seconds or bytes. A unit with `value` stands for that value and has no count. */
+export type Units = Readonly<Record<string, { size: number; value?: number }>>;
+
+/** A number as the form shows it: 7 days. */
+export interface Amount {
+  count: string;
+  unit: string;
+}
+
+const TIME = {
+  seconds: { size: 1 },
+  minutes: { size: 60 },
+  hours: { size: 3600 },
+  days: { size: 86_400 },
+};
+const SIZE = { bytes: { size: 1 }, kB: { size: 1e3 }, MB: { size: 1e6 } };
+
+/** The units of the settings that have some, the smallest first. */
+export const UNITS = {
+  retentionSeconds: { ...TIME, Forever: { size: 0, value: -1 } },
+  retentionBytes: { ...SIZE, GB: { size: 1e9 }, 'No limit': { size: 0, value: -1 } },
+  deduplicationSeconds: { ...TIME, Off: { size: 0, value: 0 } },
+  maxEventBytes: SIZE,
+} satisfies Record<string, Units>;
+
+/** The name of a setting with units. */
+export type AmountName = keyof typeof UNITS;
+
+const STEPS = ['checkSchemas', 'enforceSchemas', 'requireSchemas'] as const;
+const CHECKINGS = ['off', 'check', 'enforce', 'require'];
+
+/** The settings that can change. */
+export type Settings = Record<AmountName | 'partitions', number> &
+  Record<(typeof STEPS)[number] | 'requireTenant' | 'portal', boolean>;
+
+/** The settings as the form holds them. */
+export interface Draft extends Record<AmountName, Amount> {
+  partitions: string;
+  checking: string;
+  requireTenant: boolean;
+  portal: boolean;
+}
+
+/** The largest unit that states the value exactly. */
+function amountOf(value: number, units: Units): Amount {
+  const all = Object.entries(units);
+  const [fixed] = all.find(([, unit]) => unit.value === value) ?? [];
+  if (fixed) return { count: '', unit: fixed };
+  const [unit, { size }] = all.findLast(([, each]) => value % each.size === 0) ?? all[0]!;
+  return { count: String(value / size), unit };
+}
+
+function valueOf({ count, unit }: Amount, units: Units): number {
+  const { size, value } = units[unit]!;
+  return value ?? Math.round(Number(count) * size);
+}
+
+const mapAmounts = <Value>(map: (name: AmountName) => Value) =>
+  Object.fromEntries(Object.keys(UNITS).map((name) => [name, map(name as AmountName)])) as Record<
+    AmountName,
+    Value
+  >;
+
+/** The form's values for a topic. */
+export const draftOf = (topic: Settings): Draft => ({
+  ...mapAmounts((name) => amountOf(topic[name], UNITS[name])),
+  partitions: String(topic.partitions),
+  checking: CHECKINGS[STEPS.findLastIndex((step) => topic[step]) + 1]!,
+  requireTenant: topic.requireTenant,
+  portal: topic.portal,
+});
+
+/** The settings in which a draft differs from the topic. */
+export function changesOf(topic: Settings, draft: Draft): Partial<Settings> {
+  const level = CHECKINGS.indexOf(draft.checking);
+  const wanted = {
+    ...mapAmounts((name) => valueOf(draft[name], UNITS[name])),
+    ...Object.fromEntries(STEPS.map((step, index) => [step, index < level])),
+    partitions: Number(draft.partitions),
+    requireTenant: draft.requireTenant,
+    portal: draft.portal,
+  };
+  return Object.fromEntries(
+    Object.entries(wanted).filter(([name, value]) => value !== topic[name as keyof Settings]),
+  );
+}
+
+const isTighter = (wanted: number | undefined, now: number) =>
+  wanted !== undefined && wanted >= 0 && (now < 0 || wanted < now);
+
+/** What changes do that nobody can undo. */
+export const risksOf = (topic: Settings, changes: Partial<Settings>) => ({
+  deletes:
+    isTighter(changes.retentionSeconds, topic.retentionSeconds) ||
+    isTighter(changes.retentionBytes, topic.retentionBytes),
+  reorders: (changes.partitions ?? 0) > topic.partitions,
+});
