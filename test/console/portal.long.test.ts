@@ -27,6 +27,9 @@ const TOPIC = 'shipments';
 const FORBIDDEN =
   /millrace|kafka|partition|offset|\btopics?\b|subscription|dead.letter|tenant|\blag\b|broker|redrive/i;
 const LOGO = `data:image/svg+xml,${encodeURIComponent('<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 2 2"><circle cx="1" cy="1" r="1" fill="#fd0"/></svg>')}`;
+/** On a busy machine, a read may fail once. The page repeats it. */
+const BUSY = /status of 503/;
+const BUSY_OR_ENDED = /status of (?:503|401)/;
 /** What a page says: its title, its text, and the names of its controls. */
 const WORDS = `[document.title, document.body.textContent, ...[...document.querySelectorAll('*')]
   .flatMap((each) => ['title', 'aria-label', 'placeholder'].map((name) => each.getAttribute(name)))].join(' ')`;
@@ -76,6 +79,15 @@ beforeAll(async () => {
       examples: [{ note: HOSTILE }],
     },
   });
+  // The page keeps the catalogue for a minute, so it must be complete at once.
+  const [, code] = (await linkFor('acme')).split('#code=');
+  const { token } = await harness.millrace.must<{ token: string }>('POST', '/v1/portal/sessions', {
+    json: { code },
+  });
+  await eventually(
+    () => harness.millrace.as(token).must<{ data: unknown[] }>('GET', '/v1/portal/event-types'),
+    ({ data }) => data.length === 3,
+  );
 });
 
 afterAll(async () => {
@@ -98,7 +110,7 @@ async function linkFor(tenant: string, json: object = {}, millrace = harness.mil
 
 /** Opens the SaaS as Ada, of the customer acme. */
 async function openSaas(options?: Parameters<typeof harness.visit>[1]) {
-  const page = await harness.visit(saas, options);
+  const page = await harness.visit(saas, { allowErrors: BUSY, ...options });
   await page.frameLocator('iframe').getByRole('heading', { name: 'Endpoints' }).waitFor();
   return { page, portal: page.mainFrame().childFrames()[0]! };
 }
@@ -129,6 +141,13 @@ async function expectRows(portal: Frame, text: string, count: number): Promise<v
   await eventually(counted, (found) => found === count);
 }
 
+/** Waits until the module that sends knows the webhook's present URL. */
+const untilTestGets = (path: string, status: number) =>
+  eventually(
+    () => harness.millrace.call('POST', `${path}/test/parcel.sent`),
+    ({ body }) => body['status'] === status && 'delivered' in body,
+  );
+
 async function expectOwnWords(portal: Frame): Promise<void> {
   expect(await portal.evaluate(WORDS)).not.toMatch(FORBIDDEN);
 }
@@ -141,7 +160,8 @@ async function inspect(portal: Frame, name: string): Promise<void> {
 describe('the portal, in a frame of another site', () => {
   it('takes a customer from no endpoint to a verified delivery, and back', async () => {
     const { page, portal } = await openSaas({
-      allowErrors: /status of 4\d\d .*\/portal\/endpoints$/,
+      // The refused URL, and a refresh that meets the deletion.
+      allowErrors: /status of (?:503|4\d\d .*\/endpoints$|404 .*\/attempts)/,
       prepare: (opened) => opened.context().grantPermissions(['clipboard-read', 'clipboard-write']),
     });
     async function copy(button: string): Promise<string> {
@@ -163,6 +183,9 @@ describe('the portal, in a frame of another site', () => {
     await portal.getByLabel('Endpoint URL').fill((await receiverThatAnswers(404, HOSTILE)).url);
     await close(portal, 'Add endpoint');
     await portal.getByRole('heading', { name: 'Warehouse' }).waitFor();
+    const path = `/v1/subscriptions/${await portal.evaluate("location.hash.split('/').at(-1)")}`;
+    expect(JSON.stringify(await harness.millrace.must('GET', path))).toContain('"parcel.sent"');
+    await untilTestGets(path, 404);
 
     await press(portal, 'Send test event');
     await press(portal, 'Send');
@@ -184,11 +207,7 @@ describe('the portal, in a frame of another site', () => {
     await press(portal, 'Edit');
     await portal.getByLabel('Endpoint URL').fill(url);
     await close(portal, 'Save');
-    const path = `/v1/subscriptions/${portal.url().split('/').at(-1)}`;
-    await eventually(
-      () => harness.millrace.must('POST', `${path}/test`),
-      ({ status }) => status === 204,
-    );
+    await untilTestGets(path, 204);
 
     // The program goes on working with the previous secret.
     await press(portal, 'Rotate');
@@ -261,6 +280,10 @@ describe('the portal, in a frame of another site', () => {
       () => millrace.must<{ data: unknown[] }>('GET', `${path}/dead-letters`),
       (letters) => letters.data.length === 2,
     );
+    await eventually(
+      () => millrace.must<{ data: unknown[] }>('GET', `${path}/waiting`),
+      (waiting) => waiting.data.length === 0,
+    );
 
     await follow(portal, 'Billing');
     await chooseAction(portal, 'Recover failed events');
@@ -288,7 +311,7 @@ describe('the portal, in a frame of another site', () => {
     const json = { id, scopes: ['manage'] };
     const { key } = await millrace.must<{ key: string }>('POST', '/v1/keys', { json });
     const { page, portal } = await openSaas({
-      allowErrors: /status of 401/,
+      allowErrors: BUSY_OR_ENDED,
       prepare: (opened) => opened.addInitScript(BLOCK_STORAGE),
     });
     await showLink(page, await linkFor('acme', { branding: { name: 'Short' } }, millrace.as(key)));
@@ -320,7 +343,7 @@ describe('the portal, on its own', () => {
     await harness.millrace.createWebhook(TOPIC, { url }, { tenant, name: HOSTILE });
     const branding = { name: 'Sunny', color: '#ffee00', logoUrl: LOGO };
     const used = await linkFor(tenant, { branding });
-    const page = await harness.visit(used, { allowErrors: /status of 401/ });
+    const page = await harness.visit(used, { allowErrors: BUSY_OR_ENDED });
     const portal = page.mainFrame();
     await follow(portal, HOSTILE);
     await expectText(portal, 'Send test event');
