@@ -3,10 +3,10 @@ import { Sparkline, Stat, Stats, Time } from '../../components/portable';
 import { formatSeconds, plural } from '../../lib/format';
 import type { Attempt } from '../deliveries/queries';
 import { api } from '../session';
+import { REFRESH_MS } from './queries';
 
 const BARS = 20;
 const SAMPLE = 100;
-const FIGURES_REFRESH_MS = 15_000;
 
 /** An endpoint's last attempts, newest first. */
 const useLastAttempts = (endpoint: string, limit: number, refetchInterval?: number) =>
@@ -47,7 +47,7 @@ export function LastAttempt({ id }: { id: string }) {
 
 /** The success rate and the response time of an endpoint's last attempts. */
 export function Figures({ id }: { id: string }) {
-  const { data: attempts = [] } = useLastAttempts(id, SAMPLE, FIGURES_REFRESH_MS);
+  const { data: attempts = [] } = useLastAttempts(id, SAMPLE, REFRESH_MS);
   const [last] = attempts;
   const delivered = attempts.filter(isDelivered).length;
   const durations = attempts.flatMap(({ durationMs, responseStatus }) =>
