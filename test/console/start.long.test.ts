@@ -96,7 +96,7 @@ describe('the overview', () => {
       await expectText(panel(page, 'Lost events'), 'Events: expired');
       expect(await page.getByText(foreign).count()).toBe(0);
       await page.getByRole('figure', { name: 'Events per minute' }).locator('canvas').waitFor();
-      expect(await page.getByRole('figure', { name: 'Backlog' }).count()).toBe(0);
+      expect(await page.getByRole('figure', { name: 'Lag' }).count()).toBe(0);
       await expectGoodLooks(page, 'start');
       await tenant.must('DELETE', `/v1/subscriptions/${stream}`);
       await expectText(

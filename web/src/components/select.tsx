@@ -59,7 +59,7 @@ export function SelectField(props: SelectFieldProps) {
         <Icon name="down" />
       </Button>
       <Note hint={hint} error={error} />
-      <Popover className="popover" placement="bottom start" offset={4}>
+      <Popover className="popover" placement="bottom start" offset={4} maxHeight={340}>
         <ListBox className="options">
           {Object.entries(options).map(([name, text]) => (
             <ListBoxItem key={name} id={keyOf(name)} className="option" textValue={text}>

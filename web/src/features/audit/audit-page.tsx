@@ -92,6 +92,7 @@ const COLUMNS: Column<Entry>[] = [
   {
     header: 'Details',
     wide: true,
+    secondary: true,
     cell: (entry) => (
       <span className="muted" title={detailsOf(entry)}>
         {detailsOf(entry)}

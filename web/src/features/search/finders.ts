@@ -19,6 +19,8 @@ const limit = 5;
 const LARGEST_PAGE = 500;
 /** A search by the publisher's id reads events, so it takes only so many topics. */
 const SCANNED_TOPICS = 20;
+/** Each request reads a limited part of the log. The page Events goes further. */
+const MESSAGE_REQUESTS = 3;
 /** The id that Millrace gives an event. */
 export const MESSAGE_ID = /^msg_[a-z2-7]{26}$/;
 
@@ -84,8 +86,15 @@ function eventAt(topic: string, partition: number, offset: number, type: unknown
 
 async function byMessageId(messageId: string, signal: AbortSignal): Promise<Found[]> {
   if (!MESSAGE_ID.test(messageId)) return [];
-  const { data } = await api('GET', '/v1/events/{messageId}', { params: { messageId }, signal });
-  return data.map(({ topic, partition, offset, type }) => eventAt(topic, partition, offset, type));
+  const params = { messageId };
+  let cursor: string | undefined;
+  for (let request = 0; request < MESSAGE_REQUESTS; request += 1) {
+    const page = await api('GET', '/v1/events/{messageId}', { params, query: { cursor }, signal });
+    if (page.data.length > 0 || !page.nextCursor)
+      return page.data.map((copy) => eventAt(copy.topic, copy.partition, copy.offset, copy.type));
+    cursor = page.nextCursor;
+  }
+  return [];
 }
 
 /** Looks for the id that a publisher gave, among the newest events of each topic. */

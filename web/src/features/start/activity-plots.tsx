@@ -64,7 +64,7 @@ interface ActivityProps {
 }
 
 /**
- * The panel "Activity": rates, latency and backlog of a subscription, a topic, or everything.
+ * The panel "Activity": rates, latency and lag of a subscription, a topic, or everything.
  * It uses the search parameters `range` and `plots`, and is absent for a key without the scope `manage`.
  */
 export function ActivityPlots({ topic, subscription, rangeAbove }: ActivityProps) {

@@ -52,10 +52,10 @@ const latency: Chart = {
 };
 
 const lag: Chart = {
-  title: 'Backlog',
-  lines: [{ field: 'lag', label: 'Events that wait', tone: 'warn' }],
+  title: 'Lag',
+  lines: [{ field: 'lag', label: 'Events behind', tone: 'warn' }],
   ...ofEvents,
-  empty: 'No backlog before this minute.',
+  empty: 'No lag before this minute.',
 };
 
 /** The plots of all topics, or of one. */

@@ -79,7 +79,7 @@ export function OverviewFigures({ overview }: { overview: Overview }) {
         <Flows />
         {lag !== undefined && (
           <Stat
-            label="Backlog"
+            label="Lag"
             value={figure(lag, 'waiting', 'unhealthy')}
             hint="Now"
             {...unknownIfZero(lag)}
@@ -107,7 +107,7 @@ export function OverviewFigures({ overview }: { overview: Overview }) {
         <Notice key={part} tone="warn">
           {part === 'kafka'
             ? 'Kafka does not answer, so the newest events are missing here.'
-            : `The module ${MODULES[part]} does not answer, so its backlog, health and dead letters are missing here.`}
+            : `The module ${MODULES[part]} does not answer, so its lag, health and dead letters are missing here.`}
         </Notice>
       ))}
     </>

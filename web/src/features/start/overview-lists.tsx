@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { Chip, Name, Time, type Column } from '../../components';
-import { formatCount, formatTime } from '../../lib/format';
+import { formatCount, formatRelative } from '../../lib/format';
 import { useSession } from '../session/session';
 import { HEALTH, lossText } from '../subscriptions/health';
 import { FailingPublishers } from './failing-publishers';
@@ -26,7 +26,18 @@ const subscription = (
   ),
 });
 
-const count = (value = 0) => (value > 0 ? formatCount(value) : <span className="muted">–</span>);
+const count = (value: number) =>
+  value > 0 ? formatCount(value) : <span className="muted">–</span>;
+
+/** A loss that is nearer than this gets a chip. */
+const URGENT_MS = 86_400_000;
+
+function reasonOf({ message, losesAt }: Concern['health']): string {
+  if (!losesAt) return message ?? '';
+  const now = Date.now();
+  const when = formatRelative(Math.max(Date.parse(losesAt), now), now);
+  return `${message ?? ''} May lose events ${when}.`;
+}
 
 const healthColumns: Column<Concern>[] = [
   subscription('/subscriptions/$id'),
@@ -35,23 +46,16 @@ const healthColumns: Column<Concern>[] = [
     cell: ({ health: { state, losesAt } }) => (
       <>
         <Chip tone={HEALTH[state].tone}>{HEALTH[state].label}</Chip>{' '}
-        {losesAt && (
-          <Chip
-            tone="bad"
-            title={`Retention may delete waiting events from ${formatTime(losesAt)}.`}
-          >
-            May lose events
-          </Chip>
-        )}
+        {losesAt && Date.parse(losesAt) - Date.now() < URGENT_MS && <Chip tone="bad">At risk</Chip>}
       </>
     ),
   },
   {
     header: 'Reason',
     wide: true,
-    cell: ({ health: { message } }) => (
-      <span className="muted" title={message ?? undefined}>
-        {message}
+    cell: ({ health }) => (
+      <span className="muted" title={reasonOf(health)}>
+        {reasonOf(health)}
       </span>
     ),
   },
@@ -60,8 +64,7 @@ const healthColumns: Column<Concern>[] = [
     secondary: true,
     cell: ({ health }) => <Time value={health.since} relative />,
   },
-  { header: 'Backlog', numeric: true, cell: ({ lag }) => count(lag) },
-  { header: 'Retrying', numeric: true, secondary: true, cell: ({ waiting }) => count(waiting) },
+  { header: 'Backlog', numeric: true, cell: ({ lag = 0, waiting }) => count(lag + waiting) },
 ];
 
 const gapColumns: Column<Concern>[] = [
@@ -111,9 +114,7 @@ export function OverviewLists({ overview }: { overview: Overview }) {
         title="Needs attention"
 
         list={unhealthy}
-        columns={healthColumns.filter(
-          ({ header }) => header !== 'Backlog' || overview.lag !== undefined,
-        )}
+        columns={healthColumns}
         rowKey={idOf}
         empty={none('All subscriptions are healthy.')}
       />
