@@ -60,6 +60,7 @@ export class Platform {
       // The same in each run, because a database of DATABASE_URL refuses another key.
       MILLRACE_ENCRYPTION_KEY: '0'.repeat(64),
       MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
+      MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS: '127.0.0.0/8',
       MILLRACE_LOG_LEVEL: process.env.BENCH_LOG_LEVEL ?? 'error',
       ...variables,
     };

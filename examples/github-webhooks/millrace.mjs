@@ -28,6 +28,7 @@ async function startOwn() {
       MILLRACE_ADMIN_KEY: key,
       // The demo's receiver has a private address, which webhooks do not reach by default.
       MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
+      MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS: '127.0.0.0/8',
       MILLRACE_LOG_LEVEL: 'error',
     },
   });

@@ -60,7 +60,9 @@ const hostOf = ({ app }: ModuleApp): string => new URL(urlOf(app)).host;
     stops.push(() => postgres.stop());
     url.port = String(postgres.ownPort);
     bed = { ...direct, database: { ...direct.database, url: url.href } };
-    first = await start(bed, moduleNames, { webhooks: { allowCidrs: ['127.0.0.0/8'] } });
+    first = await start(bed, moduleNames, {
+      webhooks: { allowCidrs: ['127.0.0.0/8'], tenantAllowCidrs: ['127.0.0.0/8'] },
+    });
     const key = await untilPasses(() => first.client.createKey({ scopes: ['read'] }));
     prometheus = await Prometheus.start(quickRules(), key);
     stops.push(() => prometheus.stop());

@@ -72,6 +72,7 @@ class Replica {
       MILLRACE_ADMIN_KEY: ADMIN_KEY,
       MILLRACE_ENCRYPTION_KEY: keys.map((key) => key.toString('hex')).join(','),
       MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
+      MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS: '127.0.0.0/8',
       MILLRACE_FILES_ALLOW_CIDRS: '127.0.0.0/8',
       MILLRACE_LOG_LEVEL: process.env['MILLRACE_TEST_LOG_LEVEL'] ?? 'fatal',
     };

@@ -31,7 +31,7 @@ export interface InstallationOptions {
   readonly eachAlone?: boolean;
   /** In the layout `split`, this module has a process, and all others share a second one. */
   readonly onlyApart?: ModuleName;
-  /** MILLRACE_WEBHOOK_ALLOW_CIDRS; receivers of tests listen on 127.0.0.1, so that is allowed. */
+  /** Of the operator's and tenants' webhooks. Receivers of tests listen on 127.0.0.1, so that is allowed. */
   readonly webhookAllowCidrs?: string;
   /** MILLRACE_HTTP_ALLOW_ORIGINS. */
   readonly allowOrigins?: string;
@@ -153,6 +153,7 @@ export async function startInstallation(
         MILLRACE_ADMIN_KEY: ADMIN_KEY,
         MILLRACE_ENCRYPTION_KEY: ENCRYPTION_KEY,
         MILLRACE_WEBHOOK_ALLOW_CIDRS: webhookAllowCidrs,
+        MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS: webhookAllowCidrs,
         MILLRACE_FILES_ALLOW_CIDRS: '127.0.0.0/8',
         MILLRACE_LOG_LEVEL: process.env['MILLRACE_TEST_LOG_LEVEL'] ?? 'fatal',
         ...env,

@@ -17,7 +17,12 @@ describe('settings', () => {
       kafka: { ssl: false, prefix: 'millrace.', embeddedPort: 9092 },
       attempts: { enabled: true, retentionSeconds: 604_800, maxBytes: 2_000_000_000 },
       audit: { retentionSeconds: 31_536_000, maxEntries: 250_000 },
-      webhooks: { allowCidrs: [], proxy: undefined, disableAfterSeconds: 432_000 },
+      webhooks: {
+        allowCidrs: [],
+        tenantAllowCidrs: [],
+        proxy: undefined,
+        disableAfterSeconds: 432_000,
+      },
       files: { dir: undefined, allowCidrs: [] },
     });
     expect(settings.storage.dataDir).toBe(`${process.cwd()}/.millrace`);

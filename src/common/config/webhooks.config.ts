@@ -11,8 +11,10 @@ const MIN_DISABLE_AFTER_SECONDS = 3_600;
 
 /** Where webhooks may go, and for how long they may fail. */
 export interface WebhooksSettings {
-  /** Private networks that webhooks may connect to, as CIDR blocks. */
+  /** Private networks that webhooks without a tenant may connect to, as CIDR blocks. */
   readonly allowCidrs: readonly string[];
+  /** The same for webhooks with a tenant, whose URL a customer may choose. */
+  readonly tenantAllowCidrs: readonly string[];
   /** The egress proxy; undefined: connections are direct. */
   readonly proxy: ProxySettings | undefined;
   /** An endpoint that has failed for this long is disabled; 0: never. */
@@ -51,6 +53,7 @@ export const webhooksConfig = registerAs(
     const variables = new Variables(env);
     return {
       allowCidrs: variables.cidrs('MILLRACE_WEBHOOK_ALLOW_CIDRS'),
+      tenantAllowCidrs: variables.cidrs('MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS'),
       proxy: loadProxy(variables),
       disableAfterSeconds: loadDisableAfter(variables),
       ...overrides,

@@ -2,11 +2,9 @@ import { Module, type Provider } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
 import { keysConfig } from '#common/config/keys.config.js';
-import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { DatabaseModule } from '#common/database/database.module.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
-import { AddressGuard } from '#common/net/address-guard.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
@@ -96,11 +94,6 @@ const useCases = [
 
 /** Libraries that depend on settings. */
 const fromSettings: Provider[] = [
-  {
-    provide: AddressGuard,
-    useFactory: ({ allowCidrs }: ConfigType<typeof webhooksConfig>) => new AddressGuard(allowCidrs),
-    inject: [webhooksConfig.KEY],
-  },
   {
     provide: Cipher,
     useFactory: (keys: ConfigType<typeof keysConfig>) => new Cipher(...keyRingOf(keys)),

@@ -4,7 +4,6 @@ import { keysConfig } from '#common/config/keys.config.js';
 import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
-import { AddressGuard } from '#common/net/address-guard.js';
 import { EgressProxy } from '#common/net/egress-proxy.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -15,7 +14,7 @@ import { DeliveryModule } from '#shared/delivery/delivery.module.js';
 import { WebhooksHandlers } from './kafka/webhooks.handlers.js';
 import { EndpointMonitor } from './sending/endpoint-monitor.js';
 import { WebhookReporter } from './sending/webhook-reporter.js';
-import { WebhookSender } from './sending/webhook-sender.js';
+import { WebhookSenders } from './sending/webhook-senders.js';
 import { WebhookTargets } from './sending/webhook-targets.js';
 import { GetWebhookStats } from './use-cases/get-webhook-stats.js';
 import { RebuildRequest } from './use-cases/rebuild-request.js';
@@ -41,16 +40,16 @@ import { SendTest } from './use-cases/send-test.js';
             proxy ? new EgressProxy(proxy, new Logger('Delivery webhooks'), clock) : null,
         },
         {
-          provide: WebhookSender,
+          provide: WebhookSenders,
           inject: [webhooksConfig.KEY, CLOCK, Quotas, EgressProxy],
           useFactory: (
-            { allowCidrs }: ConfigType<typeof webhooksConfig>,
+            settings: ConfigType<typeof webhooksConfig>,
             clock: Clock,
             quotas: Quotas,
             proxy: EgressProxy | null,
           ) =>
-            new WebhookSender(
-              new AddressGuard(allowCidrs),
+            WebhookSenders.open(
+              settings,
               clock,
               quotas.of('webhook_requests').capacity,
               proxy ?? undefined,

@@ -85,6 +85,7 @@ export class RealMillrace {
         MILLRACE_DATA_DIR: this.dataDir,
         MILLRACE_ADMIN_KEY: this.adminKey,
         MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.0/8',
+        MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS: '127.0.0.0/8',
         MILLRACE_LOG_LEVEL: process.env['MILLRACE_TEST_LOG_LEVEL'] ?? 'fatal',
         ...this.settings,
       },

@@ -47,6 +47,17 @@ describe('a webhook', () => {
       json: { id: uniqueName('w'), topic, kind: 'webhook', webhook, ...more },
     });
 
+  it("of a tenant cannot name a network that only the operator's may reach", async () => {
+    const inside = { url: 'http://10.0.0.1/' };
+    const forbidden = { body: { code: 'WEBHOOKS.ADDRESS_FORBIDDEN' } };
+    expect(await create(inside, { tenant: 'acme' })).toMatchObject(forbidden);
+    const { body } = await create({ url }, { tenant: 'acme' });
+    const path = `/v1/subscriptions/${String(body['id'])}`;
+    const changed = await app.client.call('PATCH', path, { json: { webhook: inside } });
+    expect(changed).toMatchObject(forbidden);
+    expect((await create(inside)).status).toBe(201);
+  });
+
   const bad = (code: string, ...webhooks: unknown[]) =>
     webhooks.map((webhook) => [code, webhook] as const);
   it.each([

@@ -93,7 +93,9 @@ export class WebhooksApp extends ModuleApp {
     bed: TestBed,
     { limits = {}, allowCidrs = ['127.0.0.0/8'], webhooks, health = {} }: WebhooksAppOptions = {},
   ): Promise<WebhooksApp> {
-    const settings = settingsOf(bed, ['webhooks'], { webhooks: { allowCidrs, ...webhooks } });
+    const settings = settingsOf(bed, ['webhooks'], {
+      webhooks: { allowCidrs, tenantAllowCidrs: allowCidrs, ...webhooks },
+    });
     const root = await AppModule.compose(settings);
     const testing = await Test.createTestingModule({ imports: [root] })
       .overrideProvider(DELIVERY_LIMITS)

@@ -11,7 +11,7 @@ import type { SettingsInput, SettingsView, SettingsChange } from '../domain/subs
 import { SettingsUnexpected } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import { BatchDefinitions } from './batch-definitions.js';
-import { WebhookDefinitions } from './webhook-definitions.js';
+import { WebhookDefinitions, type Owned } from './webhook-definitions.js';
 
 /** Applies the rules of each kind to its settings. The compiler requires rules for a new kind. */
 @Injectable()
@@ -26,7 +26,7 @@ export class SubscriptionSettings {
    *   errors of WebhookDefinitions.create and BatchDefinitions.create
    */
   async create(
-    uid: string,
+    owned: Owned,
     kind: SubscriptionKind,
     { queue, webhook, batch }: SettingsInput,
     caller: Caller,
@@ -38,9 +38,9 @@ export class SubscriptionSettings {
       case 'queue':
         return { kind, settings: designQueue(queue) };
       case 'webhook':
-        return { kind, settings: await this.webhooks.create(uid, webhook) };
+        return { kind, settings: await this.webhooks.create(owned, webhook) };
       case 'batch':
-        return { kind, settings: await this.batches.create(uid, batch, caller) };
+        return { kind, settings: await this.batches.create(owned.uid, batch, caller) };
     }
   }
 
@@ -85,7 +85,7 @@ export class SubscriptionSettings {
   ): Promise<void> {
     const wanted = this.revise(present, change, caller);
     if (wanted.kind === 'webhook' && present.kind === 'webhook')
-      await this.webhooks.requirePermitted(wanted.settings, present.settings);
+      await this.webhooks.requirePermitted(present.tenant, wanted.settings, present.settings);
     if (wanted.kind === 'batch' && present.kind === 'batch')
       await this.batches.requirePermitted(wanted.settings, present.settings);
   }

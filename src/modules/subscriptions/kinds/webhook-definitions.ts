@@ -1,6 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 import { isDeepStrictEqual } from 'node:util';
 
+import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { AddressGuard, isForbiddenHost } from '#common/net/address-guard.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { WebhookSettings } from '#kafka/contracts/webhook-settings.js';
@@ -19,24 +21,37 @@ import {
 } from '../domain/webhook/webhook.errors.js';
 import { WebhookEncryption } from './webhook-encryption.js';
 
+/** A new subscription, and whose it is. */
+export interface Owned {
+  readonly uid: string;
+  readonly tenant: string | null;
+}
+
 /** Creates and changes a webhook's stored settings: checks them, and encrypts the secret ones. */
 @Injectable()
 export class WebhookDefinitions {
+  private readonly guards: Readonly<Record<'operator' | 'tenants', AddressGuard>>;
+
   constructor(
-    private readonly guard: AddressGuard,
+    @Inject(webhooksConfig.KEY) settings: ConfigType<typeof webhooksConfig>,
     private readonly encryption: WebhookEncryption,
     @Inject(CLOCK) private readonly clock: Clock,
-  ) {}
+  ) {
+    this.guards = {
+      operator: new AddressGuard(settings.allowCidrs),
+      tenants: new AddressGuard(settings.tenantAllowCidrs),
+    };
+  }
 
   /**
    * The settings of a new subscription.
    * @throws WebhookSecretInvalid, WebhookAddressForbidden, and the errors of `design`
    */
-  async create(uid: string, input: WebhookInput | null): Promise<WebhookSettings> {
+  async create({ uid, tenant }: Owned, input: WebhookInput | null): Promise<WebhookSettings> {
     const definition = this.design(input);
     const secret = input?.secret === undefined ? newSecret() : requireSecret(input.secret);
-    await this.requireAddress(definition.url);
-    if (definition.oauth2) await this.requireAddress(definition.oauth2.tokenUrl);
+    await this.requireAddress(tenant, definition.url);
+    if (definition.oauth2) await this.requireAddress(tenant, definition.oauth2.tokenUrl);
     return this.encryption.encrypt(uid, definition, [{ secret, expiresAt: null }]);
   }
 
@@ -61,10 +76,14 @@ export class WebhookDefinitions {
   }
 
   /** Checks the addresses that have changed. @throws WebhookAddressForbidden */
-  async requirePermitted(wanted: WebhookSettings, present: WebhookSettings): Promise<void> {
-    if (wanted.url !== present.url) await this.requireAddress(wanted.url);
+  async requirePermitted(
+    tenant: string | null,
+    wanted: WebhookSettings,
+    present: WebhookSettings,
+  ): Promise<void> {
+    if (wanted.url !== present.url) await this.requireAddress(tenant, wanted.url);
     if (wanted.oauth2 && wanted.oauth2.tokenUrl !== present.oauth2?.tokenUrl)
-      await this.requireAddress(wanted.oauth2.tokenUrl);
+      await this.requireAddress(tenant, wanted.oauth2.tokenUrl);
   }
 
   /** The definition for a response. */
@@ -81,8 +100,9 @@ export class WebhookDefinitions {
    * Reports a forbidden address early: the guard checks again at each connection. Accepts a name
    * that does not resolve now, because it may resolve later.
    */
-  private async requireAddress(url: string): Promise<void> {
+  private async requireAddress(tenant: string | null, url: string): Promise<void> {
     const host = hostOf(url);
-    if (await isForbiddenHost(this.guard, host)) throw new WebhookAddressForbidden(host);
+    const guard = tenant === null ? this.guards.operator : this.guards.tenants;
+    if (await isForbiddenHost(guard, host)) throw new WebhookAddressForbidden(host);
   }
 }

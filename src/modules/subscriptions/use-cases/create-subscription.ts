@@ -132,7 +132,12 @@ export class CreateSubscription {
     compileFilter(input.filter);
     const recordHeaders = requireRecordHeaders(kind, input.recordHeaders);
     requireNoneAdded(principal.tenant, [], recordHeaders);
-    const kindAndSettings = await this.settings.create(uid, kind, input, principal);
+    const kindAndSettings = await this.settings.create(
+      { uid, tenant: audience.tenant },
+      kind,
+      input,
+      principal,
+    );
     requireNoHeadersInBatches(kindAndSettings, recordHeaders);
     // The topic may just have got `requireTenant`, through another process.
     if (lacksTenant(audience)) await this.table.caughtUp();

@@ -51,7 +51,7 @@ const refused = ({ host }: AddressForbidden): ConnectionFailure => ({
   outcome: 'refused',
   error: {
     code: 'WEBHOOKS.ADDRESS_FORBIDDEN',
-    message: `${host} is, or resolves to, an address that webhooks must not reach. To allow it, add its network to MILLRACE_WEBHOOK_ALLOW_CIDRS.`,
+    message: `${host} is, or resolves to, an address that webhooks must not reach. To allow it, add its network to MILLRACE_WEBHOOK_ALLOW_CIDRS, or for a tenant's webhook to MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS.`,
   },
 });
 

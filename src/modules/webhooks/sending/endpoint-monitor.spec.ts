@@ -21,7 +21,7 @@ async function effectOf(error: AttemptFault, proxy: object | null, disableAfterS
     { find: () => ({ status: 'active', settings: {} }) } as never,
     { runWithoutWaiting: async () => (effect = 'disabled') } as never,
     systemClock,
-    { allowCidrs: [], proxy: undefined, disableAfterSeconds },
+    { allowCidrs: [], tenantAllowCidrs: [], proxy: undefined, disableAfterSeconds },
     proxy as never,
   );
   monitor.failed('uid', error);

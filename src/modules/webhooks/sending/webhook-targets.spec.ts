@@ -1,4 +1,5 @@
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { WebhookSenders } from './webhook-senders.js';
 import { WebhookTargets } from './webhook-targets.js';
 
 const settings = {
@@ -18,7 +19,12 @@ describe("a webhook's batch", () => {
       recordHeaders: [],
       settings,
     };
-    const targets = new WebhookTargets(unused, unused, unused, topics as never);
+    const targets = new WebhookTargets(
+      new WebhookSenders(unused, unused),
+      unused,
+      unused,
+      topics as never,
+    );
     const { limits } = targets.prepare(subscription as SubscriptionState).batches!;
     const waits = [undefined, -1, 604_800, 30].map((retentionSeconds) => {
       topics.set('topic', { retentionSeconds });

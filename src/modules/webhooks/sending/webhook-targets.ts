@@ -38,7 +38,8 @@ import type { AttemptResult } from '../domain/response.js';
 import { showRequest } from '../domain/shown-request.js';
 import { parseSecret } from '../domain/signature.js';
 import { AttemptSpans } from './attempt-spans.js';
-import { WebhookSender } from './webhook-sender.js';
+import type { WebhookSender } from './webhook-sender.js';
+import { WebhookSenders } from './webhook-senders.js';
 import { prepareTarget, type WebhookTarget } from './webhook-target.js';
 
 /** How much longer an attempt may take than the receiver's own timeout. */
@@ -81,7 +82,7 @@ interface DecryptedSecret {
 @Injectable()
 export class WebhookTargets implements DeliveryTargets {
   constructor(
-    private readonly sender: WebhookSender,
+    private readonly senders: WebhookSenders,
     private readonly cipher: Cipher,
     @Inject(CLOCK) private readonly clock: Clock,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
@@ -89,8 +90,9 @@ export class WebhookTargets implements DeliveryTargets {
   ) {}
 
   prepare(subscription: SubscriptionState): PreparedWebhook {
-    const { sender, cipher, clock, topics, tracer } = this;
+    const { cipher, clock, topics, tracer } = this;
     const webhook = asWebhook(subscription);
+    const sender = this.senders.of(webhook.tenant);
     const spans = tracer && new AttemptSpans(tracer, webhook);
     const retentionSeconds = () => topics.get(subscription.topicUid)?.retentionSeconds;
     return new PreparedWebhook(webhook, sender, cipher, clock, retentionSeconds, spans);
@@ -101,7 +103,7 @@ export class WebhookTargets implements DeliveryTargets {
   }
 
   close(): Promise<void> {
-    return this.sender.close();
+    return this.senders.close();
   }
 }
 

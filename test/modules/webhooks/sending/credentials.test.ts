@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import pDefer from 'p-defer';
 
+import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { newUid } from '#common/entities/ids.js';
 import { AddressGuard } from '#common/net/address-guard.js';
@@ -15,6 +16,7 @@ import {
 } from '#modules/subscriptions/domain/webhook/webhook-definition.js';
 import { WebhookEncryption } from '#modules/subscriptions/kinds/webhook-encryption.js';
 import { WebhookSender } from '#modules/webhooks/sending/webhook-sender.js';
+import { WebhookSenders } from '#modules/webhooks/sending/webhook-senders.js';
 import { WebhookTargets } from '#modules/webhooks/sending/webhook-targets.js';
 import * as pem from '../../../support/certificate.js';
 import { misbehave, Receiver, type Answer } from '../../../support/receiver.js';
@@ -32,13 +34,23 @@ beforeEach(() => {
 afterEach(() => sender.close());
 
 /** A new subscription. @returns a function that makes one attempt */
-function subscribe(input: WebhookInput, { signal } = new AbortController()) {
+function subscribe(
+  input: WebhookInput,
+  { signal } = new AbortController(),
+  { tenant = null as string | null, senders = new WebhookSenders(sender, sender) } = {},
+) {
   const uid = newUid();
   const definition = designWebhook({ timeoutSeconds: 50, ...input });
   const secrets = [{ secret, expiresAt: null }];
   const settings = new WebhookEncryption(cipher).encrypt(uid, definition, secrets);
-  const state: unknown = { uid, kind: 'webhook', recordHeaders: ['authorization'], settings };
-  const targets = new WebhookTargets(sender, cipher, clock, undefined as never);
+  const state: unknown = {
+    uid,
+    tenant,
+    kind: 'webhook',
+    recordHeaders: ['authorization'],
+    settings,
+  };
+  const targets = new WebhookTargets(senders, cipher, clock, undefined as never);
   const target = targets.prepare(state as SubscriptionState);
   const headers = [{ name: 'authorization', value: Buffer.from('of the record') }];
   const event = () => ({ ...outgoing(), headers });
@@ -50,6 +62,26 @@ function subscribe(input: WebhookInput, { signal } = new AbortController()) {
 const failed = (code: string, text: string) => ({
   outcome: 'failed',
   error: { code, message: expect.stringContaining(text) },
+});
+
+describe("a tenant's webhook", () => {
+  it("reaches no network of the operator's, neither over an open connection nor for a token", async () => {
+    const receiver = await Receiver.listen();
+    const settings = webhooksConfig({ MILLRACE_WEBHOOK_ALLOW_CIDRS: '127.0.0.1/32' });
+    const senders = WebhookSenders.open(settings, clock, 10);
+    const send = (tenant: string | null, more = {}) =>
+      subscribe({ url: receiver.url, ...more }, undefined, { tenant, senders })();
+    const oauth2 = { tokenUrl: receiver.url, clientId: 'id', clientSecret: 'hush' };
+    try {
+      expect(await send(null)).toMatchObject({ outcome: 'delivered' });
+      expect(await send('acme')).toMatchObject({ error: { code: 'WEBHOOKS.ADDRESS_FORBIDDEN' } });
+      expect((await send('acme', { oauth2 })).outcome).not.toBe('delivered');
+      expect(receiver.requests).toHaveLength(1);
+    } finally {
+      await senders.close();
+      await receiver.close();
+    }
+  });
 });
 
 describe('a webhook with OAuth 2.0', () => {

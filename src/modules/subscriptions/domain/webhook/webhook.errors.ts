@@ -14,7 +14,7 @@ export class WebhookUrlInvalid extends errorClass('WEBHOOKS.URL_INVALID', 'inval
 export class WebhookAddressForbidden extends errorClass('WEBHOOKS.ADDRESS_FORBIDDEN', 'invalid') {
   constructor(host: string) {
     super(
-      `Webhooks must not reach ${host}, because its address is not public. To allow it, add its network to MILLRACE_WEBHOOK_ALLOW_CIDRS.`,
+      `Webhooks must not reach ${host}, because its address is not public. To allow it, add its network to MILLRACE_WEBHOOK_ALLOW_CIDRS, or for a tenant's webhook to MILLRACE_WEBHOOK_TENANT_ALLOW_CIDRS.`,
       { host },
     );
   }

@@ -1,0 +1,43 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import type { WebhooksSettings } from '#common/config/webhooks.config.js';
+import { AddressGuard } from '#common/net/address-guard.js';
+import type { EgressProxy } from '#common/net/egress-proxy.js';
+import type { Clock } from '#common/time/clock.js';
+import { WebhookSender } from './webhook-sender.js';
+
+/**
+ * The senders for the operator's webhooks and for those of tenants. The guard checks an address
+ * when a connection opens, so webhooks that may reach different networks must share no connection.
+ */
+export class WebhookSenders {
+  constructor(
+    private readonly operator: WebhookSender,
+    private readonly tenants: WebhookSender,
+  ) {}
+
+  /** @param maxIdle the most connections that stay open between requests, in all senders together */
+  static open(
+    { allowCidrs, tenantAllowCidrs }: WebhooksSettings,
+    clock: Clock,
+    maxIdle: number,
+    proxy?: EgressProxy,
+  ): WebhookSenders {
+    const isShared = isDeepStrictEqual(allowCidrs, tenantAllowCidrs);
+    const idle = isShared ? maxIdle : Math.ceil(maxIdle / 2);
+    const senderFor = (cidrs: readonly string[]) =>
+      new WebhookSender(new AddressGuard(cidrs), clock, idle, proxy);
+    const operator = senderFor(allowCidrs);
+    return new WebhookSenders(operator, isShared ? operator : senderFor(tenantAllowCidrs));
+  }
+
+  /** @param tenant of the webhook; null: the operator */
+  of(tenant: string | null): WebhookSender {
+    return tenant === null ? this.operator : this.tenants;
+  }
+
+  /** Accepts no more attempts, waits for running ones and closes all connections. */
+  async close(): Promise<void> {
+    await Promise.all([this.operator.close(), this.tenants.close()]);
+  }
+}
