@@ -83,7 +83,10 @@ describe('the attempt log', () => {
     const names = { type: 'paid', eventId: 'a1', messageId: paid.messageId };
     expect(await logged(hook.id, 1, 'eventId=a1')).toMatchObject([names]);
     const read = (offset: number) =>
-      millrace().call('GET', `${hook.path}/deliveries/0/${offset}`, { key });
+      eventually(
+        () => millrace().call('GET', `${hook.path}/deliveries/0/${offset}`, { key }),
+        ({ status }) => status !== 503,
+      );
     const { body } = await eventually(
       () => read(0),
       (response) => response.body['request'] !== null,

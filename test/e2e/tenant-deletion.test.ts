@@ -1,5 +1,4 @@
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
-import type { TenantDeletionView } from '#modules/access/http/tenant-deletion.dto.js';
 import { uniqueName } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { untilMatches, untilPasses } from '../support/until-passes.js';
@@ -31,7 +30,11 @@ function thingsOf(topic: string, tenant: string): readonly (readonly [Request, s
 }
 
 const send = ([method, path, json]: Request) => millrace().must(method, path, { json });
-const statusOf = async (path: string) => (await millrace().call('GET', path)).status;
+const statusOf = (path: string) =>
+  eventually(
+    async () => (await millrace().call('GET', path)).status,
+    (status) => status !== 503,
+  );
 
 describe('a deleted tenant', () => {
   // The tenant is only named, and its id needs escaping.
@@ -55,10 +58,7 @@ describe('a deleted tenant', () => {
       status: 202,
       location: `${path}/deletion`,
     });
-    await eventually(
-      () => millrace().must<TenantDeletionView>('GET', `${path}/deletion`),
-      ({ status }) => status === 'done',
-    );
+    await untilMatches(() => millrace().must('GET', `${path}/deletion`), { status: 'done' });
     for (const [, thing] of own) expect([thing, await statusOf(thing)]).toEqual([thing, 404]);
     for (const [, thing] of others) expect([thing, await statusOf(thing)]).toEqual([thing, 200]);
     await untilMatches(() => millrace().call('GET', '/v1/topics', { key }), { status: 401 });

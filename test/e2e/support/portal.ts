@@ -9,7 +9,7 @@ import { uniqueName, type MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { failing, LabelledReceiver } from '../../support/labelled-receiver.js';
 import { verifySignature } from '../../support/receiver.js';
-import { untilMatches } from '../../support/until-passes.js';
+import { untilMatches, untilPasses } from '../../support/until-passes.js';
 import { webhooksOf } from './webhooks.js';
 
 const INTERNALS = /kafka|partition|offset|\blag\b|topic|MILLRACE_|dead.?letter/i;
@@ -136,15 +136,18 @@ export function describePortal(millrace: () => MillraceClient): void {
         verifySignature(receiver.receiver.requests[0]!, secrets[0]!.secret);
 
         const rotated = await call<SecretsView>('POST', `${path}/secret/rotate`);
-        await untilMatches(() => call('POST', `${path}/test/told`), { body: { delivered: true } });
-        verifySignature(receiver.attemptsOf('example')[0]!, rotated.body.secrets[0]!.secret);
+        // A test waits only a second for a change to reach the module that sends.
+        await untilPasses(async () => {
+          expect((await call('POST', `${path}/test/told`)).body).toMatchObject({ delivered: true });
+          verifySignature(receiver.attemptsOf('example').at(-1)!, rotated.body.secrets[0]!.secret);
+        });
         expect([...new Set(receiver.arrived)]).toEqual(['own1', 'example']);
 
         expect((await call('POST', `${path}/pause`)).body).toMatchObject({ status: 'paused' });
         expect((await call('POST', `${path}/resume`)).body).toMatchObject({ status: 'active' });
         const changed = await call('PATCH', path, { url, eventTypes: null });
         expect(changed.body).toMatchObject({ url, name: 'Live', eventTypes: null });
-        expect((await call('POST', `${path}/test`)).body).toMatchObject({
+        await untilMatches(async () => (await call('POST', `${path}/test`)).body, {
           delivered: false,
           error: { message: 'The connection to the endpoint failed.' },
         });

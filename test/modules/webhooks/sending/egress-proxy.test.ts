@@ -157,8 +157,8 @@ describe('webhooks through an egress proxy', () => {
   it('blame the receiver if it stays silent, as it does while it connects', async () => {
     const silent = await startProxy();
     silent.refuse = (socket) => socket.resume().on('end', () => socket.end());
-    // From its second reading on, the time for connecting is almost over.
-    const times = [0];
+    // After the proxy's start and the attempt's, the time for connecting is almost over.
+    const times = [0, 0];
     const clock = { now: () => new Date(), monotonicMs: () => times.pop() ?? connectTimeoutMs - 1 };
     const proxy = new EgressProxy({ origin: `http://127.0.0.1:${silent.port}` }, console, clock);
     const opening = proxy.open([{ address: '127.0.0.1', family: 4, permitted: true }], 443);
