@@ -11,6 +11,9 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { TopicUsedWithoutTenant } from '../domain/catalog.errors.js';
 
+/** Each waits up to a second. Creating a topic takes longer than that on a busy Kafka. */
+const CATCH_UP_TRIES = 5;
+
 type User = Audience & { readonly id: string; readonly topic: string };
 
 /** Checks that a topic's subscriptions and sources obey `requireTenant`, before the topic gets it. */
@@ -24,9 +27,7 @@ export class CheckTopicUsers {
 
   /** @throws TopicUsedWithoutTenant, TransportUnavailable */
   async execute(topic: string): Promise<void> {
-    const current = await Promise.all([this.subscriptions.caughtUp(), this.sources.caughtUp()]);
-    if (current.includes(false))
-      throw new TransportUnavailable('Kafka cannot confirm now what uses this topic.');
+    await this.catchUp();
     const offenders = (users: readonly User[]): string[] =>
       users
         .filter((each) => each.topic === topic && lacksTenant(each))
@@ -37,5 +38,13 @@ export class CheckTopicUsers {
     const [subscriptions, sources] = [offenders(working), offenders([...this.sources.values()])];
     if (subscriptions.length + sources.length > 0)
       throw new TopicUsedWithoutTenant(topic, subscriptions, sources);
+  }
+
+  private async catchUp(): Promise<void> {
+    for (let tries = 0; tries < CATCH_UP_TRIES; tries += 1) {
+      const current = await Promise.all([this.subscriptions.caughtUp(), this.sources.caughtUp()]);
+      if (!current.includes(false)) return;
+    }
+    throw new TransportUnavailable('Kafka cannot confirm now what uses this topic.');
   }
 }
