@@ -8,9 +8,10 @@ const projectRoot = resolve(import.meta.dirname, '../..');
 const fixtures = join(import.meta.dirname, 'fixtures');
 
 describe('boundaries', () => {
+  // It parses the whole tree while the checks and other tests use the same processors.
   it('holds in the source', async () => {
     expect(await violationsIn(projectRoot)).toEqual([]);
-  });
+  }, 900_000);
 
   it.each(boundaryRules.map(({ name }) => name))(
     'is turned red by a violation of %s',
