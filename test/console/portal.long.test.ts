@@ -132,13 +132,11 @@ async function close(portal: Frame, button = 'Close'): Promise<void> {
 
 /** Waits until the list of deliveries has so many rows with a text. */
 async function expectRows(portal: Frame, text: string, count: number): Promise<void> {
-  const showNew = portal.getByRole('button', { name: 'Show new' });
   const rows = portal.locator('tbody tr', { hasText: text });
-  const counted = async () => {
-    await showNew.evaluateAll((buttons) => buttons.forEach((button) => button.click()));
-    return rows.count();
-  };
-  await eventually(counted, (found) => found === count);
+  await eventually(
+    () => rows.count(),
+    (found) => found === count,
+  );
 }
 
 /** Waits until the module that sends knows the webhook's present URL. */
@@ -181,6 +179,7 @@ describe('the portal, in a frame of another site', () => {
     await press(portal, 'Add endpoint');
     await expectText(portal, 'The URL must have a public address.');
     await portal.getByLabel('Endpoint URL').fill((await receiverThatAnswers(404, HOSTILE)).url);
+    await portal.getByText('The URL must have a public address.').waitFor({ state: 'detached' });
     await close(portal, 'Add endpoint');
     await portal.getByRole('heading', { name: 'Warehouse' }).waitFor();
     const path = `/v1/subscriptions/${await portal.evaluate("location.hash.split('/').at(-1)")}`;
@@ -264,6 +263,8 @@ describe('the portal, in a frame of another site', () => {
 
     await follow(portal, 'Deliveries');
     await expectRows(portal, '500 Failed', 3);
+    await expectRows(portal, 'msg_', 3);
+    await expectText(portal, 'Times in ');
     await inspect(portal, 'deliveries');
     await portal.getByLabel('Event ID or webhook-id').fill('wanted');
     await expectRows(portal, 'parcel.sent', 1);
@@ -276,6 +277,9 @@ describe('the portal, in a frame of another site', () => {
     receiver.respond(() => ({ status: 200 }));
     await press(portal, 'Resend');
     await expectText(portal.getByRole('dialog'), '200 Delivered');
+    expect(await portal.getByText('is being sent again').count()).toBe(0);
+    // The list follows, although it is a search and its row is open.
+    await expectRows(portal, '500 Failed delivered later', 1);
     await eventually(
       () => millrace.must<{ data: unknown[] }>('GET', `${path}/dead-letters`),
       (letters) => letters.data.length === 2,
@@ -292,6 +296,8 @@ describe('the portal, in a frame of another site', () => {
     await press(portal, 'Recover');
     await expectText(portal, '2 events will be sent again');
     await close(portal, 'Done');
+    await expectRows(portal, 'delivered later', 3);
+    await inspect(portal, 'recovered');
     await choose(portal, 'Result', 'Delivered');
     await expectRows(portal, '200 Delivered', 3);
     await expectRows(portal, 'Failed', 0);

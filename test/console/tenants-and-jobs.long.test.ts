@@ -29,6 +29,19 @@ describe('the pages of tenants', () => {
     await expectText(page, '0 of 3');
     await expectHostileAsText(page);
 
+    // The form must not undo a colleague's change.
+    await chooseAction(page, 'Edit');
+    const json = {
+      name: HOSTILE,
+      metadata: { plan: 'pro' },
+      limits: { endpoints: 3, eventsPerSecond: 7 },
+    };
+    await millrace.must('PUT', `/v1/tenants/${id}`, { json });
+    await press('Save');
+    await expectText(dialog, 'Somebody has changed this tenant.');
+    await press('Cancel');
+    await expectText(page, '7/s');
+
     await chooseAction(page, 'Edit');
     await dialog.getByLabel('Events per second').fill('50');
     await press('Save');
@@ -38,7 +51,6 @@ describe('the pages of tenants', () => {
       metadata: { plan: 'pro' },
       limits: { endpoints: 3, eventsPerSecond: 50 },
     });
-    await expectGoodLooks(page, 'tenant');
 
     await press('Open the portal');
     await press('Create a link');
@@ -54,7 +66,18 @@ describe('the pages of tenants', () => {
     await press('Create the tenant');
     await expectText(dialog, 'A tenant with this id exists.');
 
-    await page.goto(harness.url(`/tenants/${id}`));
+    // An endpoint without a name and an id of its own goes by its host.
+    const topic = await millrace.createTopic({ partitions: 1 });
+    await millrace.must('POST', '/v1/subscriptions', {
+      json: { topic, tenant: id, kind: 'webhook', webhook: { url: 'http://127.0.0.1:1/hook' } },
+    });
+    await page.goto(harness.url(`/subscriptions?topic=${topic}`));
+    await page.getByRole('link', { name: id, exact: true }).click();
+    await page.waitForURL(harness.url(`/tenants/${id}`));
+    await expectText(page, '1 of 3');
+    await page.getByRole('link', { name: '127.0.0.1:1', exact: true }).waitFor();
+    await expectGoodLooks(page, 'tenant');
+
     await chooseAction(page, 'Delete');
     await dialog.getByLabel('Type its id to confirm').fill(id);
     await press('Delete the tenant');

@@ -37,6 +37,14 @@ export const plural = (count: number, one: string, many = `${one}s`): string =>
 export const formatTime = (time: string | number | Date, timeZone?: string): string =>
   new Date(time).toLocaleString('sv', { timeZone });
 
+/** `2026-03-01 14:05:09 GMT+1`, in the browser's zone. */
+export function formatZonedTime(time: string): string {
+  const parts = new Intl.DateTimeFormat('en', { timeZoneName: 'short' }).formatToParts(
+    new Date(time),
+  );
+  return `${formatTime(time)} ${parts.find(({ type }) => type === 'timeZoneName')!.value}`;
+}
+
 /** `5 min ago`, `now` or `in 30 s` */
 export function formatRelative(time: string | number | Date, nowMs: number): string {
   const seconds = (new Date(time).getTime() - nowMs) / 1000;

@@ -28,6 +28,9 @@ export const access = createStore<Access>({ state: 'opening' });
 /** A host answers with a new link. If that fails too, asking again would never end. */
 let mayAskHost = true;
 
+/** The tenant whose ids and searches may be in the address. A refused link does not clear them. */
+let shownTenant: string | undefined;
+
 /** A browser may deny storage to a frame. Then the session lasts until the page is loaded again. */
 function withStorage<Result>(action: (storage: Storage) => Result): Result | undefined {
   try {
@@ -59,6 +62,7 @@ export function restoreSession(): void {
 export async function openLink(code: string, theme?: string): Promise<void> {
   const before = access.get();
   const known = before.state === 'open' ? before : stored();
+  shownTenant = known?.session.tenant.id ?? before.session?.tenant.id ?? shownTenant;
   if (known?.code === code) return access.set({ ...known, state: 'open', theme });
   withStorage((storage) => storage.removeItem(STORED));
   const opening: Access = { state: 'opening', theme };
@@ -72,7 +76,7 @@ export async function openLink(code: string, theme?: string): Promise<void> {
     if (!answer.transient) return close('link-refused');
     return access.set({ state: 'unreachable', theme, retry: () => openLink(code, theme) });
   }
-  if (before.session && before.session.tenant.id !== answer.tenant.id)
+  if (shownTenant !== undefined && shownTenant !== answer.tenant.id)
     navigate(hrefOf('/'), { replace: true });
   const opened: Opened = { code, session: answer, theme };
   withStorage((storage) => storage.setItem(STORED, JSON.stringify(opened)));

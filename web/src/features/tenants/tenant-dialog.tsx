@@ -1,6 +1,6 @@
 import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
-import { api, hasStatus } from '../../api/client';
+import { api, getWithETag, hasStatus } from '../../api/client';
 import { ConfirmRequest, JsonEditor, TextField, type Closable } from '../../components';
 import { readJson } from '../../lib/json';
 import { hasMetadata, QUERY_KEY, type Tenant } from './tenant';
@@ -18,6 +18,16 @@ async function requireUnused(id: string): Promise<void> {
   throw new Error('A tenant with this id exists. Choose another id.');
 }
 
+const definitionOf = ({ name, metadata, limits }: Tenant) =>
+  JSON.stringify([name, metadata, limits]);
+
+/** The tag for a PUT, which must not undo what somebody has saved since the form was opened. */
+async function tagOfUnchanged(opened: Tenant): Promise<string> {
+  const { body, etag } = await getWithETag('/v1/tenants/{id}', { params: { id: opened.id } });
+  if (definitionOf(body) === definitionOf(opened)) return etag;
+  throw new Error('Somebody has changed this tenant. Cancel, and edit it again.');
+}
+
 interface Props extends Closable {
   /** The tenant to change. */
   stored?: Tenant;
@@ -26,7 +36,8 @@ interface Props extends Closable {
 }
 
 /** Creates a tenant, or changes its name, limits and metadata. */
-export function TenantDialog({ stored, onClose, ...given }: Props) {
+export function TenantDialog({ onClose, ...given }: Props) {
+  const [stored] = useState(given.stored);
   const navigate = useNavigate();
   const [id, setId] = useState(stored?.id ?? given.id ?? '');
   const [name, setName] = useState(stored?.name ?? '');
@@ -38,13 +49,14 @@ export function TenantDialog({ stored, onClose, ...given }: Props) {
   const metadata = readJson(notes);
   async function send() {
     if (!stored) await requireUnused(id);
+    const headers = stored && { 'if-match': await tagOfUnchanged(stored) };
     const body = {
       name: name || null,
       // Millrace checks its shape.
       metadata: metadata.value as Tenant['metadata'] | undefined,
       limits: { endpoints: limitOf(endpoints), eventsPerSecond: limitOf(rate) },
     };
-    await api('PUT', '/v1/tenants/{id}', { params: { id }, body });
+    await api('PUT', '/v1/tenants/{id}', { params: { id }, headers, body });
     if (!stored) await navigate({ to: '/tenants/$id', params: { id } });
   }
   return (

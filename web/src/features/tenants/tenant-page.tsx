@@ -20,6 +20,7 @@ import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
 import { DeliveryTable, OpenedDelivery } from '../subscriptions/deliveries/delivery-table';
 import { SubscriptionList } from '../subscriptions/list/subscription-list';
+import { titleOf } from '../subscriptions/list/subscription-table';
 import { DeleteDialog, DeletionPanel, ReleaseDialog } from './deletion';
 import { PortalLinkDialog } from './portal-link-dialog';
 import {
@@ -105,6 +106,13 @@ function LastDeliveries({ id }: { id: string }) {
     queryKey: [QUERY_KEY, 'attempts', id],
     queryFn: ({ signal }) => api('GET', '/v1/activity/attempts', { query, signal }),
   });
+  // Without it, the rows show the subscriptions' ids.
+  const subscriptions = useQuery({
+    queryKey: [QUERY_KEY, 'subscriptions', id],
+    queryFn: ({ signal }) =>
+      api('GET', '/v1/activity/subscriptions', { query: { tenant: id }, signal }),
+  });
+  const titles = new Map(subscriptions.data?.data.map((row) => [row.id, titleOf(row)]));
   return (
     <Panel title="Last deliveries">
       <Loaded query={attempts} what="the deliveries">
@@ -112,7 +120,7 @@ function LastDeliveries({ id }: { id: string }) {
           <DeliveryTable
             label="Last deliveries"
             rows={data}
-            mixed
+            titles={titles}
             empty={<Empty icon="webhook" title="Its webhooks have had no delivery yet." />}
           />
         )}

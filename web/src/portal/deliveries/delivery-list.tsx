@@ -1,4 +1,4 @@
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import {
   Button,
   Empty,
@@ -17,14 +17,30 @@ import { titleOf, useEndpoints } from '../endpoints/queries';
 import { hrefWith, setParams, useRoute } from '../route';
 import { DeliveryPanel } from './delivery-panel';
 import { Outcome } from './outcome';
-import { useAttempts, type Attempt, type Filter } from './queries';
+import { useAttempts, useExpectsAttempts, type Attempt, type Filter } from './queries';
 
 const STATUSES = { '': 'Any', delivered: 'Delivered', failed: 'Failed' };
 
+const ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
 const keyOf = ({ endpoint, deliveryId, at }: Attempt) => `${endpoint}/${deliveryId}/${at}`;
 
+/** Whether an attempt has failed, and one of `rows` has delivered its event since. */
+const wasDeliveredLater = (
+  { status, endpoint, deliveryId, at }: Attempt,
+  rows: readonly Attempt[],
+) =>
+  status === 'failed' &&
+  rows.some(
+    (row) =>
+      row.status === 'delivered' &&
+      row.endpoint === endpoint &&
+      row.deliveryId === deliveryId &&
+      row.at > at,
+  );
+
 /** Without `names`, the list is of one endpoint. */
-function columnsOf(names?: Record<string, string>): Column<Attempt>[] {
+function columnsOf(rows: readonly Attempt[], names?: Record<string, string>): Column<Attempt>[] {
   const columns: (Column<Attempt> | undefined)[] = [
     {
       header: 'Event',
@@ -38,12 +54,20 @@ function columnsOf(names?: Record<string, string>): Column<Attempt>[] {
         </a>
       ),
     },
-    { header: 'Result', cell: (attempt) => <Outcome attempt={attempt} /> },
     {
-      header: 'Event ID',
+      header: 'Result',
+      cell: (attempt) => (
+        <>
+          <Outcome attempt={attempt} />{' '}
+          {wasDeliveredLater(attempt, rows) && <span className="muted">delivered later</span>}
+        </>
+      ),
+    },
+    { header: 'Attempt', cell: ({ manual, number }) => (manual ? 'Resent' : (number ?? '–')) },
+    {
+      header: 'webhook-id',
       wide: true,
-      secondary: true,
-      cell: ({ eventId }) => <span className="mono muted">{eventId ?? '–'}</span>,
+      cell: ({ messageId }) => <span className="mono muted">{messageId ?? '–'}</span>,
     },
     names && {
       header: 'Endpoint',
@@ -110,29 +134,40 @@ export function DeliveryList({ endpoint }: { endpoint?: string }) {
   const latest = attempts.data?.pages.flatMap(({ data }) => data) ?? [];
   const view = JSON.stringify([filter, attempts.isPlaceholderData, attempts.data?.pages.length]);
   const { rows, changed, update } = useSteadyRows(latest, keyOf, view);
+  const [focused, setFocused] = useState(false);
+  // The rows stay in place while the customer works with one, unless they wait for new ones.
+  const follows = useExpectsAttempts() || !(delivery || focused);
+  if (changed && follows) update();
   const selected = rows.find((row) => row.endpoint === to && row.deliveryId === delivery);
   return (
     <div className="stack">
       <Panel title={endpoint && 'Deliveries'}>
         <Filters names={names}>
+          <span className="time-zone muted small">Times in {ZONE}</span>
           {changed && (
-            <Button icon="replay" className="show-new" onClick={update}>
+            <Button icon="replay" onClick={update}>
               Show new
             </Button>
           )}
         </Filters>
         <Loaded query={attempts} what="the deliveries">
           {() => (
-            <Table
-              label="Deliveries"
-              columns={columnsOf(names)}
-              rows={rows}
-              rowKey={keyOf}
-              selectedKey={selected && keyOf(selected)}
-              empty={
-                <Nothing filtered={Boolean(status || type || id)} more={attempts.hasNextPage} />
-              }
-            />
+            <div
+              role="presentation"
+              onFocus={() => setFocused(true)}
+              onBlur={() => setFocused(false)}
+            >
+              <Table
+                label="Deliveries"
+                columns={columnsOf(rows, names)}
+                rows={rows}
+                rowKey={keyOf}
+                selectedKey={selected && keyOf(selected)}
+                empty={
+                  <Nothing filtered={Boolean(status || type || id)} more={attempts.hasNextPage} />
+                }
+              />
+            </div>
           )}
         </Loaded>
       </Panel>

@@ -21,7 +21,7 @@ import { isStopped } from '../endpoints/status';
 import { hrefOf } from '../route';
 import { api, useSession } from '../session';
 import { Outcome } from './outcome';
-import type { Delivery } from './queries';
+import { expectAttempts, type Delivery } from './queries';
 
 type Request = NonNullable<Delivery['request']>;
 type Tried = Delivery['attempts'][number];
@@ -56,7 +56,7 @@ function AttemptItem({ attempt, open }: { attempt: Tried; open: boolean }) {
         <span className="muted">
           {durationMs !== null && formatSeconds(durationMs / 1000)} {manual && '· Resent'}
         </span>
-        <Time value={at} />
+        <Time value={at} zoned />
       </summary>
       <p>
         {error?.message ?? 'Your endpoint accepted the event. Only failures keep their response.'}
@@ -117,8 +117,10 @@ export function DeliveryPanel({
   const { readOnly } = useSession();
   const endpoint = useEndpoints().data?.all.find(({ id }) => id === params.id);
   const resend = useMutation({
-    mutationFn: () =>
+    // The variable is the time of the last attempt before it.
+    mutationFn: (_after?: string) =>
       api('POST', '/v1/portal/endpoints/{id}/deliveries/{deliveryId}/resend', { params }),
+    onSuccess: expectAttempts,
   });
   const query = useQuery({
     queryKey: ['delivery', params],
@@ -134,7 +136,7 @@ export function DeliveryPanel({
       actions={
         !readOnly &&
         delivery?.expired === false && (
-          <Button icon="replay" busy={resend.isPending} onClick={() => resend.mutate()}>
+          <Button icon="replay" busy={resend.isPending} onClick={() => resend.mutate(last?.at)}>
             Resend
           </Button>
         )
@@ -142,7 +144,7 @@ export function DeliveryPanel({
       onClose={onClose}
     >
       <Failure error={resend.error} />
-      {resend.data && (
+      {resend.data && resend.variables === last?.at && (
         <Notice>
           {resend.data.events === 0
             ? 'The event is on its way already.'

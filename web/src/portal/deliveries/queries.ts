@@ -2,6 +2,7 @@ import type { ResponseOf } from '@millrace/client';
 import { keepPreviousData, useInfiniteQuery } from '@tanstack/react-query';
 import { REFRESH_MS } from '../endpoints/queries';
 import { api } from '../session';
+import { createStore, useStore } from '../store';
 
 type AttemptPage = ResponseOf<'GET', '/v1/portal/attempts'>;
 /** One request to an endpoint, with the names of its event. */
@@ -37,15 +38,34 @@ async function readPage({ id = '', status, ...filter }: Filter, from: string) {
   }
 }
 
-/** Attempts, newest first. The list follows new ones, unless the customer searches or reads on. */
-export const useAttempts = (filter: Filter) =>
-  useInfiniteQuery({
+/** The log may hold an attempt back for 30 s. */
+const EXPECT_MS = 60_000;
+const expecting = createStore(false);
+let expectation: ReturnType<typeof setTimeout> | undefined;
+
+/** Tells the lists that the customer has asked for new attempts, and waits to see them. */
+export function expectAttempts(): void {
+  expecting.set(true);
+  clearTimeout(expectation);
+  expectation = setTimeout(() => expecting.set(false), EXPECT_MS);
+}
+
+/** Whether the customer has just asked for new attempts. */
+export const useExpectsAttempts = (): boolean => useStore(expecting);
+
+/** Attempts, newest first. A search or a longer list refreshes only after `expectAttempts`. */
+export function useAttempts(filter: Filter) {
+  const expected = useExpectsAttempts();
+  return useInfiniteQuery({
     queryKey: ['attempts', filter],
     queryFn: ({ pageParam }) => readPage(filter, pageParam),
     initialPageParam: '',
     getNextPageParam: ({ nextCursor }) => nextCursor,
     placeholderData: keepPreviousData,
     gcTime: 0,
-    refetchInterval: ({ state }) =>
-      !filter.id && !filter.type && (state.data?.pages.length ?? 0) <= 1 && REFRESH_MS,
+    refetchInterval({ state }) {
+      const isCheap = !filter.id && !filter.type && (state.data?.pages.length ?? 0) <= 1;
+      return (isCheap || expected) && REFRESH_MS;
+    },
   });
+}

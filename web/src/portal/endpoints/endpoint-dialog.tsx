@@ -69,7 +69,6 @@ export function EndpointDialog({ endpoint, onClose }: Closable & { endpoint?: En
   const showChange = useShowChange();
   const [opened] = useState(() => draftOf(endpoint));
   const [draft, setDraft] = useState(opened);
-  const set = (changes: Partial<Draft>) => setDraft({ ...draft, ...changes });
   const group = draft.group ?? catalogue.data?.groups[0];
   const save = useMutation({
     async mutationFn() {
@@ -82,6 +81,10 @@ export function EndpointDialog({ endpoint, onClose }: Closable & { endpoint?: En
       return saved;
     },
   });
+  function set(changes: Partial<Draft>) {
+    setDraft({ ...draft, ...changes });
+    if (save.isError) save.reset();
+  }
   function onSuccess({ id }: Endpoint) {
     onClose();
     if (!endpoint) navigate(hrefOf(`/endpoints/${id}`));

@@ -16,7 +16,7 @@ import {
   Time,
   type Closable,
 } from '../../components/portable';
-import { formatTime } from '../../lib/format';
+import { formatZonedTime } from '../../lib/format';
 import { useCatalogue } from '../catalogue/queries';
 import { DeliveryList } from '../deliveries/delivery-list';
 import { hrefOf, navigate } from '../route';
@@ -70,7 +70,7 @@ function Trouble({ endpoint, action }: { endpoint: Endpoint; action: ReactNode }
   const { status, statusSince, statusMessage } = endpoint;
   if (status === 'active') return null;
   const [tone, advice] = TROUBLES[status];
-  const title = `This endpoint has been ${status} since ${formatTime(statusSince)}.`;
+  const title = `This endpoint has been ${status} since ${formatZonedTime(statusSince)}.`;
   return (
     <Notice tone={tone} title={title} action={action}>
       {statusMessage} {advice}
@@ -98,7 +98,7 @@ function Details({ endpoint }: { endpoint: Endpoint }) {
         facts={{
           'Listens to': types ?? eventsOf(endpoint),
           Group: hasGroups && group,
-          Created: <Time value={createdAt} />,
+          Created: <Time value={createdAt} zoned />,
           ID: <Id value={id} label="Copy the endpoint's ID" />,
         }}
       />

@@ -9,6 +9,7 @@ import {
   type Closable,
 } from '../../components/portable';
 import { fromLocalInput, plural } from '../../lib/format';
+import { expectAttempts } from '../deliveries/queries';
 import { api } from '../session';
 import type { Endpoint } from './queries';
 import { isStopped } from './status';
@@ -37,7 +38,12 @@ export function RecoverDialog({ endpoint, onClose }: Closable & { endpoint: Endp
       const params = { id: endpoint.id };
       return api('POST', '/v1/portal/endpoints/{id}/recover', { params, body: { since } });
     },
+    onSuccess: expectAttempts,
   });
+  const edit = (set: (value: string) => void) => (value: string) => {
+    set(value);
+    if (!recover.isPending) recover.reset();
+  };
   const events = recover.data?.events;
   if (events)
     return (
@@ -67,7 +73,12 @@ export function RecoverDialog({ endpoint, onClose }: Closable & { endpoint: Endp
         Events that have used up their retries since this time are sent again. All events that wait
         for a retry are sent at once.
       </p>
-      <SelectField label="Failed since" options={PERIODS} value={period} onChange={setPeriod} />
+      <SelectField
+        label="Failed since"
+        options={PERIODS}
+        value={period}
+        onChange={edit(setPeriod)}
+      />
       {period === 'other' && (
         // The browser's own field, because DateTimeField would take a fifth of the portal's size.
         <TextField
@@ -76,7 +87,7 @@ export function RecoverDialog({ endpoint, onClose }: Closable & { endpoint: Endp
           type="datetime-local"
           required
           value={time}
-          onChange={setTime}
+          onChange={edit(setTime)}
         />
       )}
       <output className="muted">{events === 0 && 'There was nothing to recover.'}</output>

@@ -115,7 +115,7 @@ export function SecretPanel({ id }: { id: string }) {
       {previous.map(({ secret, expiresAt }) => (
         <p key={secret} className="muted small">
           The previous secret that ends in <code>{secret.slice(-6)}</code> works until{' '}
-          <Time value={expiresAt} />.
+          <Time value={expiresAt} zoned />.
         </p>
       ))}
       <Failure error={reveal.error} />

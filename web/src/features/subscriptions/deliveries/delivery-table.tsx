@@ -35,7 +35,10 @@ const STATUS: Column<Attempt> = {
   ),
 };
 
-const SUBSCRIPTION: Column<Attempt> = { header: 'Subscription', cell: (row) => row.subscription };
+const subscriptionColumn = (titles: ReadonlyMap<string, string>): Column<Attempt> => ({
+  header: 'Subscription',
+  cell: ({ subscription: id }) => <span title={id}>{titles.get(id) ?? id}</span>,
+});
 
 const FIGURES: Column<Attempt>[] = [
   {
@@ -74,10 +77,11 @@ export function DeliveryTable(props: {
   label: string;
   rows: readonly Attempt[];
   empty: ReactNode;
-  /** Whether the attempts are those of several subscriptions. */
-  mixed?: boolean;
+  /** For the attempts of several subscriptions: their titles by id, as far as they are known. */
+  titles?: ReadonlyMap<string, string>;
 }) {
-  const { mixed, ...table } = props;
-  const columns = [EVENT, STATUS, ...(mixed ? [SUBSCRIPTION] : []), ...FIGURES, timeColumn(true)];
+  const { titles, ...table } = props;
+  const owner = titles ? [subscriptionColumn(titles)] : [];
+  const columns = [EVENT, STATUS, ...owner, ...FIGURES, timeColumn(true)];
   return <Table columns={columns} rowKey={attemptKey} {...table} />;
 }

@@ -18,24 +18,38 @@ export interface Scope {
 
 const NOTHING = <span className="list-nothing muted">–</span>;
 
+/** The host of a subscription that has no name, and only a generated id. Else its name or id. */
+export const titleOf = ({ uid, id, name, target }: Row): string =>
+  name ?? (id === `sub-${uid}` ? target : null) ?? id;
+
+function Title({ row }: { row: Row }) {
+  const { id, target } = row;
+  const title = titleOf(row);
+  const isTarget = title === target;
+  const link = (
+    <Link
+      className={isTarget ? undefined : 'list-name truncate'}
+      to="/subscriptions/$id"
+      params={{ id }}
+      title={id}
+    >
+      {title}
+    </Link>
+  );
+  return <Name title={link} detail={isTarget ? id : target} />;
+}
+
 const NAME: Column<Row> = {
   header: 'Subscription',
   sort: 'id',
   wide: true,
-  cell: ({ id, name, kind, target }) => (
+  cell: (row) => (
     <>
-      <span className="list-kind muted" title={KINDS[kind].label}>
-        <Icon name={KINDS[kind].icon} />
-        <span className="visually-hidden">{KINDS[kind].label}</span>
+      <span className="list-kind muted" title={KINDS[row.kind].label}>
+        <Icon name={KINDS[row.kind].icon} />
+        <span className="visually-hidden">{KINDS[row.kind].label}</span>
       </span>
-      <Name
-        title={
-          <Link className="list-name truncate" to="/subscriptions/$id" params={{ id }} title={id}>
-            {name ?? id}
-          </Link>
-        }
-        detail={target}
-      />
+      <Title row={row} />
     </>
   ),
 };
@@ -65,7 +79,12 @@ const TENANT: Column<Row> = {
   header: 'Tenant',
   cell: ({ tenant }) =>
     tenant ? (
-      <Link className="list-owner truncate" to="/subscriptions" search={{ tenant }} title={tenant}>
+      <Link
+        className="list-owner truncate"
+        to="/tenants/$id"
+        params={{ id: tenant }}
+        title={tenant}
+      >
         {tenant}
       </Link>
     ) : (

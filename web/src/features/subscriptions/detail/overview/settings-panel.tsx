@@ -75,7 +75,13 @@ export function SettingsPanel() {
         facts={{
           Id: <Id value={id} />,
           Topic: isLinked ? <TopicLink topic={topic} /> : topic,
-          Tenant: tenant ?? (allTenants && 'All tenants'),
+          Tenant: tenant ? (
+            <Link to="/tenants/$id" params={{ id: tenant }}>
+              {tenant}
+            </Link>
+          ) : (
+            allTenants && 'All tenants'
+          ),
           Filter: !filter && 'None',
           ...(webhook && webhookFacts(webhook, tenant)),
           ...(queue && queueFacts(queue)),
