@@ -44,9 +44,11 @@ describe('the packaging', () => {
     const compose = packaging['docker-compose.yml'];
     const asked = variablesIn(compose);
     expect(asked).toContain('MILLRACE_LOG_LEVEL');
-    expect(asked.filter((name) => /^KAFKA_|_(?:URL|HOST|PORT|DIR|MODULES)$/.test(name))).toEqual(
-      [],
-    );
+    // Customers use the first address. Without the second, webhooks would silently avoid the proxy.
+    expect(asked.filter((name) => /^KAFKA_|_(?:URL|HOST|PORT|DIR|MODULES)$/.test(name))).toEqual([
+      'MILLRACE_PORTAL_URL',
+      'MILLRACE_WEBHOOK_PROXY_URL',
+    ]);
     expect(compose).not.toContain('env_file');
   });
 
