@@ -78,6 +78,8 @@ describe('Java consumer group', () => {
       await send();
       await second.close();
       await send();
+      // A member that closes during a cooperative rebalance cannot commit its last poll.
+      await untilBalanced([...members, third], partitionsOf(topic, 6));
       await members[0]!.close();
       await send();
       await untilBalanced([third], partitionsOf(topic, 6));
