@@ -19,7 +19,7 @@ export const tenantLimitsSchema = s.object({
 });
 export type TenantLimits = s.Infer<typeof tenantLimitsSchema>;
 
-/** What every process knows about a tenant. Its name and metadata stay with `access`. */
+/** The state of a tenant, which every process knows. Its name and metadata stay with `access`. */
 export const tenantStateSchema = s.object({
   uid: s.string(),
   id: s.string('The value of `tenant` in its events, keys and subscriptions.'),

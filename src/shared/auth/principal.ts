@@ -9,7 +9,7 @@ export interface ReadGrant {
   readonly expiresAt: Date;
 }
 
-/** What a portal token stands for. */
+/** The rights of a portal token. */
 export interface PortalGrant {
   readonly tenantUid: string;
   readonly readOnly: boolean;

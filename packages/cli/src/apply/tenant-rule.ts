@@ -1,4 +1,4 @@
-/** What a topic's `requireTenant` means for a plan. Pure. */
+/** The effect of a topic's `requireTenant` on a plan. Pure. */
 import { type Definitions, type Fault } from './definitions.js';
 
 const ADVICE = {

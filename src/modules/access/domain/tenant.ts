@@ -19,7 +19,7 @@ export const metadataLimits = { entries: 50, bytes: 4_096 } as const;
 /** Postgres stores neither NUL nor half a character in JSON. */
 const UNSTORABLE = /[\0\p{Cs}]/u;
 
-/** What the operator says about a tenant. */
+/** The operator's description of a tenant. */
 export interface TenantDefinition {
   readonly name: string | null;
   readonly metadata: Readonly<Record<string, string>>;

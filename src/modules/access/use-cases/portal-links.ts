@@ -23,7 +23,7 @@ import { PutTenant } from './put-tenant.js';
 
 const CODES = { name: 'millrace.portal-codes.v1', prefix: 'mpc_' };
 
-/** What the operator asks for. */
+/** The operator's request for a link. */
 export interface LinkRequest extends Pick<PortalLink, 'readOnly' | 'branding'> {
   readonly expiresInSeconds: number;
 }
@@ -34,7 +34,7 @@ interface Issued {
   readonly expiresAt: Date;
 }
 
-/** What a customer gets for a link. */
+/** The session that a customer gets for a link. */
 export interface PortalSession extends UsedLink, Issued {}
 
 /**

@@ -4,7 +4,7 @@ import { EventTypeInvalid, SchemaTooLarge } from './catalog.errors.js';
 /** A JSON Schema document. */
 export type SchemaDocument = Readonly<Record<string, unknown>> | boolean;
 
-/** What the catalogue tells people about an event type. It has no versions, and stays in Postgres. */
+/** The catalogue's description of an event type. It has no versions, and stays in Postgres. */
 export interface TypeDocumentation {
   readonly description: string;
   /** Payloads: the `data` of events. */

@@ -29,7 +29,7 @@ import { secretsSchema, type SecretsView } from './secret.dto.js';
 
 const secrets = { secrets: [{ secret: 'whsec_…', expiresAt: null }] };
 
-/** What a customer can do with an endpoint. All of it is POST, which a read-only token lacks. */
+/** A customer's actions on an endpoint. All use POST, so a read-only token cannot call them. */
 @ApiTags('portal')
 @PathExamples({ id: endpointExample.id, deliveryId: 'v1.…' })
 @Controller('portal/endpoints/:id')

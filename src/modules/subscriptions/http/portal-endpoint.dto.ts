@@ -137,7 +137,7 @@ export const endpointPageSchema = s.named('PortalEndpointPageView', {
 });
 export type EndpointPageView = s.Infer<typeof endpointPageSchema>;
 
-/** What a resend or a recovery has started. */
+/** The result of a resend or a recovery. */
 export const sendingSchema = s.named('PortalSendingView', {
   events: s.integer('How many will be sent.'),
 });

@@ -21,7 +21,7 @@ export type TokenFailure = Extract<AttemptResult, { outcome: 'failed' }>;
 /** For a token without `expires_in`. It is short, because not every receiver answers 401. */
 const DEFAULT_LIFETIME_SECONDS = 300;
 const MAX_LIFETIME_SECONDS = 86_400;
-/** What fits into a header. */
+/** Matches a token that fits into a header. */
 const TOKEN = /^[\x21-\x7e]{1,16384}$/;
 const MAX_REASON_LENGTH = 300;
 

@@ -191,7 +191,7 @@ export class WebhookSender {
     return { attempt, origin, path, method: 'POST', headers, body };
   }
 
-  /** What a request would carry now, with its secret values. */
+  /** The headers and the body that a request would carry now, with their secret values. */
   contentOf(request: WebhookRequest | WebhookBatchRequest): Pick<Post, 'headers' | 'body'> {
     const { target } = request;
     const payload =

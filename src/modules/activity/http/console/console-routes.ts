@@ -30,7 +30,7 @@ interface Site {
   readonly folder: string;
   /** Of everything below its path. */
   readonly headers: Readonly<Record<string, string>>;
-  /** What its readers see while it is not built, if not the operator's advice. */
+  /** Its readers see this text while it is not built. Default: advice for the operator. */
   readonly notBuilt?: string;
 }
 
