@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 6ec4e57ce1405479604c34f1f300446cf0dad8a1c3b049db4dfd60704ca6bcc5
+ * Source: 5b6efcc47c38ff90cbe75ff5c3cd2f378b1a9b2a6fbef19afc0a385d99ffde4d
  */
 export interface paths {
     "/livez": {
@@ -4064,7 +4064,7 @@ export interface components {
              * @description Null: it is healthy.
              * @enum {string|null}
              */
-            reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+            reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
             /** @description The reason in words. */
             message: string | null;
             /**
@@ -9513,6 +9513,13 @@ export interface operations {
                         }[];
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
+                        /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                        undecodable?: {
+                            /** @description Repeats count again. */
+                            events: number;
+                            /** Format: date-time */
+                            lastAt: string;
+                        };
                         /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
                         isCaughtUp?: boolean;
                     } | {
@@ -9532,6 +9539,13 @@ export interface operations {
                         deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
+                        /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                        undecodable?: {
+                            /** @description Repeats count again. */
+                            events: number;
+                            /** Format: date-time */
+                            lastAt: string;
+                        };
                         /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
                         isCaughtUp?: boolean;
                     } | {
@@ -9571,6 +9585,13 @@ export interface operations {
                         lastFailure: components["schemas"]["LastFailureView"] | null;
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
+                        /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                        undecodable?: {
+                            /** @description Repeats count again. */
+                            events: number;
+                            /** Format: date-time */
+                            lastAt: string;
+                        };
                         /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
                         isCaughtUp?: boolean;
                     } | {
@@ -9604,6 +9625,13 @@ export interface operations {
                         lastFailure: components["schemas"]["LastFailureView"] | null;
                         /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
                         offlinePartitions?: number[];
+                        /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                        undecodable?: {
+                            /** @description Repeats count again. */
+                            events: number;
+                            /** Format: date-time */
+                            lastAt: string;
+                        };
                         /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
                         isCaughtUp?: boolean;
                     };
@@ -13857,7 +13885,7 @@ export interface operations {
                          * @description Why there are none although messages wait.
                          * @enum {string}
                          */
-                        reason?: "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit";
+                        reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit";
                         /** @description The reason in words, and how to end it. */
                         message?: string;
                         /** @description The result for each receipt in `ack`, in the same order. Each is final. */
@@ -14312,6 +14340,13 @@ export interface operations {
                         deadLetters: number;
                         /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                         oldestAgeSeconds: number;
+                        /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                        undecodable?: {
+                            /** @description Repeats count again. */
+                            events: number;
+                            /** Format: date-time */
+                            lastAt: string;
+                        };
                         /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
                         isCaughtUp?: boolean;
                     };

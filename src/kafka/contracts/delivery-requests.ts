@@ -34,12 +34,19 @@ const statsRequest = aboutSubscription({
 });
 export type StatsRequest = s.Infer<typeof statsRequest>;
 
+const undecodableSchema = s.object(
+  { events: s.integer('Repeats count again.'), lastAt: s.time() },
+  'Events that it got as bytes, because their schema could not decode them. Absent if there are none.',
+);
+export type Undecodable = s.Infer<typeof undecodableSchema>;
+
 /** The stats of a kind as callers get them. A tenant gets `isCaughtUp` in place of positions. */
 export const shownStats = (fields: s.Fields, notes?: s.Notes): s.Schema<object> =>
   s.object(
     {
       ...fields,
       ...(fields['partitions'] && { partitions: s.optional(fields['partitions']) }),
+      undecodable: s.optional(undecodableSchema),
       isCaughtUp: s.optional(
         s.boolean(
           "Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show.",

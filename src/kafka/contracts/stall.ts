@@ -6,6 +6,7 @@ export const stallReasons = [
   'no-reader',
   'no-progress',
   'partition-offline',
+  'registry-unavailable',
   'too-many-pending',
   'too-many-dead-letters',
   'too-many-delayed',

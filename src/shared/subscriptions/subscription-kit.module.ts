@@ -18,20 +18,24 @@ import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migra
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { healthLimits } from './domain/judge-health.js';
+import { DecodingReports } from './health/decoding-reports.js';
 import { EventSampler } from './health/event-sampler.js';
+import { HEALTH_LIMITS } from './health/health-limits.js';
 import { HealthSignals } from './health/health-signals.js';
 import { subscriptionHandlers } from './kafka/subscription.handlers.js';
 import { KIND_ADAPTER, type KindAdapter, type KindTables } from './kind-adapter.js';
 import { DeliveryMetrics } from './metrics/delivery-metrics.js';
 import { SubscriptionGauges } from './metrics/subscription-gauges.js';
+import { DecodingStore } from './persistence/decoding.store.js';
 import { GapList } from './persistence/gaps.js';
 import { HealthStore } from './persistence/health.store.js';
 import { KindStore, storeOf } from './persistence/kind.store.js';
 import { CreateSubscriptions1798228800003 } from './persistence/migrations/1798228800003-create-subscriptions.js';
 import { AddHealth1798243220000 } from './persistence/migrations/1798243220000-add-health.js';
+import { AddDecoding1798243540000 } from './persistence/migrations/1798243540000-add-decoding.js';
 import { OperationStore } from './persistence/operations.js';
 import { SUBSCRIPTION_KIND, SubscriptionDirectory } from './subscription-directory.js';
-import { CheckHealth, HEALTH_LIMITS, HEALTH_REPORTED } from './use-cases/check-health.js';
+import { CheckHealth, HEALTH_REPORTED } from './use-cases/check-health.js';
 import { FindOperation } from './use-cases/find-operation.js';
 import { GetDeliveryStatuses } from './use-cases/get-delivery-statuses.js';
 import { GetStats } from './use-cases/get-stats.js';
@@ -81,6 +85,7 @@ export class SubscriptionKitModule {
       CreateTransport1798228800001,
       CreateSubscriptions1798228800003,
       AddHealth1798243220000,
+      AddDecoding1798243540000,
       ...options.migrations,
     ];
     return {
@@ -96,11 +101,13 @@ export class SubscriptionKitModule {
         { provide: HEALTH_LIMITS, useValue: healthLimits },
         { provide: HEALTH_REPORTED, useValue: options.healthReported },
         { provide: UnitOfWork, useExisting: unitOfWorkOf(module) },
+        storeOf(DecodingStore, module),
         storeOf(GapList, module),
         storeOf(HealthStore, module),
         storeOf(KindStore, module, tables),
         storeOf(OperationStore, module),
         CheckHealth,
+        DecodingReports,
         DeliveryMetrics,
         EventSampler,
         FindOperation,

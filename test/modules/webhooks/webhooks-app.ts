@@ -23,7 +23,7 @@ import {
   type DeliveryLimits,
 } from '#shared/delivery/engine/delivery-engine.js';
 import { healthLimits, type HealthLimits } from '#shared/subscriptions/domain/judge-health.js';
-import { HEALTH_LIMITS } from '#shared/subscriptions/use-cases/check-health.js';
+import { HEALTH_LIMITS } from '#shared/subscriptions/health/health-limits.js';
 import { AppModule } from '../../../src/app.module.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.
 import '#modules/webhooks/webhooks.module.js';

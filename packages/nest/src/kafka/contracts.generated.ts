@@ -262,6 +262,13 @@ export interface components {
                     readonly deadLetters: number;
                     /** @description How long the oldest unfinished message has been due; 0 if none is due. */
                     readonly oldestAgeSeconds: number;
+                    /** @description Events that it got as bytes, because their schema could not decode them. Absent if there are none. */
+                    readonly undecodable?: {
+                        /** @description Repeats count again. */
+                        readonly events: number;
+                        /** Format: date-time */
+                        readonly lastAt: string;
+                    };
                     /** @description Only for a tenant's key, which gets no `partitions`. False: more of its events may wait in the topic than the counts show. */
                     readonly isCaughtUp?: boolean;
                 };
@@ -320,7 +327,7 @@ export interface components {
                      * @description Why there are none although messages wait.
                      * @enum {string}
                      */
-                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit";
+                    readonly reason?: "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "rate-limit";
                     /** @description The reason in words, and how to end it. */
                     readonly message?: string;
                     /** @description The result for each receipt in `ack`, in the same order. Each is final. */
@@ -757,7 +764,7 @@ export interface components {
                          * @description Null: it is healthy.
                          * @enum {string|null}
                          */
-                        readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                        readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                         /** @description The reason in words. */
                         readonly message: string | null;
                         /**
@@ -1034,7 +1041,7 @@ export interface components {
                              * @description Null: it is healthy.
                              * @enum {string|null}
                              */
-                            readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                            readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                             /** @description The reason in words. */
                             readonly message: string | null;
                             /**
@@ -1594,7 +1601,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1654,7 +1661,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1698,7 +1705,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**
@@ -1865,7 +1872,7 @@ export interface components {
                      * @description Null: it is healthy.
                      * @enum {string|null}
                      */
-                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
+                    readonly reason: "slow" | "retrying" | "short-retention" | "endpoint" | "destination" | "no-reader" | "no-progress" | "partition-offline" | "registry-unavailable" | "too-many-pending" | "too-many-dead-letters" | "too-many-delayed" | "too-many-leased" | "too-many-waiting" | "key-blocked" | "requested" | "gone" | "failing" | "topic-deleted" | null;
                     /** @description The reason in words. */
                     readonly message: string | null;
                     /**

@@ -28,6 +28,8 @@ export interface BacklogFacts {
   readonly isOnlyWatched?: boolean;
   readonly failingSince?: Date | null;
   readonly failure?: AttemptFault | null;
+  /** The kit sets it while the subscription waits for the schema registry. */
+  readonly registryWaitSince?: Date | undefined;
   /** Set while the kind knows that it has stopped. Without `since`, it began when first reported. */
   readonly stall?: (Omit<Stall, 'since'> & { readonly since?: string | Date }) | null;
 }

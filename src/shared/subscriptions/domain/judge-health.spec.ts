@@ -73,6 +73,19 @@ class Checked {
 }
 
 describe("a subscription's health", () => {
+  it('is stalled while it waits for the schema registry, and finds what expires meanwhile', () => {
+    const webhook = new Checked({ kind: 'webhook' });
+    webhook.facts = { registryWaitSince: new Date(iso(1)) };
+    expect([webhook.at(11), webhook.health.since]).toEqual([
+      'stalled registry-unavailable',
+      iso(1),
+    ]);
+    webhook.log = { ...webhook.log, starts: offsets(4) };
+    expect(webhook.unreadGaps(50)).toMatchObject([{ reason: 'expired', from: 0, to: 4 }]);
+    webhook.facts = { positions: { 0: ['log', 10] } };
+    expect([webhook.at(52), webhook.alerts]).toEqual(['healthy', ['stalled', 'recovered']]);
+  });
+
   it('stalls and warns if no worker takes a delayed message that its position has passed', () => {
     const queue = new Checked();
     queue.retention = { ms: 1_800_000, bytes: Infinity };

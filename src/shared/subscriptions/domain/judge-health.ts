@@ -98,6 +98,10 @@ const STUCK = {
 const NO_ROOM =
   'It has no room for more undelivered events. Retry its waiting events, or redrive or delete its dead letters.';
 
+/** Tenants read it, so the cause is only in the log. */
+const NO_REGISTRY =
+  "It needs a schema that the schema registry does not deliver at present. Millrace's log has the cause. It goes on by itself when the registry answers.";
+
 /** The reasons that follow from a position that does not move. */
 export const standstills: ReadonlySet<unknown> = new Set<HealthReason>([
   'no-reader',
@@ -167,7 +171,9 @@ function delay(seen: Observation, limits: HealthLimits): Verdict | undefined {
 
 /** The first cause wins. A kind's own stall needs a person, even if the endpoint comes back. */
 function verdictOf(seen: Observation, last: Judgement, limits: HealthLimits): Verdict {
-  const { stall } = seen.facts;
+  const { stall, registryWaitSince } = seen.facts;
+  if (registryWaitSince && !stall)
+    return verdict('stalled', 'registry-unavailable', NO_REGISTRY, registryWaitSince);
   const known = stall
     ? verdict('stalled', stall.reason, stall.message, stall.since)
     : (failure(seen, last, limits) ?? standstill(seen, last, limits));

@@ -214,7 +214,10 @@ const isIdle = ({ status, kind }: SubscriptionState, { hasReader }: BacklogFacts
 
 /** Nothing shows whether a queue has workers. */
 const isReading = (state: SubscriptionState, facts: BacklogFacts): boolean =>
-  !isIdle(state, facts) && state.kind !== 'queue' && !facts.failingSince;
+  !isIdle(state, facts) &&
+  state.kind !== 'queue' &&
+  !facts.failingSince &&
+  !facts.registryWaitSince;
 
 /**
  * The events that the log has lost at a standing. Only its epoch can show a truncation: the end of

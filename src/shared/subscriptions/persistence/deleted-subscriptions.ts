@@ -1,6 +1,8 @@
 import type { EntityManager } from 'typeorm';
 import type { KindTables } from '../kind-adapter.js';
 
+const KIT_TABLES = ['gaps', 'new_gaps', 'health', 'operations', 'registry_waits', 'undecodable'];
+
 /**
  * Condition of every INSERT of rows `w (subscription_uid, …)`: it excludes deleted subscriptions.
  * The transaction must call `keepSubscriptions` in an earlier statement, or use KEEP_SUBSCRIPTIONS.
@@ -60,7 +62,7 @@ export async function deleteRows(
   subscriptionUid: string,
 ): Promise<void> {
   await tables.deleteRows(manager, subscriptionUid);
-  await deleteFrom(manager, ['gaps', 'new_gaps', 'health', 'operations'], subscriptionUid);
+  await deleteFrom(manager, KIT_TABLES, subscriptionUid);
 }
 
 /** Deletes a subscription's rows from the named tables, in their order. */

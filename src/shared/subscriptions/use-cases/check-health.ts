@@ -19,6 +19,7 @@ import { healthOf } from '../domain/health.js';
 import { judgeHealth, standstills, type HealthLimits } from '../domain/judge-health.js';
 import { gapAt, WaitWatch } from '../domain/wait-watch.js';
 import { EventSampler } from '../health/event-sampler.js';
+import { HEALTH_LIMITS } from '../health/health-limits.js';
 import { HealthSignals } from '../health/health-signals.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
 import { SubscriptionGauges } from '../metrics/subscription-gauges.js';
@@ -26,8 +27,6 @@ import { HealthStore, type NewGap, type StoredHealth } from '../persistence/heal
 import { SubscriptionDirectory } from '../subscription-directory.js';
 import { PAGE_SIZE, ReadBacklogs, type BacklogReading } from './read-backlogs.js';
 
-/** Nest injection token of the HealthLimits. Tests use smaller ones. */
-export const HEALTH_LIMITS = Symbol('HealthLimits');
 /** Nest injection token of the domain event that reports the health of a kind's subscriptions. */
 export const HEALTH_REPORTED = Symbol('HealthReported');
 

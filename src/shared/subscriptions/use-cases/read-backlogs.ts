@@ -3,6 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts, TopicBounds } from '../domain/backlog.js';
+import { DecodingStore } from '../persistence/decoding.store.js';
 import { HealthStore, type StoredHealth } from '../persistence/health.store.js';
 import { KindStore } from '../persistence/kind.store.js';
 
@@ -24,6 +25,7 @@ export class ReadBacklogs {
     @Inject(EVENT_LOG) private readonly log: EventLog,
     private readonly store: KindStore,
     private readonly health: HealthStore,
+    private readonly decoding: DecodingStore,
   ) {}
 
   /** @throws LogUnavailable, DatabaseUnavailable */
@@ -38,9 +40,10 @@ export class ReadBacklogs {
       this.log.admin.offsetsOfTopics(topics, 'latest'),
     ]);
     const byUid = new Map((await this.store.backlogs(uids)).map((facts) => [facts.uid, facts]));
+    const waits = await this.decoding.waits(uids);
     return page.map((state) => ({
       state,
-      facts: byUid.get(state.uid) ?? { uid: state.uid },
+      facts: { uid: state.uid, ...byUid.get(state.uid), registryWaitSince: waits.get(state.uid) },
       bounds: { starts: starts.get(state.topic), ends: ends.get(state.topic) },
       stored: health.get(state.uid),
     }));

@@ -20,6 +20,7 @@ import type {
 import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrations.js';
 import type { ChosenRecord } from '#shared/delivery/persistence/redrive.store.js';
 import { AddHealth1798243220000 } from '#shared/subscriptions/persistence/migrations/1798243220000-add-health.js';
+import { AddDecoding1798243540000 } from '#shared/subscriptions/persistence/migrations/1798243540000-add-decoding.js';
 import { freshDatabase } from '../../../support/fresh-database.js';
 
 /** Kafka's id of the topic's present incarnation. */
@@ -38,7 +39,12 @@ export async function openDeliverySchema(): Promise<DeliverySchema> {
   const schema = {
     module: 'deliveries',
     entities: [],
-    migrations: [...deliveryMigrations, CreateSubscriptions1798228800003, AddHealth1798243220000],
+    migrations: [
+      ...deliveryMigrations,
+      CreateSubscriptions1798228800003,
+      AddHealth1798243220000,
+      AddDecoding1798243540000,
+    ],
   };
   await migrateSchema(database.url, schema);
   const dataSource = await new DataSource(

@@ -9,6 +9,7 @@ import { deliveryMigrations } from '#shared/delivery/persistence/delivery-migrat
 import { CreateDelivery1798228800002 } from '#shared/delivery/persistence/migrations/1798228800002-create-delivery.js';
 import { OrderByTenant1798243240000 } from '#shared/delivery/persistence/migrations/1798243240000-order-by-tenant.js';
 import { AddHealth1798243220000 } from '#shared/subscriptions/persistence/migrations/1798243220000-add-health.js';
+import { AddDecoding1798243540000 } from '#shared/subscriptions/persistence/migrations/1798243540000-add-decoding.js';
 import { createScratchDatabase, type ScratchDatabase } from '../../database/scratch-database.js';
 
 describe("delivery's tables", () => {
@@ -25,7 +26,12 @@ describe("delivery's tables", () => {
   const schemaOf = (module: string) => ({
     module,
     entities: [],
-    migrations: [...deliveryMigrations, CreateSubscriptions1798228800003, AddHealth1798243220000],
+    migrations: [
+      ...deliveryMigrations,
+      CreateSubscriptions1798228800003,
+      AddHealth1798243220000,
+      AddDecoding1798243540000,
+    ],
   });
 
   const tablesOf = async (schema: string) => {
@@ -50,9 +56,11 @@ describe("delivery's tables", () => {
     'partition_floors',
     'pending_records',
     'redrive_counts',
+    'registry_waits',
     'requested_retries',
     'seeks',
     'stalls',
+    'undecodable',
   ];
 
   it('get the tenant into the order keys of former rows', async () => {

@@ -210,7 +210,9 @@ function ofKind(
 /** Explains a subscription's progress. If it is not active, its health explains its lag. */
 export function findingsOf(subscription: Subscription, stats: SubscriptionStats): Finding[] {
   const active = subscription.status === 'active';
-  const findings = active ? [...ofKind(subscription, stats)] : [];
+  // Its health has the cause. Advice about workers or the receiver would mislead.
+  const isHeld = subscription.health.reason === 'registry-unavailable';
+  const findings = active && !isHeld ? [...ofKind(subscription, stats)] : [];
   if ('partitions' in stats && stats.offlinePartitions)
     findings.unshift(
       finding(
@@ -228,6 +230,14 @@ export function findingsOf(subscription: Subscription, stats: SubscriptionStats)
         `It has ${plural(dead, 'dead letter')}.`,
         'Millrace keeps them until you redrive or delete them.',
         'dead-letters',
+      ),
+    );
+  if (stats.undecodable)
+    findings.push(
+      finding(
+        'info',
+        `It got ${plural(stats.undecodable.events, 'event')} as bytes, the last at ${formatTime(stats.undecodable.lastAt)}.`,
+        'Millrace could not decode them. Their extension millracedecodeerror has the reason.',
       ),
     );
   const { state, lastGap } = subscription.health;

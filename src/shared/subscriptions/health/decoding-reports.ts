@@ -1,0 +1,90 @@
+import { Inject, Injectable, Logger, type OnModuleDestroy } from '@nestjs/common';
+
+import { PeriodicTask } from '#common/async/periodic-task.js';
+import { waitAtMost } from '#common/async/wait.js';
+import { messageOf } from '#common/errors/message-of.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { HealthLimits } from '../domain/judge-health.js';
+import { DecodingStore } from '../persistence/decoding.store.js';
+import { HEALTH_LIMITS } from './health-limits.js';
+
+/** Without another failure in this time, nothing asks the registry for the subscription any more. */
+const FORGET_AFTER_MS = 20_000;
+const RENEW_AFTER_MS = 5_000;
+const LAST_REPORT_MS = 500;
+
+/** How a delivery kind says that a subscription waits for the registry, or got undecodable records. */
+@Injectable()
+export class DecodingReports implements OnModuleDestroy {
+  /** By uid. The failures are monotonic times. */
+  private readonly waiting = new Map<string, { since: Date; firstAt: number; lastAt: number }>();
+  private readonly counts = new Map<string, number>();
+  /** The waits that the store has, and since when. */
+  private stored = { uids: new Set<string>(), at: 0 };
+  private readonly task: PeriodicTask;
+
+  constructor(
+    @Inject(HEALTH_LIMITS) private readonly limits: HealthLimits,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly store: DecodingStore,
+  ) {
+    this.task = new PeriodicTask({
+      everyMs: limits.checkEveryMs / 2,
+      run: () => this.report(),
+      isNeeded: () => this.waiting.size + this.counts.size + this.stored.uids.size > 0,
+      onError: (error, failures) => {
+        if (failures > 1) return;
+        new Logger('Health').warn(`Trouble with decoding cannot be stored: ${messageOf(error)}`);
+      },
+    });
+  }
+
+  /**
+   * Call it whenever the registry has failed a subscription. After failures for `failsAfterMs`, the
+   * subscription is stalled. That ends with `goesOn`, or 20 s after the last failure.
+   */
+  waits(uid: string): void {
+    const now = this.clock.monotonicMs();
+    const { since = this.clock.now(), firstAt = now } = this.waiting.get(uid) ?? {};
+    this.waiting.set(uid, { since, firstAt, lastAt: now });
+    this.task.start();
+  }
+
+  /** The registry has answered what it had failed to answer. */
+  goesOn(uid: string): void {
+    this.waiting.delete(uid);
+  }
+
+  /** Counts events that a subscription got as bytes, because they could not be decoded. */
+  undecodable(uid: string, events = 1): void {
+    this.counts.set(uid, (this.counts.get(uid) ?? 0) + events);
+    this.task.start();
+  }
+
+  async onModuleDestroy(): Promise<void> {
+    if (this.counts.size > 0) await waitAtMost(LAST_REPORT_MS, this.task.run());
+    await this.task.abandon();
+  }
+
+  /** Stores what has changed. @throws an error of the store */
+  async report(): Promise<void> {
+    const now = this.clock.monotonicMs();
+    const waits = new Map<string, Date>();
+    for (const [uid, { since, firstAt, lastAt }] of this.waiting) {
+      if (now - lastAt > FORGET_AFTER_MS) this.waiting.delete(uid);
+      else if (lastAt - firstAt >= this.limits.failsAfterMs) waits.set(uid, since);
+    }
+    const { uids, at } = this.stored;
+    const isSame = uids.size === waits.size && [...uids].every((uid) => waits.has(uid));
+    const isFresh = uids.size === 0 || now - at < RENEW_AFTER_MS;
+    if (isSame && isFresh && this.counts.size === 0) return;
+    const counts = new Map(this.counts);
+    await this.store.put(waits, counts);
+    this.stored = { uids: new Set(waits.keys()), at: now };
+    for (const [uid, events] of counts) {
+      const left = this.counts.get(uid)! - events;
+      if (left > 0) this.counts.set(uid, left);
+      else this.counts.delete(uid);
+    }
+  }
+}
