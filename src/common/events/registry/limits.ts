@@ -1,0 +1,17 @@
+/** The bounds of decoding. docs/decoding-rules.md lists them. */
+export const LIMITS = {
+  /** Of a schema's text, with its references. */
+  schemaBytes: 1024 * 1024,
+  /** Records, messages, enums and fixed types in a schema, with its references. */
+  namedTypes: 1000,
+  /** Fields, branches and symbols in a schema, with its references. */
+  members: 20_000,
+  /** Of one Protobuf message: protobufjs needs time by the square of this number. */
+  fieldsOfMessage: 2000,
+  /** Levels of a schema, and of a value. */
+  depth: 100,
+  /** Of a decimal's unscaled value. That is enough for Postgres's largest precision, 1,000. */
+  decimalBytes: 512,
+  /** A few bytes can stand for any amount of JSON, so a record's size limits that of its JSON. */
+  jsonBytes: { atLeast: 32 * 1024, perByte: 128, atMost: 16 * 1024 * 1024 },
+} as const;
