@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 5b6efcc47c38ff90cbe75ff5c3cd2f378b1a9b2a6fbef19afc0a385d99ffde4d
+ * Source: cfc241eca7aba19874e21c88349dc286b198f7af7522991165449ce41e324f76
  */
 export interface paths {
     "/livez": {
@@ -2827,7 +2827,9 @@ export interface components {
             region?: string | null;
             /** @description Whether the bucket is part of the path instead of the host name. Default: true with an `endpoint`, or if the bucket has `.` or `_` in its name. */
             pathStyle?: boolean | null;
-            /** @description Required, except in an update that keeps the URL and the endpoint. */
+            /** @description Signs with the AWS role of Millrace's machine, instead of an access key. Only an admin key may set it, or change where it writes. */
+            machineRole?: boolean | null;
+            /** @description Required without `machineRole`, except in an update that keeps the URL and the endpoint. */
             accessKeyId?: string | null;
             /** @description Required with `accessKeyId`. */
             secretAccessKey?: string | null;
@@ -4027,6 +4029,8 @@ export interface components {
             region: string;
             /** @description Whether the bucket is part of the path instead of the host name. */
             pathStyle: boolean;
+            /** @description Signs with the AWS role of Millrace's machine, instead of an access key. */
+            machineRole?: boolean;
         };
         FilesView: {
             /** @description `s3://bucket/prefix`, or `file:folder` below MILLRACE_FILES_DIR. */

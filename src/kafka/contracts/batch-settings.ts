@@ -20,11 +20,16 @@ export const s3Fields = {
   endpoint: s.nullable(s.string("Null: Amazon's endpoint of the region.")),
   region: s.string(),
   pathStyle: s.boolean('Whether the bucket is part of the path instead of the host name.'),
+  machineRole: s.optional(
+    s.boolean("Signs with the AWS role of Millrace's machine, instead of an access key."),
+  ),
 };
 
 const s3Schema = s.object({
   ...s3Fields,
-  encryptedCredentials: s.string('Encrypted for the uid of the subscription or job.'),
+  encryptedCredentials: s.optional(
+    s.string('Encrypted for the uid of the subscription or job. Absent with `machineRole`.'),
+  ),
 });
 export type S3Settings = s.Infer<typeof s3Schema>;
 
@@ -84,7 +89,12 @@ export const s3InputFields = {
   pathStyle: s.boolean(
     'Whether the bucket is part of the path instead of the host name. Default: true with an `endpoint`, or if the bucket has `.` or `_` in its name.',
   ),
-  accessKeyId: secret('Required, except in an update that keeps the URL and the endpoint.'),
+  machineRole: s.boolean(
+    "Signs with the AWS role of Millrace's machine, instead of an access key. Only an admin key may set it, or change where it writes.",
+  ),
+  accessKeyId: secret(
+    'Required without `machineRole`, except in an update that keeps the URL and the endpoint.',
+  ),
   secretAccessKey: secret('Required with `accessKeyId`.'),
   sessionToken: secret('For temporary credentials.', MAX_TOKEN),
 };

@@ -17,11 +17,12 @@ import {
   CredentialsMissing,
   DirectoryForbidden,
   FilesAddressForbidden,
+  RoleForbidden,
 } from './domain/files.errors.js';
 import { bucketUrlOf, credentialsIn, type S3Credentials } from './domain/s3-definition.js';
 
 /** The key that makes a request. */
-export type Caller = Pick<Principal, 'tenant'>;
+export type Caller = Pick<Principal, 'tenant' | 'scopes'>;
 
 /**
  * Turns the field `files` of a subscription or job into stored settings: checks it, and encrypts
@@ -49,8 +50,8 @@ export class FilesDefinitions {
 
   /**
    * The new settings, which equal the present ones if nothing changes. Does no I/O.
-   * @throws DirectoryForbidden, CredentialsMissing, and the errors of `designFiles` and
-   *   `directoryPathOf`
+   * @throws DirectoryForbidden, RoleForbidden, CredentialsMissing, and the errors of `designFiles`
+   *   and `directoryPathOf`
    */
   revise(
     uid: string,
@@ -66,9 +67,16 @@ export class FilesDefinitions {
       if (moves) directoryPathOf(open.url, this.allowed.dir);
       return { ...open, s3 };
     }
+    const given = credentialsIn(input.s3 ?? {});
+    if (s3.machineRole) {
+      // The region and the style also decide which host gets the signed requests.
+      const isKept = !moves && isDeepStrictEqual(s3, present.s3);
+      if (!isKept && !caller.scopes.has('admin')) throw new RoleForbidden();
+      return { ...open, s3 };
+    }
     // A caller who does not know the credentials must not use them for another destination.
     const kept = !moves && s3.endpoint === present.s3?.endpoint ? present.s3 : null;
-    const encryptedCredentials = this.encrypt(uid, credentialsIn(input.s3 ?? {}), kept);
+    const encryptedCredentials = this.encrypt(uid, given, kept?.encryptedCredentials);
     return { ...open, s3: { ...s3, encryptedCredentials } };
   }
 
@@ -79,14 +87,18 @@ export class FilesDefinitions {
     if (await isForbiddenHost(this.guard, host)) throw new FilesAddressForbidden(host);
   }
 
-  /** Decrypts stored credentials. @throws DecryptionFailed */
-  credentialsOf(uid: string, { encryptedCredentials }: S3Settings): S3Credentials {
+  /** Decrypts stored credentials. @throws DecryptionFailed, CredentialsMissing */
+  credentialsOf(
+    uid: string,
+    { encryptedCredentials }: Pick<S3Settings, 'encryptedCredentials'>,
+  ): S3Credentials {
+    if (encryptedCredentials === undefined) throw new CredentialsMissing();
     return JSON.parse(this.cipher.decrypt(encryptedCredentials, uid)) as S3Credentials;
   }
 
-  private encrypt(uid: string, given: S3Credentials | undefined, kept: S3Settings | null): string {
-    if (kept && (given === undefined || isDeepStrictEqual(given, this.credentialsOf(uid, kept))))
-      return kept.encryptedCredentials;
+  private encrypt(uid: string, given: S3Credentials | undefined, kept: string | undefined): string {
+    const stored = () => this.credentialsOf(uid, { encryptedCredentials: kept });
+    if (kept && (given === undefined || isDeepStrictEqual(given, stored()))) return kept;
     if (given === undefined) throw new CredentialsMissing();
     return this.cipher.encrypt(JSON.stringify(given), uid);
   }

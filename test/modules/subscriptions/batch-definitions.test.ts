@@ -125,6 +125,47 @@ describe('the definition of a batch subscription', () => {
     expect(await patch({ url: 'file:other' }, tenant)).toMatchObject(forbidden);
   });
 
+  describe("with the machine's role", () => {
+    const role = { url: 's3://lake/events', s3: { endpoint, machineRole: true } };
+    const forbidden = { code: 'FILES.ROLE_FORBIDDEN' };
+
+    it.each([
+      ["a tenant's key", { tenant: 'acme' }],
+      ['a key without the scope admin', {}],
+    ])('can be kept by %s, but neither chosen nor moved', async (_, rights) => {
+      const client = app.as(rights);
+      const json = { topic, kind: 'batch', batch: { files: role } };
+      expect((await client.call('POST', '/v1/subscriptions', { json })).body).toMatchObject(
+        forbidden,
+      );
+      await put({ files: bucket() }, { tenant: 'acme' });
+      expect(await patch(role, client)).toMatchObject(forbidden);
+
+      await patch(role);
+      expect(await patch({ partitionBy: 'day' }, client)).toMatchObject({
+        batch: { files: { ...role, partitionBy: 'day' } },
+      });
+      for (const files of [
+        { url: 's3://lake/other' },
+        { s3: { endpoint: 'http://10.1.0.2' } },
+        { s3: { region: 'there' } },
+      ])
+        expect(await patch(files, client)).toMatchObject(forbidden);
+    });
+
+    it('forgets the access key, and needs a new one to leave the role', async () => {
+      await put({ files: bucket() });
+      await patch(role);
+      expect((await row()).settings.files.s3).not.toHaveProperty('encryptedCredentials');
+      expect(await patch({ s3: credentials })).toMatchObject({ code: 'FILES.FIELD_INVALID' });
+      expect(await patch({ s3: { machineRole: false } })).toMatchObject({
+        code: 'FILES.CREDENTIALS_MISSING',
+      });
+      await patch({ s3: { machineRole: false, ...credentials } });
+      expect(await storedCredentials()).toEqual(credentials);
+    });
+  });
+
   it.each([
     [{}, 'URL_INVALID'],
     [{ url: 'gs://lake' }, 'SCHEME_UNSUPPORTED'],

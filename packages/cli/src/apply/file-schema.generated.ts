@@ -633,6 +633,12 @@ export const fileSchema: object = {
                           "null"
                         ]
                       },
+                      "machineRole": {
+                        "type": [
+                          "boolean",
+                          "null"
+                        ]
+                      },
                       "accessKeyId": {
                         "type": [
                           "string",

@@ -559,7 +559,9 @@ export interface components {
                                     readonly region?: string | null;
                                     /** @description Whether the bucket is part of the path instead of the host name. Default: true with an `endpoint`, or if the bucket has `.` or `_` in its name. */
                                     readonly pathStyle?: boolean | null;
-                                    /** @description Required, except in an update that keeps the URL and the endpoint. */
+                                    /** @description Signs with the AWS role of Millrace's machine, instead of an access key. Only an admin key may set it, or change where it writes. */
+                                    readonly machineRole?: boolean | null;
+                                    /** @description Required without `machineRole`, except in an update that keeps the URL and the endpoint. */
                                     readonly accessKeyId?: string | null;
                                     /** @description Required with `accessKeyId`. */
                                     readonly secretAccessKey?: string | null;
@@ -746,6 +748,8 @@ export interface components {
                                 readonly region: string;
                                 /** @description Whether the bucket is part of the path instead of the host name. */
                                 readonly pathStyle: boolean;
+                                /** @description Signs with the AWS role of Millrace's machine, instead of an access key. */
+                                readonly machineRole?: boolean;
                             } | null;
                         };
                     } | null;
@@ -1023,6 +1027,8 @@ export interface components {
                                     readonly region: string;
                                     /** @description Whether the bucket is part of the path instead of the host name. */
                                     readonly pathStyle: boolean;
+                                    /** @description Signs with the AWS role of Millrace's machine, instead of an access key. */
+                                    readonly machineRole?: boolean;
                                 } | null;
                             };
                         } | null;
@@ -1257,7 +1263,9 @@ export interface components {
                                     readonly region?: string | null;
                                     /** @description Whether the bucket is part of the path instead of the host name. Default: true with an `endpoint`, or if the bucket has `.` or `_` in its name. */
                                     readonly pathStyle?: boolean | null;
-                                    /** @description Required, except in an update that keeps the URL and the endpoint. */
+                                    /** @description Signs with the AWS role of Millrace's machine, instead of an access key. Only an admin key may set it, or change where it writes. */
+                                    readonly machineRole?: boolean | null;
+                                    /** @description Required without `machineRole`, except in an update that keeps the URL and the endpoint. */
                                     readonly accessKeyId?: string | null;
                                     /** @description Required with `accessKeyId`. */
                                     readonly secretAccessKey?: string | null;
@@ -1468,7 +1476,9 @@ export interface components {
                                     readonly region?: string | null;
                                     /** @description Whether the bucket is part of the path instead of the host name. Default: true with an `endpoint`, or if the bucket has `.` or `_` in its name. */
                                     readonly pathStyle?: boolean | null;
-                                    /** @description Required, except in an update that keeps the URL and the endpoint. */
+                                    /** @description Signs with the AWS role of Millrace's machine, instead of an access key. Only an admin key may set it, or change where it writes. */
+                                    readonly machineRole?: boolean | null;
+                                    /** @description Required without `machineRole`, except in an update that keeps the URL and the endpoint. */
                                     readonly accessKeyId?: string | null;
                                     /** @description Required with `accessKeyId`. */
                                     readonly secretAccessKey?: string | null;

@@ -54,7 +54,12 @@ export function designFiles(input: FilesInput): FilesDefinition {
 /** Stored settings without the credentials. */
 export const showFiles = ({ s3, ...open }: FilesSettings): FilesDefinition => ({
   ...open,
-  s3: s3 && { endpoint: s3.endpoint, region: s3.region, pathStyle: s3.pathStyle },
+  s3: s3 && {
+    endpoint: s3.endpoint,
+    region: s3.region,
+    pathStyle: s3.pathStyle,
+    ...(s3.machineRole && { machineRole: true }),
+  },
 });
 
 /** The settings with their encrypted credentials replaced, if they have any. */
@@ -63,5 +68,8 @@ export const withCredentials = (
   replace: (encrypted: string) => string,
 ): FilesSettings => ({
   ...open,
-  s3: s3 && { ...s3, encryptedCredentials: replace(s3.encryptedCredentials) },
+  s3:
+    s3?.encryptedCredentials === undefined
+      ? s3
+      : { ...s3, encryptedCredentials: replace(s3.encryptedCredentials) },
 });

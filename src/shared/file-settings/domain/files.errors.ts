@@ -28,6 +28,15 @@ export class DirectoryForbidden extends errorClass('FILES.DIRECTORY_FORBIDDEN', 
   }
 }
 
+/** The role may write to every bucket of the operator, so only the operator chooses where. */
+export class RoleForbidden extends errorClass('FILES.ROLE_FORBIDDEN', 'forbidden') {
+  constructor() {
+    super(
+      'Only an admin key may set `files.s3.machineRole`, or change the destination that uses it.',
+    );
+  }
+}
+
 /** A path leaves the directory that the operator has opened. */
 export class PathOutsideRoot extends errorClass('FILES.PATH_OUTSIDE_ROOT', 'invalid') {
   constructor() {
@@ -55,7 +64,7 @@ export class FilesFieldInvalid extends errorClass('FILES.FIELD_INVALID', 'invali
 export class CredentialsMissing extends errorClass('FILES.CREDENTIALS_MISSING', 'invalid') {
   constructor() {
     super(
-      'Set both `files.s3.accessKeyId` and `files.s3.secretAccessKey`. Stored credentials apply only to the same URL and endpoint.',
+      'Set both `files.s3.accessKeyId` and `files.s3.secretAccessKey`, or `files.s3.machineRole`. Stored credentials apply only to the same URL and endpoint.',
     );
   }
 }

@@ -33,7 +33,7 @@ export function designS3(bucket: string, input: S3Input): S3Definition {
     throw new FilesFieldInvalid('s3.region', 'cannot be part of a host name');
   if (!URL.canParse(bucketUrlOf(bucket, definition)))
     throw new FilesFieldInvalid('s3.pathStyle', 'must be true for this endpoint and bucket');
-  return definition;
+  return input.machineRole ? { ...definition, machineRole: true } : definition;
 }
 
 /** The HTTP URL to which keys are appended, with `/` at its end. */
@@ -50,6 +50,8 @@ export function bucketUrlOf(bucket: string, { endpoint, region, pathStyle }: S3D
 export function credentialsIn(input: S3Input): S3Credentials | undefined {
   const { accessKeyId, secretAccessKey, sessionToken } = input;
   if ((accessKeyId ?? secretAccessKey ?? sessionToken ?? null) === null) return undefined;
+  if (input.machineRole)
+    throw new FilesFieldInvalid('s3.machineRole', 'excludes an access key. Remove one of them');
   if (!accessKeyId || !secretAccessKey) throw new CredentialsMissing();
   // These two travel in headers, and the error about an invalid header would quote them.
   for (const [field, text] of Object.entries({ accessKeyId, sessionToken })) {

@@ -12,7 +12,7 @@ export class StoreUnavailable extends errorClass('FILES.STORE_UNAVAILABLE', 'una
 export class AccessDenied extends errorClass('FILES.ACCESS_DENIED', 'unavailable') {
   constructor(cause: string) {
     super(
-      `The store denied access (${cause}). Check the credentials in \`files.s3\` and their permissions.`,
+      `The store denied access (${cause}). Check the credentials in \`files.s3\`, or the machine's role, and their permissions.`,
     );
   }
 }

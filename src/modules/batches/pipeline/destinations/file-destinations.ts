@@ -1,6 +1,7 @@
 import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
+import { MachineCredentials } from '#common/aws/machine-credentials.js';
 import { filesConfig } from '#common/config/files.config.js';
 import { AddressGuard } from '#common/net/address-guard.js';
 import { Quotas } from '#common/quota/quotas.js';
@@ -23,6 +24,7 @@ const COPIES_AT_ONCE = 2;
 @Injectable()
 export class FileDestinations implements Destinations, OnApplicationShutdown {
   private readonly client: S3Client;
+  private readonly machine = new MachineCredentials();
 
   constructor(
     @Inject(filesConfig.KEY) private readonly allowed: ConfigType<typeof filesConfig>,
@@ -40,7 +42,7 @@ export class FileDestinations implements Destinations, OnApplicationShutdown {
       return new ProbedDestination(directory, COPIES_AT_ONCE);
     }
     const bucket = new S3Folder(this.client, `${url.replace(/\/$/, '')}/${owner.id}`, s3, () =>
-      this.definitions.credentialsOf(owner.uid, s3),
+      s3.machineRole ? this.machine.get() : this.definitions.credentialsOf(owner.uid, s3),
     );
     const holder = storeHolderOf(owner.tenant, files);
     const shared = new SharedStore(bucket, this.quotas.of('uploads'), holder);

@@ -1,3 +1,4 @@
+import { unlessAborted } from '#common/async/wait.js';
 import { bucketPathOf } from '#shared/file-settings/domain/files-url.js';
 import {
   bucketUrlOf,
@@ -32,7 +33,7 @@ export class S3Folder implements Destination {
     private readonly client: S3Client,
     private readonly url: string,
     private readonly s3: S3Definition,
-    private readonly credentials: () => S3Credentials,
+    private readonly credentials: () => S3Credentials | Promise<S3Credentials>,
   ) {}
 
   urlOf(name: string): string {
@@ -113,14 +114,15 @@ export class S3Folder implements Destination {
     if (!isStored(response)) throw failureOf(response, this.s3.region);
   }
 
-  private send(
+  private async send(
     name: string,
     request: Omit<S3Request, 'url' | 'region' | 'credentials'>,
   ): Promise<S3Response> {
     const { bucket, folders } = bucketPathOf(this.urlOf(name));
     const url = bucketUrlOf(bucket, this.s3) + folders.map(encode).join('/');
     const { region } = this.s3;
-    return this.client.send({ ...request, url, region, credentials: this.credentials() });
+    const credentials = await unlessAborted(Promise.resolve(this.credentials()), request.signal);
+    return this.client.send({ ...request, url, region, credentials });
   }
 }
 

@@ -2,6 +2,7 @@ import { RECORD_HEADERS } from './common-settings';
 import type { Group, Texts } from './setting';
 
 const inS3 = (texts: Texts) => !/^\s*file:/i.test(texts['batch.files.url'] ?? '');
+const hasKey = (texts: Texts) => inS3(texts) && !texts['batch.files.s3.machineRole'];
 
 /** The settings of a batch subscription. */
 export const BATCH: readonly Group[] = [
@@ -22,18 +23,25 @@ export const BATCH: readonly Group[] = [
       },
       { path: 'batch.files.s3.region', label: 'Region', when: inS3 },
       {
+        path: 'batch.files.s3.machineRole',
+        label: "Use the AWS role of Millrace's machine",
+        hint: 'Instead of an access key. Only for admin keys.',
+        type: 'flag',
+        when: inS3,
+      },
+      {
         path: 'batch.files.s3.accessKeyId',
         label: 'Access key id',
         type: 'secret',
         required: true,
-        when: inS3,
+        when: hasKey,
       },
       {
         path: 'batch.files.s3.secretAccessKey',
         label: 'Secret access key',
         type: 'secret',
         required: true,
-        when: inS3,
+        when: hasKey,
       },
       {
         path: 'batch.files.format',
@@ -93,7 +101,7 @@ export const BATCH: readonly Group[] = [
         label: 'Session token',
         hint: 'For temporary credentials. New keys remove the stored token.',
         type: 'secret',
-        when: inS3,
+        when: hasKey,
       },
     ],
   },
