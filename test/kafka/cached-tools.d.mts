@@ -2,6 +2,7 @@
 export function typescriptGenerator(): Promise<string>;
 export function pythonGenerator(): Promise<string>;
 export function kafkaPython(): Promise<string>;
+export function confluentKafka(): Promise<string>;
 export function motoAndDuckDb(): Promise<string>;
 export function fileReaders(): Promise<string>;
 export function hasPython(): Promise<boolean>;

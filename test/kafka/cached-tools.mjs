@@ -13,6 +13,11 @@ const run = promisify(execFile);
 const TYPESCRIPT = ['openapi-typescript@7.13.0', 'typescript@5.9.3'];
 const PYTHON_GENERATOR = 'openapi-python-client==0.29.1';
 const KAFKA_PYTHON = 'kafka-python[lz4,snappy,zstd]==3.0.13';
+/** grpcio-tools brings protoc. */
+const CONFLUENT_KAFKA = [
+  'confluent-kafka[avro,protobuf,json,schemaregistry]==2.16.2',
+  'grpcio-tools==1.86.0',
+];
 const DUCKDB = 'duckdb==2.0.1';
 /** Flask makes moto a server; `moto[server]` would add the libraries of all other services. */
 const MOTO_AND_DUCKDB = ['moto[s3]==5.2.7', 'flask~=3.1', 'flask-cors~=6.0', DUCKDB];
@@ -132,6 +137,9 @@ export async function postgres18() {
 
 /** A virtual environment with kafka-python and all codecs. */
 export const kafkaPython = () => environmentWith(KAFKA_PYTHON);
+
+/** A virtual environment with confluent-kafka and its serializers for a schema registry. */
+export const confluentKafka = () => environmentWith(...CONFLUENT_KAFKA);
 
 /** A virtual environment with an S3 server and a reader of files. */
 export const motoAndDuckDb = () => environmentWith(...MOTO_AND_DUCKDB);
