@@ -1,4 +1,4 @@
-import { Kafka, logLevel, Partitioners } from 'kafkajs';
+import { Kafka, logLevel } from 'kafkajs';
 
 import type { Page } from '#common/collections/paging.js';
 import {
@@ -12,6 +12,7 @@ import { eventually } from '../support/eventually.js';
 import { labelsIn, rowsOf } from '../support/file-rows.js';
 import { ForeignProgram } from '../support/foreign-program.js';
 import { labels } from '../support/labelled-receiver.js';
+import { produce } from '../support/produce.js';
 import { s3Error, S3StandIn } from '../support/s3-stand-in.js';
 import { untilMatches } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
@@ -192,19 +193,9 @@ async function recreateWithOnePartition(client: MillraceClient, topic: string) {
 
 /** Writes one into each partition, with a timestamp of the producer's choice. */
 async function produceTombstones(client: MillraceClient, topic: string, time: string) {
-  const producer = kafkaOf(client).producer({
-    createPartitioner: Partitioners.DefaultPartitioner,
-  });
   const message = { key: 'k', value: null, timestamp: String(Date.parse(time)) };
-  await producer.connect();
-  try {
-    await producer.send({
-      topic,
-      messages: [0, 1].map((partition) => ({ ...message, partition })),
-    });
-  } finally {
-    await producer.disconnect();
-  }
+  const messages = [0, 1].map((partition) => ({ ...message, partition }));
+  await produce(client.installation.kafka.brokers, topic, messages);
 }
 
 // Workers go through the past of a topic.

@@ -1,12 +1,18 @@
+import { Millrace, type MessageKey } from '@millrace/client';
+import { verifyWebhook } from '@millrace/client/webhooks';
 import { Kafka, logLevel } from 'kafkajs';
 
 import { eventsOf } from '../support/batch-events.js';
+import { BatchJob } from '../support/batch-job.js';
 import { MillraceClient, uniqueName, type Published } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { startInstallation, type Installation } from '../support/installation.js';
 import { labels } from '../support/labelled-receiver.js';
+import { produce } from '../support/produce.js';
 import { verifySignature, type ReceivedRequest } from '../support/receiver.js';
+import { envelopes, SseConnection } from '../support/sse.js';
 import { useMillrace } from '../support/use-millrace.js';
+import { QueueWorker } from './support/queue-worker.js';
 import { publishLabels, webhooksOf } from './support/webhooks.js';
 
 const millrace = useMillrace();
@@ -361,5 +367,100 @@ describe('a webhook', () => {
       expect(refused.body['code']).toBe('WEBHOOKS.ADDRESS_FORBIDDEN');
       expect(await client.must('GET', path)).toMatchObject({ webhook: { url } });
     });
+  });
+});
+
+// The records of a producer whose keys are Java longs.
+describe('a key that is not text', () => {
+  const subscribe = webhooksOf(millrace);
+  const long = (value: number) => Buffer.from(value.toString(16).padStart(16, '0'), 'hex');
+  const deleted = { keyBase64: 'AAAAAAAAACo=', tombstone: true };
+  const keys = [deleted, { keyBase64: 'AAAAAAAAAPg=' }, { key: 'k' }, { keyBase64: '' }];
+  const keysOf = (messages: readonly MessageKey[]) =>
+    messages.map(({ key, keyBase64, tombstone }) => ({
+      key: key ?? undefined,
+      keyBase64,
+      tombstone,
+    }));
+  const start = { start: 'earliest' };
+  let [topic, events] = ['', ''];
+
+  beforeAll(async () => {
+    topic = await millrace().createTopic({ partitions: 1 });
+    events = `/v1/topics/${topic}/events`;
+    await produce(millrace().installation.kafka.brokers, topic, [
+      { key: long(42), value: null },
+      { key: long(248), value: '{}' },
+      { key: 'k', value: '' },
+      { key: Buffer.alloc(0), value: '{}' },
+    ]);
+  });
+
+  it.each([
+    [{ payload: 'standard' }, 4],
+    [{ payload: 'cloudevents-binary' }, 4],
+    [{ payload: 'cloudevents-structured' }, 4],
+    [{ batch: { maxEvents: 4, maxSeconds: 300 } }, 1],
+  ])('reaches a webhook with %j, and the client shows it', async (settings, count) => {
+    const { receiver } = await subscribe(topic, { ...settings, secret }, start);
+    receiver.respond(() => ({ status: 204 }));
+    const messages = (await receiver.received(count)).flatMap(({ body, headers }) =>
+      verifyWebhook(secret, body, headers, { allowBinary: true }),
+    );
+    expect(keysOf(messages)).toEqual(expect.arrayContaining(keys));
+  });
+
+  it('reaches dead letters', async () => {
+    const retry = { scheduleSeconds: [] };
+    const hook = await subscribe(topic, { retry });
+    hook.receiver.respond(() => ({ status: 400 }));
+    await hook.operate('resend', { events: [{ partition: 0, offset: 0 }] });
+    const [letter] = await hook.waitForDeadLetters(1);
+    expect(letter).toMatchObject({ key: null, ...deleted });
+    expect(await millrace().must('GET', `${hook.path}/dead-letters/${letter!.id}`)).toMatchObject({
+      event: { partitionkeybase64: deleted.keyBase64, millracetombstone: true },
+    });
+  });
+
+  it('reaches queues, streams and jobs', async () => {
+    const worker = new QueueWorker(millrace(), await millrace().createQueue(topic, start));
+    expect(await worker.lease(4)).toMatchObject(keys);
+    const stream = await SseConnection.open(
+      millrace(),
+      await millrace().createStream(topic, start),
+    );
+    expect(envelopes(await stream.events(4).finally(() => stream.close()))).toMatchObject(keys);
+    const job = await BatchJob.create(millrace(), { topic });
+    expect((await job.read((await job.claim()).lease)).events).toMatchObject(keys);
+  });
+
+  it('is found in either form, and shown with its fate', async () => {
+    const find = async (query: string) =>
+      keysOf((await millrace().must<{ data: MessageKey[] }>('GET', `${events}?${query}`)).data);
+    expect(await find('keyBase64=AAAAAAAAACo')).toEqual([deleted]);
+    expect(await find('keyBase64=aw==')).toEqual([{ key: 'k' }]);
+    expect(await find('key=')).toEqual([{ keyBase64: '' }]);
+    for (const query of ['keyBase64=*', 'key=k&keyBase64=aw=='])
+      await expect(find(query)).rejects.toMatchObject({ status: 400 });
+    expect(await millrace().must('GET', `${events}/0/0/fate`)).toMatchObject(deleted);
+  });
+
+  it('stays when the client publishes its event again', async () => {
+    const { installation } = millrace();
+    const client = new Millrace({
+      apiKey: installation.adminKey,
+      fetch: (url, init) => {
+        const { pathname, search } = new URL(`${url}`);
+        return fetch(installation.url(init!.method!, pathname) + search, init);
+      },
+    });
+    const copy = await millrace().createTopic({ partitions: 1 });
+    for await (const { key, keyBase64, tombstone, event } of client.tail(topic, { to: 'latest' }))
+      await client.publish(copy, { key, keyBase64, tombstone, data: event.data });
+    const { data } = await millrace().must<{ data: MessageKey[] }>(
+      'GET',
+      `/v1/topics/${copy}/events`,
+    );
+    expect(keysOf(data)).toEqual(keys);
   });
 });

@@ -10,6 +10,8 @@ import type { FileEvent } from '#modules/batches/domain/ports.js';
 /** JSON needs up to six characters for a byte of text, and the length of a string is limited. */
 const MAX_TEXT_BYTES = 16 * 1024 * 1024;
 
+const PLAIN = /^[^\p{Cc}\p{Noncharacter_Code_Point}]+$/u;
+
 type TextOrBase64 = readonly [text: string | null, base64: string | null];
 
 function textOrBase64(bytes: Buffer | null, isText?: boolean): TextOrBase64 {
@@ -28,7 +30,8 @@ function payloadOf({ record, event: { data } }: FileEvent): TextOrBase64 {
 /** An event in the columns of docs/file-formats.md. Its JSON is a line of an NDJSON file. */
 export function rowOf(fileEvent: FileEvent, recordHeaders: readonly string[]) {
   const { record, event } = fileEvent;
-  const [key, keyBase64] = textOrBase64(record.key);
+  const isText = record.key !== null && isUtf8(record.key) && PLAIN.test(record.key.toString());
+  const [key, keyBase64] = textOrBase64(record.key, isText);
   const [data, dataBase64] = payloadOf(fileEvent);
   return {
     message_id: messageId(record.topic, event),

@@ -11,12 +11,24 @@ export function dataTextOf(line: string, { event, dataText }: StoredMessage): st
   return dataText ?? line.slice(line.indexOf(DATA) + DATA.length, -'}}'.length);
 }
 
+/** A key in a line or a table. */
+export const keyTextOf = ({ key, keyBase64 }: { key?: string | null; keyBase64?: string }) =>
+  keyBase64 === undefined ? key : `(base64) ${keyBase64}`;
+
+/** A key in a table that does not show the payload. */
+export const keyCellOf = (event: Parameters<typeof keyTextOf>[0] & { tombstone?: boolean }) =>
+  event.tombstone ? `${keyTextOf(event)} (tombstone)` : keyTextOf(event);
+
 /** The body that Millrace sends to a webhook with the payload `standard`. */
 export function webhookBodyOf(line: string, message: StoredMessage): string {
   const { type, time, data_base64 } = message.event;
+  const { key, keyBase64, tombstone } = message;
   const about = JSON.stringify({
     type,
     timestamp: time ?? message.storedAt ?? undefined,
+    key,
+    keyBase64,
+    tombstone,
     data_base64,
   });
   const data = dataTextOf(line, message);

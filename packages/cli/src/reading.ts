@@ -18,6 +18,7 @@ export interface Selection extends FilterOptions {
   readonly from?: string;
   readonly to?: string;
   readonly key?: string;
+  readonly keyBase64?: string;
   readonly partition?: number;
 }
 
@@ -33,6 +34,7 @@ export const withSelection = (command: Command): Command =>
     .addOption(typeOption())
     .addOption(filterOption())
     .option('--key <key>', 'only events with this key')
+    .option('--key-base64 <bytes>', 'the same for a key that is not text')
     .option('--partition <number>', 'only this partition', atLeast(0));
 
 /** Reads a selection, and reports its gaps. */
@@ -50,11 +52,12 @@ export class Reading {
   /** Yields whole lines of NDJSON. It ends without an error only at the end of the range. */
   async *chunks(): AsyncGenerator<Buffer, void> {
     const { client, signal } = this.session;
-    const { from, to, key, partition } = this.selection;
+    const { from, to, key, keyBase64, partition } = this.selection;
     const chunks = client.tailBytes(this.topic, {
       from,
       to,
       key,
+      keyBase64,
       partition,
       filter: filterOf(this.selection),
       signal,

@@ -8,6 +8,10 @@ export interface NewEvent<Data = unknown> {
   readonly data?: Data;
   /** Events with the same key stay in order. */
   readonly key?: string;
+  /** Replaces `key` if the key is not text. */
+  readonly keyBase64?: string;
+  /** Says that the key is deleted. Such an event has no data. */
+  readonly tombstone?: boolean;
   /** Default: a random UUID. The same topic, tenant, source and id give the same message id. */
   readonly id?: string;
   /** Default: `/topics/{topic}`. */
@@ -30,6 +34,10 @@ export interface CloudEvent<Data = unknown> {
   readonly time?: string;
   /** The `key` of the publisher. */
   readonly partitionkey?: string;
+  /** Replaces `partitionkey` if the key is not text. */
+  readonly partitionkeybase64?: string;
+  /** Set if the key is deleted. */
+  readonly millracetombstone?: boolean | string;
   readonly tenant?: string;
   readonly datacontenttype?: string;
   readonly data: Data;
@@ -53,8 +61,18 @@ export interface Published extends EventPosition {
   readonly duplicate?: true;
 }
 
+/** The key of a delivered event. */
+export interface MessageKey {
+  /** The key, if it is text. */
+  readonly key?: string;
+  /** Replaces `key` if the key is not text, or is empty. */
+  readonly keyBase64?: string;
+  /** The key is deleted, and the event has no data. */
+  readonly tombstone?: true;
+}
+
 /** A delivered event. */
-export interface Message<Data = unknown> extends EventPosition {
+export interface Message<Data = unknown> extends EventPosition, MessageKey {
   readonly event: CloudEvent<Data>;
   /** Headers of the Kafka record. */
   readonly headers?: readonly { name: string; value?: string; valueBase64?: string }[];
@@ -88,6 +106,8 @@ const FIELDS: ReadonlySet<string> = new Set<keyof NewEvent>([
   'source',
   'data',
   'key',
+  'keyBase64',
+  'tombstone',
   'subject',
   'time',
   'tenant',
@@ -125,6 +145,8 @@ export function encodeEvent(topic: string, event: NewEvent, id: string | undefin
     else own['data'] = data;
     const taken = Object.keys(extensions ?? {}).find((name) => Object.hasOwn(own, name));
     if (taken) throw new Error(`"${taken}" has its own field and cannot be an extension`);
+    own['partitionkeybase64'] = event.keyBase64;
+    own['millracetombstone'] = event.tombstone || undefined;
     return JSON.stringify(Object.assign(own, extensions));
   } catch (error) {
     throw eventInvalid(messageOf(error), error);

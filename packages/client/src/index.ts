@@ -1,7 +1,7 @@
 export type { Retry } from './connection.js';
 export type { ReadOptions } from './control.js';
 export { MillraceError } from './errors.js';
-export type { CloudEvent, Gap, Message, NewEvent, Published } from './events.js';
+export type { CloudEvent, Gap, Message, MessageKey, NewEvent, Published } from './events.js';
 export { Millrace, type MillraceOptions, type PortalLinkOptions } from './millrace.js';
 export type { components, paths } from './openapi.generated.js';
 export {

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: cfc241eca7aba19874e21c88349dc286b198f7af7522991165449ce41e324f76
+ * Source: a307d7d324c7bbd94cf2c80441fd900cea1019ea9666b6c45e097c6db2338557
  */
 export interface paths {
     "/livez": {
@@ -4238,8 +4238,15 @@ export interface components {
         DeadLetterSummaryView: {
             /** @example msg_… */
             messageId: string;
-            /** @description The event's partitionkey. */
+            /** @description The event's key. Null: it has none, or `keyBase64`. */
             key: string | null;
+            /** @description Replaces `key` if the key is not text, or is empty. */
+            keyBase64?: string;
+            /**
+             * @description The record has a key and a null value: the key is deleted.
+             * @enum {boolean}
+             */
+            tombstone?: true;
             eventId: string;
             source: string;
             type: string;
@@ -4265,8 +4272,15 @@ export interface components {
         DeadLetterWithEventView: {
             /** @example msg_… */
             messageId: string;
-            /** @description The event's partitionkey. */
+            /** @description The event's key. Null: it has none, or `keyBase64`. */
             key: string | null;
+            /** @description Replaces `key` if the key is not text, or is empty. */
+            keyBase64?: string;
+            /**
+             * @description The record has a key and a null value: the key is deleted.
+             * @enum {boolean}
+             */
+            tombstone?: true;
             eventId: string;
             source: string;
             type: string;
@@ -4299,8 +4313,15 @@ export interface components {
         WaitingEventView: {
             /** @example msg_… */
             messageId: string;
-            /** @description The event's partitionkey. */
+            /** @description The event's key. Null: it has none, or `keyBase64`. */
             key: string | null;
+            /** @description Replaces `key` if the key is not text, or is empty. */
+            keyBase64?: string;
+            /**
+             * @description The record has a key and a null value: the key is deleted.
+             * @enum {boolean}
+             */
+            tombstone?: true;
             eventId: string;
             source: string;
             type: string;
@@ -11015,10 +11036,10 @@ export interface operations {
                 content: {
                     /**
                      * @example id: AQGc…
-                     *     data: {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}}}
+                     *     data: {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"key":"1042","event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}}}
                      */
                     "text/event-stream": string;
-                    /** @example {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"cursor":"AQGc…"} */
+                    /** @example {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"key":"1042","event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"cursor":"AQGc…"} */
                     "application/x-ndjson": string;
                     /**
                      * @example {
@@ -11028,6 +11049,7 @@ export interface operations {
                      *           "topic": "orders",
                      *           "partition": 0,
                      *           "offset": 41,
+                     *           "key": "1042",
                      *           "event": {
                      *             "specversion": "1.0",
                      *             "id": "order-1042",
@@ -11052,6 +11074,15 @@ export interface operations {
                             topic: string;
                             partition: number;
                             offset: number;
+                            /** @description The event's key, if it is text. */
+                            key?: string;
+                            /** @description Replaces `key` if the key is not text, or is empty. */
+                            keyBase64?: string;
+                            /**
+                             * @description The record has a key and a null value: the key is deleted.
+                             * @enum {boolean}
+                             */
+                            tombstone?: true;
                             /** @description CloudEvents 1.0, JSON format. */
                             event: {
                                 [key: string]: unknown;
@@ -11191,8 +11222,10 @@ export interface operations {
                 to?: string;
                 /** @description Default: oldest. `newest` reads a page from `to` back to `from`. Repeat it and `from` with each page. */
                 order?: "oldest" | "newest";
-                /** @description Only events with this partitionkey. */
+                /** @description Only events with this key. */
                 key?: string;
+                /** @description Replaces `key`: only events whose key has these bytes. */
+                keyBase64?: string;
                 /** @description A filter expression as JSON. */
                 filter?: string;
             };
@@ -11219,6 +11252,7 @@ export interface operations {
                      *           "topic": "orders",
                      *           "partition": 0,
                      *           "offset": 41,
+                     *           "key": "1042",
                      *           "event": {
                      *             "specversion": "1.0",
                      *             "id": "order-1042",
@@ -11252,6 +11286,15 @@ export interface operations {
                             topic: string;
                             partition: number;
                             offset: number;
+                            /** @description The event's key, if it is text. */
+                            key?: string;
+                            /** @description Replaces `key` if the key is not text, or is empty. */
+                            keyBase64?: string;
+                            /**
+                             * @description The record has a key and a null value: the key is deleted.
+                             * @enum {boolean}
+                             */
+                            tombstone?: true;
                             /** @description CloudEvents 1.0, JSON format. */
                             event: {
                                 [key: string]: unknown;
@@ -11290,10 +11333,10 @@ export interface operations {
                     };
                     /**
                      * @example id: AQGc…
-                     *     data: {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z"}
+                     *     data: {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"key":"1042","event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z"}
                      */
                     "text/event-stream": string;
-                    /** @example {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z","cursor":"AQGc…"} */
+                    /** @example {"messageId":"msg_4kq5vx2mt7bn6cr3slw3zpa2de","topic":"orders","partition":0,"offset":41,"key":"1042","event":{"specversion":"1.0","id":"order-1042","source":"/shop","type":"order.created","time":"2026-03-02T09:30:00.000Z","partitionkey":"1042","data":{"orderId":"1042","total":59.9}},"storedAt":"2026-03-02T09:30:00.000Z","cursor":"AQGc…"} */
                     "application/x-ndjson": string;
                 };
             };
@@ -11710,6 +11753,7 @@ export interface operations {
                      *       "topic": "orders",
                      *       "partition": 0,
                      *       "offset": 41,
+                     *       "key": "1042",
                      *       "event": {
                      *         "specversion": "1.0",
                      *         "id": "order-1042",
@@ -11731,6 +11775,15 @@ export interface operations {
                         topic: string;
                         partition: number;
                         offset: number;
+                        /** @description The event's key, if it is text. */
+                        key?: string;
+                        /** @description Replaces `key` if the key is not text, or is empty. */
+                        keyBase64?: string;
+                        /**
+                         * @description The record has a key and a null value: the key is deleted.
+                         * @enum {boolean}
+                         */
+                        tombstone?: true;
                         /** @description CloudEvents 1.0, JSON format. */
                         event: {
                             [key: string]: unknown;
@@ -12452,6 +12505,7 @@ export interface operations {
                     /**
                      * @example {
                      *       "messageId": "msg_4kq5vx2mt7bn6cr3slw3zpa2de",
+                     *       "key": "1042",
                      *       "storedAt": "2026-03-02T09:30:00.000Z",
                      *       "attemptsCompleteSince": "2026-03-02T09:30:00.000Z",
                      *       "totals": {
@@ -12527,6 +12581,15 @@ export interface operations {
                     "application/json": {
                         /** @description Null: the log has no readable event at this offset. */
                         messageId: string | null;
+                        /** @description The event's key. It and the next two need the scope `consume`. */
+                        key: string | null;
+                        /** @description Replaces `key` if the key is not text, or is empty. */
+                        keyBase64?: string;
+                        /**
+                         * @description The record has a key and a null value: the key is deleted.
+                         * @enum {boolean}
+                         */
+                        tombstone?: true;
                         /**
                          * Format: date-time
                          * @description The time of the Kafka record.
@@ -12694,8 +12757,15 @@ export interface operations {
                         data: {
                             /** @example msg_… */
                             messageId: string;
-                            /** @description The event's partitionkey. */
+                            /** @description The event's key. Null: it has none, or `keyBase64`. */
                             key: string | null;
+                            /** @description Replaces `key` if the key is not text, or is empty. */
+                            keyBase64?: string;
+                            /**
+                             * @description The record has a key and a null value: the key is deleted.
+                             * @enum {boolean}
+                             */
+                            tombstone?: true;
                             eventId: string;
                             source: string;
                             type: string;
@@ -13839,6 +13909,7 @@ export interface operations {
                      *           "topic": "orders",
                      *           "partition": 0,
                      *           "offset": 41,
+                     *           "key": "1042",
                      *           "event": {
                      *             "specversion": "1.0",
                      *             "id": "order-1042",
@@ -13875,6 +13946,15 @@ export interface operations {
                             topic: string;
                             partition: number;
                             offset: number;
+                            /** @description The event's key, if it is text. */
+                            key?: string;
+                            /** @description Replaces `key` if the key is not text, or is empty. */
+                            keyBase64?: string;
+                            /**
+                             * @description The record has a key and a null value: the key is deleted.
+                             * @enum {boolean}
+                             */
+                            tombstone?: true;
                             /** @description CloudEvents 1.0, JSON format. */
                             event: {
                                 [key: string]: unknown;
@@ -14256,6 +14336,7 @@ export interface operations {
                      *           "topic": "orders",
                      *           "partition": 0,
                      *           "offset": 41,
+                     *           "key": "1042",
                      *           "event": {
                      *             "specversion": "1.0",
                      *             "id": "order-1042",
@@ -14279,6 +14360,15 @@ export interface operations {
                             topic: string;
                             partition: number;
                             offset: number;
+                            /** @description The event's key, if it is text. */
+                            key?: string;
+                            /** @description Replaces `key` if the key is not text, or is empty. */
+                            keyBase64?: string;
+                            /**
+                             * @description The record has a key and a null value: the key is deleted.
+                             * @enum {boolean}
+                             */
+                            tombstone?: true;
                             /** @description CloudEvents 1.0, JSON format. */
                             event: {
                                 [key: string]: unknown;
@@ -15033,6 +15123,7 @@ export interface operations {
                      *           "topic": "orders",
                      *           "partition": 0,
                      *           "offset": 41,
+                     *           "key": "1042",
                      *           "event": {
                      *             "specversion": "1.0",
                      *             "id": "order-1042",
@@ -15060,6 +15151,15 @@ export interface operations {
                             topic: string;
                             partition: number;
                             offset: number;
+                            /** @description The event's key, if it is text. */
+                            key?: string;
+                            /** @description Replaces `key` if the key is not text, or is empty. */
+                            keyBase64?: string;
+                            /**
+                             * @description The record has a key and a null value: the key is deleted.
+                             * @enum {boolean}
+                             */
+                            tombstone?: true;
                             /** @description CloudEvents 1.0, JSON format. */
                             event: {
                                 [key: string]: unknown;

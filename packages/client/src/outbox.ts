@@ -46,7 +46,7 @@ export function outbox(database: Queryable, millrace: Pick<Millrace, 'publish'>)
         'Pass the pool to outbox(), and the client or manager of your transaction to add().',
       );
       const { id, json } = encodeCheckedEvent(topic, event);
-      await transaction.query(ADD, [topic, event.key ?? null, json]);
+      await transaction.query(ADD, [topic, event.key ?? event.keyBase64 ?? null, json]);
       return id;
     },
     relay: (options = {}) => relay(database, millrace, options),

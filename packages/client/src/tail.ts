@@ -20,6 +20,8 @@ export interface TailOptions extends ReadOptions {
   /** A filter expression, or its JSON text. */
   readonly filter?: object | string;
   readonly key?: string;
+  /** Replaces `key` for a key that is not text. */
+  readonly keyBase64?: string;
   readonly partition?: number;
   /** Called at the start of each connection, and when partitions are added. */
   readonly onRange?: (partitions: readonly PartitionRange[]) => void;
@@ -83,6 +85,7 @@ export async function* tailBytes(
     from = to === undefined ? 'latest' : 'earliest',
     filter,
     key,
+    keyBase64,
     partition,
     signal,
   } = options;
@@ -90,7 +93,7 @@ export async function* tailBytes(
   const call = (): Call => ({
     path: '/v1/topics/{topic}/events',
     params: { topic },
-    query: { from, to, filter, key, partition },
+    query: { from, to, filter, key, keyBase64, partition },
     headers: cursor ? { 'last-event-id': cursor } : {},
   });
   for await (const lines of readLines(connection, call, signal)) {

@@ -2,6 +2,7 @@ import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
 import type { CloudEvent } from './cloud-event.js';
 import type { KafkaHeader } from './codec/kafka-binding.js';
 import { isLineBreak, writeEvent, writeMessageId, type DataOptions } from './codec/write-event.js';
+import { writeKey } from './event-key.js';
 import { headersNamed, showHeaders } from './record-headers.js';
 import { recordTime } from './record-time.js';
 
@@ -55,7 +56,7 @@ export function positionOf(
 
 /**
  * Writes an event with its position, as members of an object that the caller opens and closes:
- * `"messageId","topic","partition","offset","headers","event"`, without `headers` if there are none.
+ * `"messageId","topic","partition","offset"`, those of `writeKey`, `"headers"` if any, and `"event"`.
  * @param options by default, spaces replace the line breaks of a JSON payload
  */
 export function writeEnvelope(
@@ -72,6 +73,7 @@ export function writeEnvelope(
   out.integer(partition);
   out.fragment(OFFSET);
   out.integer(offset);
+  writeKey(out, event);
   if (storedAtMs !== undefined) writeStored(out, event, storedAtMs);
   if (headers !== undefined && headers.length > 0)
     out.text(`,"headers":${JSON.stringify(showHeaders(headers))}`);

@@ -38,10 +38,18 @@ export type EndpointHealth = s.ObjectOf<typeof healthFields>;
 /** An event's own id, and the id of its deliveries. */
 export type EventNames = Pick<EventSummary, 'messageId' | 'eventId'>;
 
+/** An event's key, and whether the event deletes it. */
+export const keyFields = {
+  key: s.optional(s.string("The event's key, if it is text.")),
+  keyBase64: s.optional(s.string('Replaces `key` if the key is not text, or is empty.')),
+  tombstone: s.optional(s.confirmed('The record has a key and a null value: the key is deleted.')),
+};
+
 /** An event in a list, without its payload. */
 export const eventSummaryFields = {
   messageId: s.string({ example: 'msg_…' }),
-  key: s.nullable(s.string("The event's partitionkey.")),
+  ...keyFields,
+  key: s.nullable(s.string("The event's key. Null: it has none, or `keyBase64`.")),
   eventId: s.string(),
   source: s.string(),
   type: s.string(),

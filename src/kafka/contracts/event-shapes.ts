@@ -1,12 +1,13 @@
 /** Schemas that routes and commands about events share. These are no contracts. */
 import * as s from '#common/json/schema.js';
-import { positionFields } from './delivery-shapes.js';
+import { keyFields, positionFields } from './delivery-shapes.js';
 
 /** An event with its position, as streams, queues and jobs return it. */
 export const envelopeFields = {
   messageId: s.string('The same for every delivery of the event.'),
   topic: s.string(),
   ...positionFields,
+  ...keyFields,
   event: s.anyObject('CloudEvents 1.0, JSON format.'),
 };
 

@@ -15,7 +15,7 @@ export const event = {
   data: order,
 };
 export const position = { messageId, topic: 'orders', partition: 0, offset: 41 };
-export const envelope = { ...position, event };
+export const envelope = { ...position, key: event.partitionkey, event };
 export const receipt = 'AZyt…';
 export const cursor = 'AQGc…';
 

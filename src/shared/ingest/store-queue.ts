@@ -1,6 +1,7 @@
 import { setImmediate as endOfTurn } from 'node:timers/promises';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
+import { keyBytesOf } from '#common/events/event-key.js';
 import {
   MAX_STORE_ENTRIES,
   storeEvents,
@@ -38,10 +39,10 @@ function sizeOf({ entry: { event, deduplication } }: StoreCall): number {
 }
 
 /** Calls with the same text must stay in order; undefined: the event has no key. */
-const orderOf = ({ entry, event }: StoreCall): string | undefined =>
-  event.partitionkey === undefined
-    ? undefined
-    : JSON.stringify([entry.principal.tenant ?? event.tenant, event.partitionkey]);
+function orderOf({ entry, event }: StoreCall): string | undefined {
+  const key = keyBytesOf(event);
+  return key && JSON.stringify([entry.principal.tenant ?? event.tenant, key.toString('latin1')]);
+}
 
 /**
  * Calls that go to `ingest` in order. One request is on its way at a time, and meanwhile the next
@@ -107,8 +108,8 @@ export class StoreQueue {
     const blocked = new Map<string | undefined, Error>();
     for (const [call, error] of failures) {
       call.reject(error);
-      if (call.event.partitionkey !== undefined && !isFinal(error))
-        blocked.set(orderOf(call), error);
+      const order = orderOf(call);
+      if (order !== undefined && !isFinal(error)) blocked.set(order, error);
     }
     if (blocked.size === 0) return;
     this.waiting = this.waiting.filter((call) => {

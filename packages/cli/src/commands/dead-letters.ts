@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 
 import { finish } from '../operation.js';
+import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
 import { examples } from '../text.js';
 
@@ -31,11 +32,11 @@ export function addDeadLetters(program: Command, session: () => Session): void {
 const list = (session: Session, subscription: string) =>
   session.list(
     (query) => session.request('GET', PATH, { params: { id: subscription }, query }),
-    ({ id, deadAt, type, key, attempts, error }) => ({
+    ({ id, deadAt, type, attempts, error, ...letter }) => ({
       id,
       deadAt,
       type,
-      key,
+      key: keyCellOf(letter),
       attempts,
       error: error.message,
     }),

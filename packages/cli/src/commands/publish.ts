@@ -19,6 +19,7 @@ export function addPublish(program: Command, session: () => Session): void {
     .argument('[json]', 'the payload')
     .option('--type <type>', "what happened, such as order.placed (default: the topic's name)")
     .option('--key <key>', 'events with the same key share a partition and stay in order')
+    .option('--key-base64 <bytes>', 'replaces --key for a key that is not text')
     .option('--id <id>', 'the same id and source give the same message id (default: random)')
     .option('--source <uri>', 'who publishes it')
     .option('--subject <subject>', 'what it is about')

@@ -2,6 +2,7 @@ import { Option, type Command } from 'commander';
 
 import { Failure } from '../failure.js';
 import { finish } from '../operation.js';
+import { keyCellOf } from '../payload.js';
 import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
 import { addCreateSubscription } from './create-subscription.js';
@@ -120,9 +121,9 @@ async function test(session: Session, id: string, type: string | undefined) {
 const waiting = (session: Session, id: string) =>
   session.list(
     (query) => session.request('GET', `${PATH}/waiting`, { params: { id }, query }),
-    ({ type, key, attempts, nextAttemptAt, error }) => ({
+    ({ type, attempts, nextAttemptAt, error, ...event }) => ({
       type,
-      key,
+      key: keyCellOf(event),
       attempts,
       nextAttemptAt,
       error: error?.message,

@@ -1,7 +1,7 @@
 import type { StoredMessage } from '@millrace/client';
 import type { Command } from 'commander';
 
-import { dataTextOf } from '../payload.js';
+import { dataTextOf, keyTextOf } from '../payload.js';
 import { Reading, withSelection, type Selection } from '../reading.js';
 import type { Session } from '../session.js';
 import { examples, printable } from '../text.js';
@@ -29,8 +29,8 @@ export function addTail(program: Command, session: () => Session): void {
 function describe(line: string): string {
   const message = JSON.parse(line) as StoredMessage;
   const { storedAt, partition, offset, event } = message;
-  const data = dataTextOf(line, message) ?? event.data_base64;
-  const columns = [storedAt, `${partition}:${offset}`, event.type, event.partitionkey, data];
+  const data = message.tombstone ? '(tombstone)' : (dataTextOf(line, message) ?? event.data_base64);
+  const columns = [storedAt, `${partition}:${offset}`, event.type, keyTextOf(message), data];
   return printable(columns.map((column) => column ?? '-').join('  '));
 }
 

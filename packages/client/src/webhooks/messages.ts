@@ -1,26 +1,41 @@
-import type { CloudEvent } from '../events.js';
+import type { CloudEvent, MessageKey } from '../events.js';
 
-/** An event of a webhook. The payload `standard` has only `type`, `time` and the data. */
+/** An event of a webhook. The payload `standard` has only `type`, `time`, the key and the data. */
 export type WebhookEvent<Data = unknown> = Partial<CloudEvent<Data>> &
   Pick<CloudEvent<Data>, 'type' | 'data'>;
 
 /** An event with the id that all its deliveries share. */
-export interface WebhookMessage<Data = unknown> {
+export interface WebhookMessage<Data = unknown> extends MessageKey {
   readonly messageId: string;
   readonly event: WebhookEvent<Data>;
 }
+
+/** Gives a message the key of its event, as streams and queues do. */
+export const messageWith = (messageId: string, event: WebhookEvent): WebhookMessage => ({
+  messageId,
+  key: event.partitionkey,
+  keyBase64: event.partitionkeybase64,
+  tombstone: event.millracetombstone ? true : undefined,
+  event,
+});
 
 /** Reads a batch, or the payloads `standard` and `cloudevents-structured`. */
 export function jsonMessages(messageId: string, text: string): WebhookMessage[] {
   const json = JSON.parse(text);
   // The signature covers the id, but not the content type.
   if (messageId.startsWith('batch_'))
-    return (json as CloudEvent[]).map((event) => ({
-      messageId: event['millracemessageid'] as string,
-      event,
-    }));
-  const { timestamp: time, ...rest } = json;
-  return [{ messageId, event: json.specversion ? json : { time, ...rest } }];
+    return (json as CloudEvent[]).map((event) =>
+      messageWith(event['millracemessageid'] as string, event),
+    );
+  const {
+    timestamp: time,
+    key: partitionkey,
+    keyBase64: partitionkeybase64,
+    tombstone: millracetombstone,
+    ...rest
+  } = json;
+  const standard = { time, partitionkey, partitionkeybase64, millracetombstone, ...rest };
+  return [messageWith(messageId, json.specversion ? json : standard)];
 }
 
 /** Reads the payload `cloudevents-binary`. `text` is the body, if that is UTF-8. */

@@ -4,7 +4,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import { Webhook } from 'standardwebhooks';
 
 import { MillraceError, requireThat } from '../errors.js';
-import { binaryEvent, jsonMessages, type WebhookMessage } from './messages.js';
+import { binaryEvent, jsonMessages, messageWith, type WebhookMessage } from './messages.js';
 
 /** A webhook's secret, or several of which one must match. An unset variable is rejected. */
 export type Secrets = string | readonly string[] | undefined;
@@ -83,7 +83,7 @@ export function verifyWebhook<Data = unknown>(
     throw invalidWebhook(415, 'Set allowBinary to accept the payload cloudevents-binary.');
   try {
     const messages = isBinary
-      ? [{ messageId, event: binaryEvent(named, bytes, text) }]
+      ? [messageWith(messageId, binaryEvent(named, bytes, text))]
       : jsonMessages(messageId, text ?? '');
     return messages as WebhookMessage<Data>[];
   } catch (error) {

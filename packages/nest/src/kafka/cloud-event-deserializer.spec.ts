@@ -23,6 +23,28 @@ describe('CloudEventDeserializer', () => {
     });
   });
 
+  it.each([
+    [
+      'a Java long',
+      '000000000000002a',
+      {},
+      { partitionkeybase64: 'AAAAAAAAACo=', millracetombstone: true },
+    ],
+    ['bytes', 'ff', { ce_specversion: '1.0' }, { partitionkeybase64: '/w==' }],
+    [
+      'text',
+      '6b',
+      { ce_partitionkeybase64: 'AA==' },
+      { partitionkey: 'k', millracetombstone: true },
+    ],
+  ])('reads a null value whose key is %s as Millrace does', (_, hex, headers, expected) => {
+    const position = { topic: 'a', partition: 0, offset: '0', timestamp: '-1' };
+    const record = { ...position, key: Buffer.from(hex, 'hex'), value: null, headers };
+    const defaults = { specversion: '1.0', id: '0-0', source: '/topics/a', type: 'a' };
+    const { data } = new CloudEventDeserializer().deserialize(record);
+    expect(data).toEqual({ ...defaults, ...expected });
+  });
+
   it('gives a domain event its name and its message id, which a repetition keeps', () => {
     const topic = 'millrace.catalog.topic.deleted.v1';
     expect(read('{}', { 'millrace-message-id': 'm1' }, { topic })).toMatchObject({

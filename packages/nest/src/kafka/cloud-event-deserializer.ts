@@ -36,6 +36,16 @@ function dataOf(value: Buffer | null, type: string | undefined): unknown {
   }
 }
 
+/** As in Millrace, a key is text if it is UTF-8 without control characters, and not empty. */
+function keyOf(key: unknown): Partial<CloudEvent> {
+  if (key === null || key === undefined) return {};
+  const bytes = Buffer.isBuffer(key) ? key : Buffer.from(textOf(key));
+  const text = isUtf8(bytes) ? bytes.toString() : '';
+  return /^[^\p{Cc}\p{Noncharacter_Code_Point}]+$/u.test(text)
+    ? { partitionkey: text }
+    : { partitionkeybase64: bytes.toString('base64') };
+}
+
 const TEXT_ATTRIBUTES = ['tenant', 'subject', 'time', 'partitionkey', 'datacontenttype'] as const;
 
 /** The attributes and data of a value that is a whole event (structured mode). */
@@ -74,12 +84,23 @@ export class CloudEventDeserializer implements Deserializer<ReceivedRecord, Inco
     const type = headers.get('content-type');
     const data = dataOf(value, type);
     const mayBeWhole = attributes.length === 0 || /^application\/cloudevents/i.test(type ?? '');
-    const event = {
-      ...this.defaultsOf(record, headers.get('millrace-message-id')),
-      ...(key === null || key === undefined ? {} : { partitionkey: textOf(key) }),
-      data: undefined,
+    // The record alone decides about these two.
+    const {
+      partitionkeybase64: _,
+      millracetombstone: mark,
+      ...own
+    }: Partial<CloudEvent> = {
       ...((mayBeWhole && structured(data)) || { data, ...(type && { datacontenttype: type }) }),
       ...Object.fromEntries(attributes),
+    };
+    const hasKey = key !== null && key !== undefined;
+    const isTombstone = hasKey && value === null && (own.specversion !== '1.0' || mark === 'true');
+    const event = {
+      ...this.defaultsOf(record, headers.get('millrace-message-id')),
+      ...(own.partitionkey === undefined && keyOf(key)),
+      ...(isTombstone && { millracetombstone: true }),
+      data: undefined,
+      ...own,
     };
     return { pattern: topic, data: event };
   }

@@ -11,7 +11,7 @@ export class KafkaEvent<Data = unknown> {
 
 /** A record as kafkajs sends it. */
 export interface EventRecord {
-  readonly key: string | null;
+  readonly key: string | Buffer | null;
   readonly value: string | Buffer | null;
   readonly headers: Record<string, string>;
 }
@@ -38,11 +38,13 @@ export class CloudEventSerializer implements Serializer<unknown, EventRecord> {
     const source = given.source ?? this.source;
     const { json } = encodeCheckedEvent(options?.pattern ?? '', { ...given, source });
     const event = JSON.parse(json) as CloudEvent;
-    const { data: _data, data_base64: _bytes, datacontenttype: _type, ...attributes } = event;
+    const { partitionkeybase64: base64, ...rest } = event;
+    const { data: _data, data_base64: _bytes, datacontenttype: _type, ...attributes } = rest;
     const { value, type } = payloadOf(event);
     const headers: Record<string, string> = type === undefined ? {} : { 'content-type': type };
     for (const [name, attribute] of Object.entries(attributes))
       if (attribute !== null) headers[`ce_${name}`] = String(attribute);
-    return { key: event.partitionkey ?? null, value, headers };
+    const bytes = typeof base64 === 'string' ? Buffer.from(base64, 'base64') : null;
+    return { key: event.partitionkey ?? bytes, value, headers };
   }
 }

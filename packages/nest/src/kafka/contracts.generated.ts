@@ -313,6 +313,15 @@ export interface components {
                         readonly topic: string;
                         readonly partition: number;
                         readonly offset: number;
+                        /** @description The event's key, if it is text. */
+                        readonly key?: string;
+                        /** @description Replaces `key` if the key is not text, or is empty. */
+                        readonly keyBase64?: string;
+                        /**
+                         * @description The record has a key and a null value: the key is deleted.
+                         * @enum {boolean}
+                         */
+                        readonly tombstone?: true;
                         /** @description CloudEvents 1.0, JSON format. */
                         readonly event: {
                             readonly [key: string]: unknown;

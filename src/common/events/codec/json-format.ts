@@ -16,7 +16,7 @@ const CLOSE_BRACKET = 0x5d;
 const usualNames = [...knownAttributes, 'data'];
 
 /** Whether a text is base64, with complete padding or none. */
-const isBase64 = (text: string): boolean => {
+export const isBase64 = (text: string): boolean => {
   const padding = /^[A-Za-z\d+/]*(={0,2})$/.exec(text)?.[1];
   if (padding === undefined) return false;
   return padding === '' ? text.length % 4 !== 1 : text.length % 4 === 0;

@@ -7,8 +7,9 @@ import { recordTime } from '../record-time.js';
 import { traceExtensions } from '../trace-context.js';
 import { EventView, indexOf, type StoredAttributes, type StoredExtensions } from './event-view.js';
 import { readStructured, resemblesEvent, withoutFrame } from './kafka-value.js';
-import { isValidText, readHeaders, type HeaderReading } from './read-headers.js';
+import { readHeaders, type HeaderReading } from './read-headers.js';
 import { headersRange, isStored, keyRange, valueRange, type ReadRecord } from './record-bytes.js';
+import { withRecordKey } from './record-key.js';
 
 export type { KafkaHeader, ReadRecord } from './record-bytes.js';
 
@@ -19,11 +20,6 @@ export type { KafkaHeader, ReadRecord } from './record-bytes.js';
 const positionId = ({ topicId, partition, leaderEpoch, offset }: ReadRecord): string =>
   `${topicId}-${partition}-${leaderEpoch}-${offset}`;
 
-function keyOf(record: ReadRecord): ByteRange | undefined {
-  const key = keyRange(record);
-  return key !== undefined && isValidText('partitionkey', key) ? key : undefined;
-}
-
 /** Completes a record that is not a full CloudEvent. Its position becomes its id. */
 function addFallbacks(attributes: StoredAttributes, record: ReadRecord): void {
   if (attributes[indexOf.specversion] === undefined)
@@ -32,7 +28,6 @@ function addFallbacks(attributes: StoredAttributes, record: ReadRecord): void {
   attributes[indexOf.id] ??= record.fallbackId ?? positionId(record);
   attributes[indexOf.source] ??= `/topics/${record.topic}`;
   attributes[indexOf.type] ??= record.topic;
-  attributes[indexOf.partitionkey] ??= keyOf(record);
 }
 
 function viewOf(
@@ -41,9 +36,13 @@ function viewOf(
   extensions: StoredExtensions,
   data: EventData | undefined,
 ): CloudEvent {
-  addFallbacks(headers.attributes, record);
+  const { attributes } = headers;
   const trace = traceExtensions(extensions, headers);
-  return new EventView(headers.attributes, trace ? { ...extensions, ...trace } : extensions, data);
+  const traced = trace ? { ...extensions, ...trace } : extensions;
+  const isNull = data === undefined && valueRange(record) === undefined;
+  const keyed = withRecordKey(attributes, traced, keyRange(record), isNull);
+  addFallbacks(attributes, record);
+  return new EventView(attributes, keyed, data);
 }
 
 /** Reads the record's value as a whole event; undefined if the value is data. */

@@ -51,6 +51,8 @@ export function isValidText(name: string, range: ByteRange): boolean {
   const end = start + length;
   let at = start;
   while (at < end && buffer[at]! >= FIRST_PRINTABLE && buffer[at]! <= LAST_PRINTABLE) at += 1;
+  // Numbers as keys begin with zeros, and the full check would create an error for each.
+  if (at < end && buffer[at]! < FIRST_PRINTABLE) return false;
   return (at === end && length > 0) || (range.isUtf8() && isValid(name, range.toString()));
 }
 

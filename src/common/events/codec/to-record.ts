@@ -1,5 +1,6 @@
 /** CloudEvents Kafka protocol binding 1.0.2: writes binary mode. */
 import type { CloudEvent } from '../cloud-event.js';
+import { KEY_BASE64, keyBytesOf } from '../event-key.js';
 import type { KafkaHeader } from './kafka-binding.js';
 
 /** An event to write; assignable to the log's OutgoingRecord. */
@@ -58,26 +59,28 @@ const headersOf = (event: CloudEvent, key: KafkaHeader | undefined): KafkaHeader
   if (key !== undefined) headers.push(key);
   if (tenant !== undefined) headers.push(tenants.of(tenant));
   for (const name of Object.keys(extensions))
-    headers.push({ name: `ce_${name}`, value: Buffer.from(String(extensions[name])) });
+    if (name !== KEY_BASE64)
+      headers.push({ name: `ce_${name}`, value: Buffer.from(String(extensions[name])) });
   if (datacontenttype !== undefined) headers.push(contentTypes.of(datacontenttype));
   return headers;
 };
 
 /** The bytes whose hash selects an event's partition. */
-export const partitionByOf = ({ partitionkey, source, id }: CloudEvent): Buffer =>
-  Buffer.from(partitionkey ?? `${source.length}:${source}${id}`);
+export const partitionByOf = (event: CloudEvent): Buffer =>
+  keyBytesOf(event) ?? Buffer.from(`${event.source.length}:${event.source}${event.id}`);
 
 /**
  * Writes an event in binary mode: attributes as `ce_` headers, the payload's bytes as the value,
- * `partitionkey` as the key. Without a key, source and id select the partition, so a repeated event
- * goes to the same one. Records share bytes: do not change them.
+ * `partitionkey` or `partitionkeybase64` as the key. Without a key, source and id select the
+ * partition, so a repeated event goes to the same one. Records share bytes: do not change them.
  */
 export const toRecord = (event: CloudEvent): EventRecord => {
-  const key = event.partitionkey === undefined ? undefined : keys.of(event.partitionkey);
+  const header = event.partitionkey === undefined ? undefined : keys.of(event.partitionkey);
+  const key = header?.value ?? keyBytesOf(event);
   return {
-    key: key?.value ?? null,
+    key: key ?? null,
     value: event.data?.bytes ?? null,
-    headers: headersOf(event, key),
-    partitionBy: key?.value ?? partitionByOf(event),
+    headers: headersOf(event, header),
+    partitionBy: key ?? partitionByOf(event),
   };
 };

@@ -52,7 +52,8 @@ function writeRaw(out: JsonWriter, { buffer, start, length }: ByteRange): void {
   out.raw(buffer, start, start + length);
 }
 
-function writeString(out: JsonWriter, text: StoredText): void {
+/** Writes text as a JSON string, without decoding it. */
+export function writeString(out: JsonWriter, text: StoredText): void {
   if (typeof text === 'string') return out.string(text);
   const { buffer, start, length } = text;
   out.stringOfBytes(buffer, start, start + length);

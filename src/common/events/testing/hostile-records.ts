@@ -42,6 +42,8 @@ const attributes: Readonly<Record<string, readonly string[]>> = {
   datacontenttype: contentTypes,
   dataschema: ['urn:s'],
   partitionkey: ['k'],
+  partitionkeybase64: ['AA=='],
+  millracetombstone: ['true', 'false'],
   tenant: ['acme', 'globex', '😀'],
   traceparent: [TRACEPARENT],
   tracestate: ['own=1'],

@@ -1,7 +1,12 @@
 /** The plainest way to read a record: it decodes everything. `fromRecord` must agree with it. */
 import { isUtf8 } from 'node:buffer';
 import { ByteRange } from '../byte-range.js';
-import { knownAttributes, plainEvent, type CloudEvent } from '../cloud-event.js';
+import {
+  knownAttributes,
+  plainEvent,
+  type CloudEvent,
+  type ExtensionValue,
+} from '../cloud-event.js';
 import type { KafkaHeader, ReadRecord } from '../codec/kafka-binding.js';
 import { readStructured, resemblesEvent, withoutFrame } from '../codec/kafka-value.js';
 import { isEventFormat } from '../content-type.js';
@@ -118,5 +123,13 @@ const eventOf = (record: ReadRecord, headers: HeaderReading): CloudEvent => {
  */
 export const referenceEvent = (record: ReadRecord): CloudEvent => {
   const headers = readHeaders(record.headers);
-  return withTrace(eventOf(record, headers), headers.others);
+  const isCloudEvent = headers.attributes.get('specversion') !== undefined;
+  const event = withTrace(eventOf(record, headers), headers.others);
+  const { partitionkeybase64: _, millracetombstone: mark, ...others } = event.extensions;
+  const extensions: Record<string, ExtensionValue> = others;
+  if (record.key !== null && event.partitionkey === undefined)
+    extensions['partitionkeybase64'] = record.key.toString('base64');
+  if (record.key !== null && record.value === null && (!isCloudEvent || mark === 'true'))
+    extensions['millracetombstone'] = true;
+  return { ...plainEvent(event), extensions };
 };

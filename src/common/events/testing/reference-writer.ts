@@ -75,6 +75,11 @@ function storedMembers(event: CloudEvent, storedAtMs: number): string {
   return /[\r\n]/.test(json) ? `${storedAt}"dataText":${JSON.stringify(json)},` : storedAt;
 }
 
+function keyMembers({ partitionkey: key, extensions }: CloudEvent): string {
+  const { partitionkeybase64: keyBase64, millracetombstone: tombstone } = extensions;
+  return JSON.stringify({ key, keyBase64, tombstone }).slice(1, -1).replace(/.$/s, '$&,');
+}
+
 /** The text that `writeEnvelope` must write. */
 export function referenceEnvelope(event: CloudEvent, position: EventPosition): string {
   const { topic, partition, offset, headers = [] } = position;
@@ -82,5 +87,5 @@ export function referenceEnvelope(event: CloudEvent, position: EventPosition): s
   const text = referenceText(event, { singleLine: true });
   const more = headers.length === 0 ? '' : `"headers":${JSON.stringify(showHeaders(headers))},`;
   const stored = position.storedAtMs === undefined ? '' : storedMembers(event, position.storedAtMs);
-  return `"messageId":"${id}","topic":"${topic}","partition":${partition},"offset":${offset},${stored}${more}"event":${text}`;
+  return `"messageId":"${id}","topic":"${topic}","partition":${partition},"offset":${offset},${keyMembers(event)}${stored}${more}"event":${text}`;
 }

@@ -39,6 +39,7 @@ export class FateController {
       "Lists the topic's subscriptions, matching ones first: why each matches or does not, its attempts, the event's present state, and what comes next.",
     response: {
       messageId: sample.messageId,
+      key: sample.event.partitionkey,
       storedAt: sample.at,
       attemptsCompleteSince: sample.at,
       totals: {

@@ -5,6 +5,7 @@ import * as s from '#common/json/schema.js';
 import {
   attemptFaultSchema,
   eventSummaryFields,
+  keyFields,
   positionFields,
 } from '#kafka/contracts/delivery-shapes.js';
 import { holds, MAX_STATUSES } from '#kafka/contracts/delivery-status.js';
@@ -77,6 +78,8 @@ const storedAt = s.nullable(s.time(), 'The time of the Kafka record.');
 /** The schema of an event's fate. */
 export const fateSchema = s.object({
   messageId: s.nullable(s.string(), 'Null: the log has no readable event at this offset.'),
+  ...keyFields,
+  key: s.nullable(s.string(), "The event's key. It and the next two need the scope `consume`."),
   storedAt,
   attemptsCompleteSince: s.nullable(
     s.time(),

@@ -1,6 +1,7 @@
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord, type EventRecord } from '#common/events/codec/to-record.js';
 import { ownDelayOf } from '#common/events/delay.js';
+import { checkKey } from '#common/events/event-key.js';
 import { mapBatch } from '#common/events/event.errors.js';
 import { TenantRequired } from '#common/events/tenant-rule.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
@@ -53,9 +54,9 @@ const completed = (event: CloudEvent, { tenant, receivedAt }: Admission): CloudE
 
 /**
  * Accepts an event: sets the key's tenant and, if it is missing, the time. Checks the tenant,
- * the delay, the schema and the size.
- * @throws TenantMismatch, TenantRequired, TenantDeleted, DelayInvalid, SchemaMissing,
- * SchemaMismatch, EventTooLarge
+ * the key, the delay, the schema and the size.
+ * @throws TenantMismatch, TenantRequired, TenantDeleted, AttributeInvalid, DelayInvalid,
+ * SchemaMissing, SchemaMismatch, EventTooLarge
  */
 export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEvent => {
   const { schemas, maxEventBytes } = admission;
@@ -64,6 +65,7 @@ export const acceptEvent = (event: CloudEvent, admission: Admission): AcceptedEv
     throw new TenantRequired('The topic requires a tenant, and the event has none.');
   if (accepted.tenant !== undefined && admission.isDeleted?.(accepted.tenant))
     throw TenantDeleted.of(accepted.tenant);
+  checkKey(accepted);
   const delay = ownDelayOf(accepted, admission.retentionSeconds);
   if (typeof delay === 'string') throw new DelayInvalid(delay);
   const fault = schemas && checkSchema(accepted, schemas);

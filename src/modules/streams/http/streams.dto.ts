@@ -73,8 +73,11 @@ export class BrowseQueryParameters extends PageQuery {
   )
   readonly order?: 'oldest' | 'newest';
 
-  @OptionalText(MAX_TEXT, 'Only events with this partitionkey.')
+  @OptionalText(MAX_TEXT, 'Only events with this key.')
   readonly key?: string;
+
+  @OptionalText(MAX_TEXT, 'Replaces `key`: only events whose key has these bytes.')
+  readonly keyBase64?: string;
 
   @OptionalText(MAX_TEXT, 'A filter expression as JSON.')
   readonly filter?: string;

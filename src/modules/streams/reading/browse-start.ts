@@ -1,6 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
+import { isBase64 } from '#common/events/codec/json-format.js';
+import { hasKey } from '#common/events/event-key.js';
 import { compileFilter, type EventPredicate } from '#common/events/filter/compile-filter.js';
 import { applicationHeaders } from '#common/events/record-headers.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
@@ -46,8 +48,10 @@ export interface BrowsedTopic {
 /** The events to find. */
 export interface BrowseQuery extends BrowseWhere {
   readonly limit: number;
-  /** Only events with this partitionkey. */
+  /** Only events with this key. */
   readonly key?: string;
+  /** Only events whose key has these bytes. */
+  readonly keyBase64?: string;
   /** A filter expression. */
   readonly filter?: unknown;
 }
@@ -66,12 +70,23 @@ export const foundEvent = (
   return { event, position: { topic, partition, offset, headers: shown, storedAtMs: timestamp } };
 };
 
-/** Selects the events that the caller asks for and may see. @throws FilterInvalid */
-export function wantedBy({ tenant }: Principal, { key, filter }: BrowseQuery): EventPredicate {
-  const passes = compileFilter(filter);
+function wantedKey({ key, keyBase64 }: BrowseQuery): Buffer | undefined {
+  if (keyBase64 === undefined) return key === undefined ? undefined : Buffer.from(key);
+  if (key !== undefined) throw new RequestInvalid('Set either `key` or `keyBase64`, not both.');
+  // A plus sign that was pasted into a URL arrives as a space.
+  const base64 = keyBase64.replaceAll(' ', '+');
+  if (!isBase64(base64)) throw new RequestInvalid('`keyBase64` must be base64 (RFC 4648).');
+  return Buffer.from(base64, 'base64');
+}
+
+/** Selects the events that the caller asks for and may see. @throws FilterInvalid, RequestInvalid */
+export function wantedBy({ tenant }: Principal, query: BrowseQuery): EventPredicate {
+  const passes = compileFilter(query.filter);
+  const key = wantedKey(query);
+  const hasWantedKey = key && hasKey(key);
   return (event) =>
     (tenant === null || event.tenant === tenant) &&
-    (key === undefined || event.partitionkey === key) &&
+    (hasWantedKey === undefined || hasWantedKey(event)) &&
     passes(event);
 }
 

@@ -10,6 +10,7 @@ import {
   jsonText,
   textData,
 } from '../../../../test/support/event-arbitraries.js';
+import { readForeign } from '../../../../test/support/foreign-record.js';
 import {
   batchFrameBytes,
   batchIdOf,
@@ -203,4 +204,18 @@ describe('a batch', () => {
       'batch_427f41414e430d4aefb6fe0061f5cfe9fbe8df6b',
     );
   });
+});
+
+describe('a very long key', () => {
+  it.each([Buffer.alloc(5_000, 'k'), Buffer.alloc(5_000)])(
+    'is in every body, but in no header',
+    (key) => {
+      const sent = outgoing(readForeign({ key }));
+      const { headers } = payloadOf('cloudevents-binary', sent);
+      expect(headers).toContain('ce-millracekeyomitted');
+      expect(headers.join().length).toBeLessThan(1_000);
+      for (const format of ['standard', 'cloudevents-structured', 'batchItem'] as const)
+        expect(payloadOf(format, sent).body.length).toBeGreaterThan(key.length);
+    },
+  );
 });

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { toHttpBinary } from '#common/events/codec/http-binding.js';
 import { writeAttribute, writeData, writeEvent } from '#common/events/codec/write-event.js';
+import { KEY_BASE64, writeKey } from '#common/events/event-key.js';
 import { recordTime } from '#common/events/record-time.js';
 import { traceHeadersOf } from '#common/events/trace-context.js';
 import { JsonWriter } from '#common/json/json-writer.js';
@@ -34,7 +35,7 @@ const none: readonly string[] = [];
 
 /**
  * The body that Standard Webhooks proposes: `type`, `timestamp` and `data`, which keeps its exact
- * bytes. Text becomes a JSON string, other bytes become `data_base64`.
+ * bytes. Text becomes a JSON string, other bytes become `data_base64`. The key stands beside them.
  */
 function standard({ event, timestamp }: OutgoingEvent): Payload {
   const out = new JsonWriter();
@@ -48,6 +49,7 @@ function standard({ event, timestamp }: OutgoingEvent): Payload {
     if (time === undefined) out.truncate(withoutTime);
     else out.string(time);
   }
+  writeKey(out, event);
   writeData(out, event);
   out.ascii('}');
   const trace = traceHeadersOf(event);
@@ -57,6 +59,12 @@ function standard({ event, timestamp }: OutgoingEvent): Payload {
 /** A media type as a header value, without parameters that are not ASCII. */
 const asHeader = (mediaType: string): string =>
   /^[\t\x20-\x7e]*$/.test(mediaType) ? mediaType : (mediaType.split(';', 1)[0] ?? '').trimEnd();
+
+/** Many servers accept 8 KiB of headers in total, and would reject every attempt with a longer key. */
+const MOST_KEY_CHARACTERS = 4_096;
+
+const isKeyHeader = (name: string): boolean =>
+  name === 'ce-partitionkey' || name === `ce-${KEY_BASE64}`;
 
 /** CloudEvents HTTP binding, binary mode: attributes as headers, the data as the body. */
 function binary({ event }: OutgoingEvent): Payload {
@@ -68,6 +76,8 @@ function binary({ event }: OutgoingEvent): Payload {
     const value = message.headers[name] ?? '';
     if (name === 'content-type') contentType = asHeader(value);
     else if (name === 'ce-traceparent' || name === 'ce-tracestate') trace.push(name, value);
+    else if (value.length > MOST_KEY_CHARACTERS && isKeyHeader(name))
+      headers.push('ce-millracekeyomitted', 'true');
     else headers.push(name, value);
   }
   return { contentType, headers, trace, body: message.body };

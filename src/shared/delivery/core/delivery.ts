@@ -200,6 +200,7 @@ export class Delivery implements Keyed {
 
 /** The size of the texts that a publisher chooses and a delivery keeps, at two bytes per character. */
 export function textBytesOf({ summary, recordKey, tenant }: Delivery): number {
-  const texts = [summary?.eventId, summary?.source, summary?.type, summary?.key, recordKey, tenant];
+  const key = summary?.key ?? summary?.keyBase64;
+  const texts = [summary?.eventId, summary?.source, summary?.type, key, recordKey, tenant];
   return texts.reduce((bytes, text) => bytes + 2 * (text?.length ?? 0), 0);
 }

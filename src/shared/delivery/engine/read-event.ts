@@ -1,5 +1,6 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { type ReadRecord, fromRecord } from '#common/events/codec/kafka-binding.js';
+import { keyFieldsOf } from '#common/events/event-key.js';
 import { messageId } from '#common/events/message-id.js';
 import type { LogRecord, RecordHeader } from '#kafka/client/event-log.js';
 import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
@@ -57,8 +58,8 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
   /** The event's summary for lists. */
   get summary(): EventSummary {
     const { messageId: id, event } = this;
-    const { id: eventId, source, type, partitionkey } = event;
-    return { messageId: id, eventId, source, type, key: partitionkey ?? null };
+    const { id: eventId, source, type } = event;
+    return { messageId: id, eventId, source, type, ...keyFieldsOf(event) };
   }
 
   /** Its tenant and key; null: it has no key. */

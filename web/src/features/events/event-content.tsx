@@ -17,7 +17,10 @@ export const titleOf = (type: unknown): string =>
   typeof type === 'string' ? type.slice(0, TITLE_CHARACTERS) : 'Event';
 
 /** The data of an event. */
-export function Payload({ event: { data, data_base64: base64 } }: { event: CloudEvent }) {
+export function Payload({ event }: { event: CloudEvent }) {
+  const { data, data_base64: base64, millracetombstone: isTombstone } = event;
+  if (isTombstone)
+    return <Empty title="This event is a tombstone.">It says that its key is deleted.</Empty>;
   if (typeof base64 === 'string')
     return (
       <>

@@ -1,5 +1,6 @@
 import type { ResponseOf } from '@millrace/client';
 import { compactJson } from '../../lib/json';
+import { keyTextOf } from '../events/event-key';
 
 /** A page of a topic's events. */
 export type EventPage = ResponseOf<'GET', '/v1/topics/{topic}/events'>;
@@ -13,7 +14,8 @@ const PREVIEW_CHARACTERS = 160;
 const startOf = (text: string) => text.slice(0, PREVIEW_CHARACTERS).split('').join('');
 
 /** Keeps only the start of the payload, so that a list of large events stays small. */
-export function rowOf({ partition, offset, storedAt, event }: EventPage['data'][number]) {
+export function rowOf(stored: EventPage['data'][number]) {
+  const { partition, offset, storedAt, tombstone, event } = stored;
   const payload = 'data_base64' in event ? 'Binary data' : compactJson(event['data']);
   return {
     partition,
@@ -22,8 +24,8 @@ export function rowOf({ partition, offset, storedAt, event }: EventPage['data'][
     type: startOf(String(event['type'])),
     id: startOf(String(event['id'])),
     tenant: startOf(String(event['tenant'] ?? '')),
-    key: startOf(String(event['partitionkey'] ?? '')),
-    preview: startOf(payload ?? 'Deeply nested JSON'),
+    key: startOf(keyTextOf(stored) ?? ''),
+    preview: tombstone ? 'Tombstone' : startOf(payload ?? 'Deeply nested JSON'),
   };
 }
 

@@ -24,13 +24,21 @@ export const topicRoutes = [
     createRoute({
       getParentRoute,
       path: '/',
-      validateSearch: textParams('filter', 'key', 'event'),
+      validateSearch: textParams('filter', 'key', 'keyBase64', 'event'),
       component: lazyRouteComponent(() => import('./tail/tail-view'), 'TailView'),
     }),
     createRoute({
       getParentRoute,
       path: 'search',
-      validateSearch: textParams('from', 'partition', 'key', 'filter', 'cursor', 'event'),
+      validateSearch: textParams(
+        'from',
+        'partition',
+        'key',
+        'keyBase64',
+        'filter',
+        'cursor',
+        'event',
+      ),
       component: lazyRouteComponent(() => import('./search/search-view'), 'SearchView'),
     }),
     createRoute({

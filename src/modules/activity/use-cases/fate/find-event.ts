@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import type { Page } from '#common/collections/paging.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
+import { keyFieldsOf } from '#common/events/event-key.js';
 import { messageId } from '#common/events/message-id.js';
 import { recordTime } from '#common/events/record-time.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
@@ -94,9 +95,10 @@ export class FindEvent {
   private copyOf(principal: Principal, wanted: string, record: LogRecord): FoundCopy | undefined {
     const { topic, partition, offset, timestamp } = record;
     const event = fromRecord(record);
-    const { id: eventId, source, type, partitionkey: key = null, tenant = null } = event;
+    const { id: eventId, source, type, tenant = null } = event;
     if (!seesTenant(principal, tenant) || messageId(topic, event) !== wanted) return undefined;
     const storedAt = recordTime(timestamp) ?? null;
-    return { messageId: wanted, topic, partition, offset, storedAt, eventId, source, type, key };
+    const summary = { messageId: wanted, eventId, source, type, ...keyFieldsOf(event) };
+    return { ...summary, topic, partition, offset, storedAt };
   }
 }

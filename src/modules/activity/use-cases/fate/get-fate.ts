@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
+import { keyFieldsOf, type KeyFields } from '#common/events/event-key.js';
 import { messageId } from '#common/events/message-id.js';
 import { recordTime } from '#common/events/record-time.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
@@ -24,7 +25,7 @@ import { ReadableTopics } from '../../reading/readable-topics.js';
 import { StoredEvents } from '../../reading/stored-events.js';
 
 /** What became of an event in a page of its topic's subscriptions. */
-export interface Fate extends Omit<MatchPage, 'data'> {
+export interface Fate extends Omit<MatchPage, 'data'>, KeyFields {
   readonly messageId: string | null;
   readonly storedAt: string | null;
   readonly attemptsCompleteSince: string | null;
@@ -63,12 +64,14 @@ export class GetFate {
     );
     const page = matchPage(visible, stored, query);
     const { event, record } = stored;
+    const showsValues = hasScope(principal, 'consume');
     return {
       messageId: event && messageId(topic, event),
+      ...(event && showsValues ? keyFieldsOf(event) : { key: null }),
       storedAt: (record && recordTime(record.timestamp)) ?? null,
       attemptsCompleteSince: completeSince?.toISOString() ?? null,
       ...page,
-      data: await this.fatesOf(page.data, stored, hasScope(principal, 'consume')),
+      data: await this.fatesOf(page.data, stored, showsValues),
     };
   }
 

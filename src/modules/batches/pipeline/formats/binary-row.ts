@@ -13,7 +13,7 @@ import { millisecondsOf } from '#common/events/record-time.js';
 import type { JsonWriter } from '#common/json/json-writer.js';
 import type { FileEvent } from '../../domain/ports.js';
 import { LENGTH_BYTES, NULL } from './cells.js';
-import { hasTextPayload, isText, payloadOf } from './row-values.js';
+import { hasTextPayload, isKeyText, isText, payloadOf } from './row-values.js';
 
 /** Begins a cell, which is null unless `end` follows. @returns the argument for `end` */
 function begin(out: JsonWriter): number {
@@ -101,7 +101,7 @@ export function writeBinaryRow(
   writeAttributes(out, event);
   writeExtensions(out, event);
   writeHeaders(out, headersNamed(record, recordHeaders));
-  writePair(out, key, isText(key));
+  writePair(out, key, isKeyText(key));
   writePair(out, payloadOf(fileEvent), hasTextPayload(fileEvent));
   end(out, rowStart);
 }

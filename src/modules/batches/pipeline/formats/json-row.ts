@@ -9,7 +9,7 @@ import { recordTime } from '#common/events/record-time.js';
 import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { FileEvent } from '../../domain/ports.js';
-import { hasTextPayload, isText, payloadOf } from './row-values.js';
+import { hasTextPayload, isKeyText, isText, payloadOf } from './row-values.js';
 
 const QUOTE = 0x22;
 const COMMA = 0x2c;
@@ -109,7 +109,7 @@ export function writeJsonRow(
   }
   writeExtensions(out, event);
   writeHeaders(out, headersNamed(record, recordHeaders));
-  writePair(out, KEY, key, isText(key));
+  writePair(out, KEY, key, isKeyText(key));
   writePair(out, DATA, payloadOf(fileEvent), hasTextPayload(fileEvent));
   out.fragment(ROW_END);
 }

@@ -1,14 +1,19 @@
 /** The rules that decide between the text column and the binary column of a pair. */
 import { ByteRange } from '#common/events/byte-range.js';
+import { isTextKey } from '#common/events/event-key.js';
 import type { FileEvent } from '../../domain/ports.js';
 
 /** JSON needs up to six characters for a byte of text, and readers limit the length of a string. */
 const MAX_TEXT_BYTES = 16 * 1024 * 1024;
 const EMPTY = ByteRange.of(Buffer.alloc(0));
 
-/** Whether a key or the value of a header goes to the text column. */
+/** Whether the value of a header goes to the text column. */
 export const isText = (bytes: ByteRange | undefined): boolean =>
   bytes !== undefined && bytes.length <= MAX_TEXT_BYTES && bytes.isUtf8();
+
+/** Whether a key goes to the text column. The Java long 42 is valid UTF-8, but 200 is not. */
+export const isKeyText = (key: ByteRange | undefined): boolean =>
+  key !== undefined && key.length <= MAX_TEXT_BYTES && isTextKey(key);
 
 /** An empty value is no tombstone, although the event of neither has data. */
 export const payloadOf = ({ record, event }: FileEvent): ByteRange | undefined =>

@@ -4,17 +4,21 @@ import { fromLocalInput, toLocalInput } from '../../../lib/format';
 import { readJson } from '../../../lib/json';
 
 /** A search as the URL holds it. Without `from`, it goes back from the newest event. */
-export type Search = Partial<Record<'from' | 'partition' | 'key' | 'filter', string>>;
+export type Search = Partial<Record<'from' | 'partition' | 'key' | 'keyBase64' | 'filter', string>>;
 
-function draftOf({ from = 'newest', partition = '', key = '', filter = '' }: Search) {
+function draftOf({ from = 'newest', partition = '', key = '', keyBase64, filter = '' }: Search) {
   const offset = /^\d+$/.test(from) ? from : '';
   const time = offset ? '' : toLocalInput(from);
-  return { start: offset ? 'offset' : time ? 'time' : from, offset, time, partition, key, filter };
+  const start = offset ? 'offset' : time ? 'time' : from;
+  const encoding = keyBase64 ? 'base64' : 'text';
+  return { start, offset, time, partition, key: keyBase64 || key, encoding, filter };
 }
 
-function searchOf({ start, offset, time, partition, key, filter }: ReturnType<typeof draftOf>) {
+function searchOf(draft: ReturnType<typeof draftOf>) {
+  const { start, offset, time, partition, encoding, filter } = draft;
+  const [key, keyBase64] = encoding === 'text' ? [draft.key, ''] : ['', draft.key.trim()];
   const from = { earliest: 'earliest', offset, time: fromLocalInput(time) }[start];
-  return { from, partition, key, filter: filter.trim() };
+  return { from, partition, key, keyBase64, filter: filter.trim() };
 }
 
 /** Chooses where a search starts and what it looks for. */
@@ -69,6 +73,13 @@ export function SearchForm({
           {...field('partition')}
         />
         <TextField label="Key" placeholder="Any" {...field('key')} />
+        {draft.key && (
+          <SelectField
+            label="Written as"
+            {...field('encoding')}
+            options={{ text: 'Text', base64: 'Base64' }}
+          />
+        )}
       </div>
       <FilterEditor {...field('filter')} />
       <Button type="submit" variant="primary" disabled={readJson(draft.filter).error !== undefined}>

@@ -47,9 +47,11 @@ function Results({ page }: { page: EventPage }) {
 /** Stored events from any offset or time, by key and filter. */
 export function SearchView() {
   const topic = useTopicName();
-  const { from, partition, key, filter, cursor } = useSearch({ from: '/app/topics/$topic/search' });
+  const { from, partition, key, keyBase64, filter, cursor } = useSearch({
+    from: '/app/topics/$topic/search',
+  });
   const setParams = useSetParams();
-  const search = { from, partition, key, filter };
+  const search = { from, partition, key, keyBase64, filter };
   const order = from ? 'oldest' : 'newest';
   const query = {
     ...search,
@@ -81,12 +83,12 @@ export function SearchView() {
           <output>{events.data && reachOf(events.data, from ? 'newer' : 'older')}</output>
         }
         actions={
-          (filter || key) && (
+          (filter || key || keyBase64) && (
             <Link
               className="button small"
               to="/topics/$topic"
               params={{ topic }}
-              search={{ filter, key }}
+              search={{ filter, key, keyBase64 }}
             >
               Follow new matches
             </Link>

@@ -6,6 +6,7 @@ import { Button, Chip, Empty, Failure, Loading, Notice } from '../../../componen
 import { useParam } from '../../../hooks/use-param';
 import { plural } from '../../../lib/format';
 import { OfflineNotice } from '../../cluster/notices';
+import { keyTextOf } from '../../events/event-key';
 import { OpenedEvent } from '../../events/event-panel';
 import { useSession } from '../../session/session';
 import { EventTable } from '../event-table';
@@ -16,7 +17,7 @@ import { useReading } from './use-reading';
 
 interface TailProps {
   topic: string;
-  search: { filter?: string; key?: string };
+  search: { filter?: string; key?: string; keyBase64?: string };
 }
 
 /** Asks once a second for the newest events, so a busy topic costs no more than one page. */
@@ -54,7 +55,7 @@ function LiveTail({ topic, search }: TailProps) {
   if (rows !== latest?.rows && !(held && rows)) setRows(latest?.rows);
   const state = paused ? 'Paused' : held ? 'Held while you read' : 'Following';
   const empty =
-    search.filter || search.key ? (
+    search.filter || keyTextOf(search) ? (
       <Empty title="No recent events.">New matches appear here as they arrive.</Empty>
     ) : (
       <NoEvents title="No recent events.">New events appear here as they arrive.</NoEvents>
@@ -88,10 +89,11 @@ function LiveTail({ topic, search }: TailProps) {
 /** The newest events of the topic, as they arrive. */
 export function TailView() {
   const topic = useTopicName();
-  const { filter, key } = useSearch({ from: '/app/topics/$topic/' });
+  const { filter, key, keyBase64 } = useSearch({ from: '/app/topics/$topic/' });
+  const shownKey = keyTextOf({ key, keyBase64 });
   return (
     <>
-      {(filter || key) && (
+      {(filter || shownKey) && (
         <Notice
           title="This tail shows only some events."
           action={
@@ -100,9 +102,9 @@ export function TailView() {
             </Link>
           }
         >
-          {key && (
+          {shownKey && (
             <p>
-              Key: <code>{key}</code>
+              Key: <code>{shownKey}</code>
             </p>
           )}
           {filter && (
@@ -112,7 +114,7 @@ export function TailView() {
           )}
         </Notice>
       )}
-      <LiveTail key={`${filter} ${key}`} topic={topic} search={{ filter, key }} />
+      <LiveTail key={`${filter} ${shownKey}`} topic={topic} search={{ filter, key, keyBase64 }} />
       <OpenedEvent topic={topic} />
     </>
   );

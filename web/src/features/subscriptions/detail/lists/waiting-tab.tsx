@@ -11,6 +11,7 @@ import {
 } from '../../../../components';
 import { plural } from '../../../../lib/format';
 import { OfflineNotice } from '../../../cluster/notices';
+import { keyTextOf } from '../../../events/event-key';
 import { placeText, readPlace, usePanel } from '../../../events/event-name';
 import { EventCell, EventPanel } from '../../../events/event-panel';
 import { useOperation } from '../actions/use-operation';
@@ -52,7 +53,7 @@ function OpenedWaiting({ rows }: { rows: readonly Waiting[] }) {
             facts={{
               'Next attempt': <NextAttempt event={event} />,
               'Failed attempts': event.attempts,
-              Key: event.key,
+              Key: keyTextOf(event),
               'Waits for': event.waitsFor && <code>{event.waitsFor}</code>,
             }}
           />
