@@ -441,7 +441,7 @@ describe('a key that is not text', () => {
     expect(await find('keyBase64=aw==')).toEqual([{ key: 'k' }]);
     expect(await find('key=')).toEqual([{ keyBase64: '' }]);
     for (const query of ['keyBase64=*', 'key=k&keyBase64=aw=='])
-      await expect(find(query)).rejects.toMatchObject({ status: 400 });
+      await expect(find(query)).rejects.toThrow('REQUEST.INVALID');
     expect(await millrace().must('GET', `${events}/0/0/fate`)).toMatchObject(deleted);
   });
 
