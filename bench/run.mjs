@@ -7,6 +7,7 @@ const benchmarks = {
   deduplication: './deduplication/run.mjs',
   sources: './sources/run.mjs',
   bulk: './bulk/run.mjs',
+  decoding: './decoding/run.mjs',
   webhooks: './webhooks/run.mjs',
   queues: './queues/run.mjs',
   batches: './batches/run.mjs',

@@ -187,6 +187,29 @@ tests:
           - { value: 1, labels: '{alertname="MillraceHealthOutdated",instance="c"}' }
           - { value: 1, labels: '{alertname="MillraceNotReady",instance="d"}' }
 
+  - name: a schema registry that is away, one that refuses a schema, and records that stay bytes
+    interval: 1m
+    input_series:
+      - series: 'millrace_ready{check="kafka"}'
+        values: '1x9'
+      - series: 'millrace_schema_registry_up{instance="a"}'
+        values: '0x9'
+      - series: 'millrace_schema_lookups_total{instance="b",outcome="unavailable"}'
+        values: '0+60x9'
+      - series: 'millrace_schema_lookups_total{instance="c",outcome="unavailable"}'
+        values: '0 1x8'
+      - series: 'millrace_decoded_records_total{topic="orders",outcome="does-not-fit"}'
+        values: '0x4 1x4'
+      - series: 'millrace_decoded_records_total{topic="users",outcome="decoded"}'
+        values: '0+60x9'
+    promql_expr_test:
+      - eval_time: 8m
+        expr: count by (alertname, instance, topic) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceSchemaRegistryUnavailable",instance="a"}' }
+          - { value: 1, labels: '{alertname="MillraceSchemaRegistryUnavailable",instance="b"}' }
+          - { value: 1, labels: '{alertname="MillraceRecordsNotDecoded",topic="orders"}' }
+
   - name: a process that restarts again and again, and a module that discovery has lost
     interval: 1m
     input_series:

@@ -229,7 +229,32 @@ groups:
             soon. /readyz shows the error. Check the server, its disk, the network and the
             credentials. Millrace continues without a restart.
 
-      # The two alerts above explain the other failed checks.
+      # A registry that refuses only some schemas answers the other requests.
+      - alert: MillraceSchemaRegistryUnavailable
+        expr: |
+          millrace_schema_registry_up == 0
+          or sum without (outcome) (increase(millrace_schema_lookups_total{outcome="unavailable"}[2m])) > 0
+        for: 5m
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} gets no schemas from the schema registry.'
+          description: >-
+            Subscriptions that decode wait at the first schema that is not cached, and after a
+            restart at their first record. /readyz shows the cause. Check the registry, the network
+            and the credentials. Millrace continues without a restart.
+
+      - alert: MillraceRecordsNotDecoded
+        expr: sum without (instance, pod) (increase(millrace_decoded_records_total{outcome!="decoded"}[10m])) > 0
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Records of {{ $labels.topic }} stay bytes: {{ $labels.outcome }}.'
+          description: >-
+            Subscribers get them as bytes, and filters on the payload do not match them. Check that
+            the producer uses the same schema registry as Millrace. Then resend the events.
+
+      # The alerts about Kafka and Postgres explain the other failed checks.
       - alert: MillraceNotReady
         expr: |
           min without (check) (millrace_ready) == 0

@@ -183,6 +183,7 @@ describe("the Helm chart's files", () => {
     [{ terminationGracePeriodSeconds: 30 }, 'terminationGracePeriodSeconds'],
     [{ settings: { KAFKA_BROKERS: 'k', MILLRACE_HTTP_PORT: 80 } }, 'sets MILLRACE_HTTP_PORT'],
     [{ settings: { KAFKA_BROKERS: 'k', DATABASE_URL: 'u' } }, 'DATABASE_URL comes from a Secret'],
+    [{ settings: { KAFKA_BROKERS: 'k', SCHEMA_REGISTRY_TOKEN: 't' } }, 'comes from a Secret'],
     [{ settings: { KAFKA_BROKERS: 'k', KAFKA_SASL_PASSWORD: 'p' } }, 'comes from a Secret'],
   ])('refuses %j', (values, reason) => {
     expect(() => render({ ...REQUIRED, ...values })).toThrow(reason);

@@ -48,6 +48,7 @@ describe('the packaging', () => {
     expect(asked.filter((name) => /^KAFKA_|_(?:URL|HOST|PORT|DIR|MODULES)$/.test(name))).toEqual([
       'MILLRACE_PORTAL_URL',
       'MILLRACE_WEBHOOK_PROXY_URL',
+      'SCHEMA_REGISTRY_URL',
     ]);
     expect(compose).not.toContain('env_file');
   });

@@ -1,5 +1,6 @@
 import { MillraceClient } from './client.js';
 import { startInstallation, type Installation, type Layout } from './installation.js';
+import { RegistryStandIn } from './registry-stand-in.js';
 
 /** The project `split` sets it: see jest.config.mjs. */
 declare const millraceLayout: Layout | undefined;
@@ -9,6 +10,10 @@ export const layout: Layout = typeof millraceLayout === 'undefined' ? 'together'
 
 let isUsed = false;
 let client: MillraceClient;
+let standIn: RegistryStandIn;
+
+/** The schema registry of the installation of `useMillrace`. Call it inside tests and hooks. */
+export const registry = (): RegistryStandIn => standIn;
 
 /**
  * Gives a test file its own installation, which starts before the first test and drains after the
@@ -19,10 +24,14 @@ export function useMillrace(): () => MillraceClient {
   if (!isUsed) {
     let installation: Installation | undefined;
     beforeAll(async () => {
-      installation = await startInstallation(layout);
+      standIn = await RegistryStandIn.start();
+      installation = await startInstallation(layout, { env: standIn.env });
       client = new MillraceClient(installation);
     });
-    afterAll(() => installation?.stop());
+    afterAll(async () => {
+      await installation?.stop();
+      await standIn.close();
+    });
   }
   isUsed = true;
   return () => client;

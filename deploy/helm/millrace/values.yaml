@@ -20,6 +20,9 @@ settings:
   # Where customers reach /portal and /v1/portal/, and the pages that embed it: docs/portal.md.
   # MILLRACE_PORTAL_URL: https://webhooks.example.com
   # MILLRACE_PORTAL_ORIGINS: https://app.example.com
+  # Decodes Avro and Protobuf: docs/schema-registry.md.
+  # SCHEMA_REGISTRY_URL: https://registry.example.com
+  # SCHEMA_REGISTRY_USERNAME: millrace
 
 # Environment variables from Secrets that you create. The chart creates none.
 secrets:
@@ -29,6 +32,7 @@ secrets:
   MILLRACE_ENCRYPTION_KEY: { name: millrace, key: encryption-key }
   # An egress proxy (docs/webhooks.md). Without a password, its URL can be among the settings.
   # MILLRACE_WEBHOOK_PROXY_URL: { name: millrace, key: webhook-proxy-url }
+  # SCHEMA_REGISTRY_PASSWORD: { name: millrace, key: registry-password }
 
 # For each Deployment of Millrace.
 replicas: 2

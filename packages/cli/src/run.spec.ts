@@ -235,6 +235,16 @@ describe('millrace', () => {
     ]);
   });
 
+  it('fails for a schema registry that a ready process warns of', async () => {
+    const checks = [{ name: 'schema-registry', ok: true, detail: 'Warning: It refuses.' }];
+    const fetch = async () => Response.json({ checks });
+    const { code, stdout } = await millrace('doctor --json', { fetch });
+    expect([code, jsonLines(stdout)[1]]).toEqual([
+      1,
+      { name: 'schema-registry', ok: false, detail: 'It refuses.' },
+    ]);
+  });
+
   it('waits for a Millrace that has just started', async () => {
     const checks = [{ name: 'transport.ingest', ok: false }];
     const first = [

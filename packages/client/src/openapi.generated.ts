@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: a307d7d324c7bbd94cf2c80441fd900cea1019ea9666b6c45e097c6db2338557
+ * Source: fecad7a1305434601a9b298725c6a4743692eaf575461b7d834160d0c51cf85d
  */
 export interface paths {
     "/livez": {
@@ -2473,6 +2473,11 @@ export interface components {
             /** @description Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic. */
             portal?: boolean;
             /**
+             * @description `registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `none` in a new topic.
+             * @enum {string}
+             */
+            decode?: "none" | "registry";
+            /**
              * @description Maximum size of an event's key, headers and data together.
              * @default 1000000
              */
@@ -2910,6 +2915,8 @@ export interface components {
             tenant?: string | null;
             /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
             allTenants?: boolean | null;
+            /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
+            raw?: boolean | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -2959,6 +2966,8 @@ export interface components {
             tenant?: string | null;
             /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
             allTenants?: boolean | null;
+            /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
+            raw?: boolean | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -3055,6 +3064,8 @@ export interface components {
             tenant?: string | null;
             /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
             allTenants?: boolean | null;
+            /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
+            raw?: boolean | null;
             /**
              * @description Where the subscription starts. Converted to offsets at creation. Immutable.
              * @default latest
@@ -3588,6 +3599,8 @@ export interface components {
             requireSchemas: boolean;
             requireTenant: boolean;
             portal: boolean;
+            /** @enum {string} */
+            decode: "none" | "registry";
             maxEventBytes: number;
             /** @description 0: repeated events are stored again. */
             deduplicationSeconds: number;
@@ -4102,6 +4115,7 @@ export interface components {
             } | null;
             tenant: string | null;
             allTenants: boolean;
+            raw: boolean;
             /** @description As requested. */
             start: ("earliest" | "latest") | {
                 /** Format: date-time */
@@ -4689,6 +4703,8 @@ export interface components {
             requireSchemas: boolean;
             requireTenant?: boolean;
             portal?: boolean;
+            /** @enum {string} */
+            decode?: "none" | "registry";
             /** @description Of key, headers and data together. */
             maxEventBytes: number;
             /** @description How long a repeated event is dropped; 0: never. */
@@ -6110,6 +6126,7 @@ export interface operations {
                      *           "requireSchemas": false,
                      *           "requireTenant": false,
                      *           "portal": false,
+                     *           "decode": "none",
                      *           "replicationFactor": 1,
                      *           "retentionBytes": -1,
                      *           "maxEventBytes": 1000000,
@@ -6165,6 +6182,7 @@ export interface operations {
                      *       "requireSchemas": false,
                      *       "requireTenant": false,
                      *       "portal": false,
+                     *       "decode": "none",
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -6231,6 +6249,7 @@ export interface operations {
                      *       "requireSchemas": false,
                      *       "requireTenant": false,
                      *       "portal": false,
+                     *       "decode": "none",
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -6261,6 +6280,7 @@ export interface operations {
                      *       "requireSchemas": false,
                      *       "requireTenant": false,
                      *       "portal": false,
+                     *       "decode": "none",
                      *       "replicationFactor": 1,
                      *       "retentionBytes": -1,
                      *       "maxEventBytes": 1000000,
@@ -8510,6 +8530,7 @@ export interface operations {
                      *           },
                      *           "tenant": null,
                      *           "allTenants": false,
+                     *           "raw": false,
                      *           "startOffsets": {
                      *             "0": 0
                      *           },
@@ -8631,6 +8652,7 @@ export interface operations {
                      *       },
                      *       "tenant": null,
                      *       "allTenants": false,
+                     *       "raw": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -8695,6 +8717,7 @@ export interface operations {
                      *       },
                      *       "tenant": null,
                      *       "allTenants": false,
+                     *       "raw": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -8782,6 +8805,7 @@ export interface operations {
                      *       },
                      *       "tenant": null,
                      *       "allTenants": false,
+                     *       "raw": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -8901,6 +8925,7 @@ export interface operations {
                      *       },
                      *       "tenant": null,
                      *       "allTenants": false,
+                     *       "raw": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -8966,6 +8991,7 @@ export interface operations {
                      *       },
                      *       "tenant": null,
                      *       "allTenants": false,
+                     *       "raw": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9104,6 +9130,7 @@ export interface operations {
                      *       },
                      *       "tenant": null,
                      *       "allTenants": false,
+                     *       "raw": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9191,6 +9218,7 @@ export interface operations {
                      *       },
                      *       "tenant": null,
                      *       "allTenants": false,
+                     *       "raw": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9278,6 +9306,7 @@ export interface operations {
                      *       },
                      *       "tenant": null,
                      *       "allTenants": false,
+                     *       "raw": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },
@@ -9365,6 +9394,7 @@ export interface operations {
                      *       },
                      *       "tenant": null,
                      *       "allTenants": false,
+                     *       "raw": false,
                      *       "startOffsets": {
                      *         "0": 0
                      *       },

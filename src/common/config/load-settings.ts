@@ -8,6 +8,7 @@ import { requestedKeys } from './keys.config.js';
 import { logConfig } from './log.config.js';
 import { notificationsConfig } from './notifications.config.js';
 import { portalConfig } from './portal.config.js';
+import { registryConfig } from './registry.config.js';
 import type { RequestedSettings } from './settings.js';
 import { SettingInvalid } from './start-refused.js';
 import { storageConfig } from './storage.config.js';
@@ -130,6 +131,7 @@ export function loadSettings(
     log: logConfig(env),
     notifications: notificationsConfig(env),
     portal: portalConfig(env),
+    registry: registryConfig(env),
     storage: storageConfig(env),
     tracing: tracingConfig(env),
     webhooks: webhooksConfig(env),

@@ -9,6 +9,7 @@ import { keysConfig, type KeySettings } from './keys.config.js';
 import { logConfig } from './log.config.js';
 import { notificationsConfig } from './notifications.config.js';
 import { portalConfig } from './portal.config.js';
+import { registryConfig } from './registry.config.js';
 import { storageConfig } from './storage.config.js';
 import { tracingConfig } from './tracing.config.js';
 import type { Environment } from './variables.js';
@@ -29,6 +30,7 @@ export const namespaces = {
   log: logConfig,
   notifications: notificationsConfig,
   portal: portalConfig,
+  registry: registryConfig,
   storage: storageConfig,
   tracing: tracingConfig,
   webhooks: webhooksConfig,

@@ -9,6 +9,10 @@ export const TOPIC_NAME = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/;
 /** The longest time for which Millrace drops the repeats of an event: seven days. */
 export const MAX_DEDUPLICATION_SECONDS = 604_800;
 
+/** `registry`: Millrace decodes keys and values with the schemas of a schema registry. */
+export const decodeModes = ['none', 'registry'] as const;
+export type DecodeMode = (typeof decodeModes)[number];
+
 /** A topic of the catalog. */
 export const topicStateSchema = s.object({
   uid: s.string(),
@@ -21,6 +25,7 @@ export const topicStateSchema = s.object({
   requireSchemas: s.boolean('Includes `enforceSchemas`.'),
   requireTenant: s.optional(s.boolean()),
   portal: s.optional(s.boolean()),
+  decode: s.optional(s.choice(decodeModes)),
   maxEventBytes: s.integer({ minimum: 1, description: 'Of key, headers and data together.' }),
   deduplicationSeconds: s.optional(s.integer('How long a repeated event is dropped; 0: never.')),
   retentionSeconds: s.optional(s.integer('How long Kafka keeps events; -1: forever.')),
@@ -124,6 +129,12 @@ export const topicInputSchema = s.closed({
   portal: flag(
     "Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic.",
   ),
+  decode: s.optional(
+    s.choice(
+      decodeModes,
+      '`registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `none` in a new topic.',
+    ),
+  ),
   maxEventBytes: range(
     1_024,
     67_108_864,
@@ -158,6 +169,7 @@ export const topicSchema = s.named('TopicView', {
   requireSchemas: s.boolean(),
   requireTenant: s.boolean(),
   portal: s.boolean(),
+  decode: s.choice(decodeModes),
   maxEventBytes: s.integer(),
   deduplicationSeconds: s.integer('0: repeated events are stored again.'),
   createdAt: s.time(),
@@ -179,6 +191,7 @@ export const topicExample: TopicView = {
   requireSchemas: false,
   requireTenant: false,
   portal: false,
+  decode: 'none',
   replicationFactor: 1,
   retentionBytes: -1,
   maxEventBytes: 1_000_000,
@@ -226,6 +239,7 @@ export const putTopic = defineChange({
     'CATALOG.TOPIC_NAME_INVALID',
     'CATALOG.TOPIC_USED_WITHOUT_TENANT',
     'LOG.REQUEST_INVALID',
+    'REGISTRY.NOT_CONFIGURED',
   ],
   example: { request: { name: 'orders', topic: topicInputExample }, reply: topicExample },
 });

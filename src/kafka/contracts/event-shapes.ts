@@ -31,3 +31,12 @@ export const allTenantsSchema = s.optional(
     ),
   ),
 );
+
+/** The field `raw` of a subscription or a batch job in a request. */
+export const rawSchema = s.optional(
+  s.nullable(
+    s.boolean(
+      'Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too.',
+    ),
+  ),
+);

@@ -1,7 +1,7 @@
 /** Subscriptions as REST and commands take and show them. These are no contracts. */
 import * as s from '#common/json/schema.js';
 import { batchFields, batchViewSchema, filesInputFields, s3InputFields } from './batch-settings.js';
-import { allTenantsSchema, filterSchema, startSchema } from './event-shapes.js';
+import { allTenantsSchema, filterSchema, rawSchema, startSchema } from './event-shapes.js';
 import { healthSchema, healthStates } from './health.contracts.js';
 import { queueSettingsSchema } from './queue-settings.js';
 import * as sample from './samples.js';
@@ -37,6 +37,7 @@ export const optionFields = {
   ),
   tenant: s.optional(s.nullable(s.string('Immutable.'))),
   allTenants: allTenantsSchema,
+  raw: rawSchema,
   start: s.optional(
     s.annotated(startSchema, {
       default: 'latest',
@@ -118,6 +119,7 @@ export const subscriptionSchema = s.named('SubscriptionView', {
   filter: s.nullable(s.anyObject()),
   tenant: s.nullable(s.string()),
   allTenants: s.boolean(),
+  raw: s.boolean(),
   start: s.annotated<unknown>(startSchema, 'As requested.'),
   startOffsets: s.record(s.integer(), 'The start as offsets by partition.'),
   recordHeaders: s.array(s.string(), 'Kafka headers that events are delivered with.'),
@@ -158,6 +160,7 @@ export const subscriptionExample: SubscriptionView = {
   ...definitionExample,
   tenant: null,
   allTenants: false,
+  raw: false,
   startOffsets: { 0: 0 },
   recordHeaders: [],
   queue: null,

@@ -67,6 +67,7 @@ export const subscriptionBaseSchema = s.object({
   kafkaTopicId: s.string("Kafka's id of the topic to which `start` belongs."),
   tenant: s.nullable(s.string()),
   allTenants: s.optional(s.boolean('Its creator has confirmed that it has no tenant.')),
+  raw: s.optional(s.boolean('It gets the bytes of records, even if its topic decodes them.')),
   start: s.annotated(offsets, 'First offsets. Partitions that are added later start at 0.'),
   startEpochs: s.optional(leaderEpochsSchema),
   filters: s.array(filterRevision, { minItems: 1, description: 'The last one is the present.' }),

@@ -22,6 +22,7 @@ import { AddDeduplication1798243390000 } from './persistence/migrations/17982433
 import { AddRequireTenant1798243450000 } from './persistence/migrations/1798243450000-add-require-tenant.js';
 import { DocumentEventTypes1798243490000 } from './persistence/migrations/1798243490000-document-event-types.js';
 import { AddPortal1798243500001 } from './persistence/migrations/1798243500001-add-portal.js';
+import { AddDecode1798243530000 } from './persistence/migrations/1798243530000-add-decode.js';
 import { SchemaSubjectEntity } from './persistence/schema-subject.entity.js';
 import { SchemaVersionEntity } from './persistence/schema-version.entity.js';
 import { SchemaStore, withSchema } from './persistence/schema.store.js';
@@ -59,6 +60,7 @@ import { SendExample } from './use-cases/send-example.js';
         AddRequireTenant1798243450000,
         DocumentEventTypes1798243490000,
         AddPortal1798243500001,
+        AddDecode1798243530000,
       ],
     }),
     TransportModule.forModule({ module: 'catalog', sendsRequests: true }),

@@ -41,6 +41,7 @@ import { StoreReportedHealth1798243220002 } from './persistence/migrations/17982
 import { AddSubscriptionName1798243260000 } from './persistence/migrations/1798243260000-add-subscription-name.js';
 import { AddClearedSubscriptions1798243440002 } from './persistence/migrations/1798243440002-add-cleared-subscriptions.js';
 import { AddAllTenants1798243450001 } from './persistence/migrations/1798243450001-add-all-tenants.js';
+import { AddRaw1798243530001 } from './persistence/migrations/1798243530001-add-raw.js';
 import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
 import { SubscriptionStore } from './persistence/subscription.store.js';
@@ -116,6 +117,7 @@ const fromSettings: Provider[] = [
         CreateTenantFence1798243440000,
         AddClearedSubscriptions1798243440002,
         AddAllTenants1798243450001,
+        AddRaw1798243530001,
       ],
     }),
     TransportModule.forModule({ module: 'subscriptions', sendsRequests: true }),

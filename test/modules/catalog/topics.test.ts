@@ -47,10 +47,16 @@ describe('topics', () => {
       requireSchemas: false,
       requireTenant: false,
       portal: false,
+      decode: 'none',
       maxEventBytes: 1_000_000,
       deduplicationSeconds: 0,
     });
     expect((await call('GET', name)).body).toEqual(answer.body);
+  });
+
+  it('cannot decode without a schema registry', async () => {
+    const { status, body } = await call('PUT', uniqueName('topic'), { decode: 'registry' });
+    expect([status, body]).toMatchObject([409, { code: 'REGISTRY.NOT_CONFIGURED' }]);
   });
 
   it('do not change if the same PUT is repeated', async () => {

@@ -1,4 +1,5 @@
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
+import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { MessageSigner } from '#kafka/transport/wire/message-signer.js';
 import { eventually } from '../../support/eventually.js';
 import { freshDatabase, type TestDatabase } from '../../support/fresh-database.js';
@@ -75,6 +76,18 @@ describe('state tables', () => {
       Array.from({ length: 300 }, (_, index) => byName.lookup(`none ${index}`)),
     );
     expect(answers.every((answer) => answer === undefined)).toBe(true);
+  });
+
+  it('apply a change only after the table that comes first has caught up', async () => {
+    const seen: unknown[] = [];
+    reader.app.get(StateTables, { strict: false }).of(widgets).after = {
+      caughtUp: async () => {
+        if (seen.push(ofReader().get('u')) === 1) throw new Error('Kafka is away');
+      },
+    };
+    await save('u', 1, widget('n'));
+    await eventually(() => ofReader().get('u'), Boolean);
+    expect(seen.slice(0, 2)).toEqual([undefined, undefined]);
   });
 
   it('are complete before the process is ready', async () => {

@@ -17,6 +17,7 @@ const subscription = (id: string, more = {}) => ({
   topic: 'orders',
   tenant: null,
   allTenants: false,
+  raw: false,
   status: 'active',
   queue: { leaseSeconds: 30, delaySeconds: 0 },
   ...more,
@@ -203,6 +204,19 @@ describe('the plan', () => {
     });
     expect(result.refused).toMatch(refused);
     expect(result.steps).toEqual(['update subscription jobs', 'update topic orders']);
+  });
+
+  it('makes a subscription raw before its topic decodes', () => {
+    const file: Definitions = {
+      topics: { orders: { decode: 'registry' } },
+      subscriptions: { jobs: { ...jobs, raw: true } },
+    };
+    const { steps } = planned(file, {
+      topics: [topic('orders', { decode: 'none' })],
+      subscriptions: [subscription('jobs')],
+      rehearsals: { jobs: { result: subscription('jobs', { raw: true }) } },
+    });
+    expect(steps).toEqual(['update subscription jobs', 'update topic orders']);
   });
 
   it('ends requireTenant before a subscription loses allTenants', () => {

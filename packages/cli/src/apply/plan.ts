@@ -285,6 +285,7 @@ function planSubscription(
       : {
           ...present,
           allTenants: body.allTenants ?? false,
+          raw: body.raw ?? false,
           queue: present.queue && { ...present.queue, ...body.queue },
         };
   const differences = differencesOf(definedPartOf(present), definedPartOf(wanted));
@@ -403,10 +404,14 @@ function planDeletions(file: Definitions, state: State, may: Permissions): Part 
   };
 }
 
+const becomesRaw = (change: Change): boolean =>
+  !('awaits' in change && change.awaits) &&
+  change.differences?.some(({ field, to }) => field === 'raw' && to === true) === true;
+
 /**
  * An existing topic has its schemas before it enforces them. Subscriptions exist before a schedule
  * or a source publishes. A topic requires a tenant once all that use it are ready for that.
- * Whatever loses data comes last.
+ * A subscription becomes raw before its topic decodes. Whatever loses data comes last.
  */
 function rankOf(change: Change, state: State): number {
   const { kind, action, name } = change;
@@ -414,7 +419,7 @@ function rankOf(change: Change, state: State): number {
   if (kind === 'schedule' || kind === 'source') return action === 'delete' ? 5 : 4;
   if (action === 'delete') return kind === 'subscription' ? 6 : 8;
   if (kind === 'schema') return state.topics.has(name) ? 0 : 2;
-  if (kind === 'subscription') return 3;
+  if (kind === 'subscription') return becomesRaw(change) ? 0 : 3;
   const { from, to } = retentionChangeOf(change) ?? { from: -1, to: -1 };
   const shortens = to !== -1 && (from === -1 || Number(to) < Number(from));
   return shortens || newRequireTenantOf(change) === true ? 7 : 1;

@@ -42,6 +42,7 @@ interface Options extends FilterOptions, CredentialOptions {
   readonly start?: Position;
   readonly tenant?: string;
   readonly allTenants?: boolean;
+  readonly raw?: boolean;
   readonly ordering?: string;
   readonly endpoint?: string;
   readonly files?: string;
@@ -72,6 +73,7 @@ export function addCreateSubscription(subscriptions: Command, session: () => Ses
     .addOption(filterOption())
     .option('--tenant <tenant>', "only this tenant's events")
     .option('--all-tenants', 'the events of all tenants, on a topic that requires a tenant')
+    .option('--raw', 'the bytes of each record, on a topic that decodes them')
     .option(
       '--ordering <ordering>',
       'queue, webhook: "key" delivers the events of a key one by one',
@@ -148,8 +150,17 @@ async function save(session: Session, id: string, definition: Definition) {
 }
 
 async function create(session: Session, id: string, options: Options) {
-  const { name, topic, kind, start, tenant, allTenants } = options;
-  const definition = { name, topic, kind, start, tenant, allTenants, filter: filterOf(options) };
+  const { name, topic, kind, start, tenant, allTenants, raw } = options;
+  const definition = {
+    name,
+    topic,
+    kind,
+    start,
+    tenant,
+    allTenants,
+    raw,
+    filter: filterOf(options),
+  };
   const settings = settingsOf(options, session.host.env);
   const { saved, existed } = await save(session, id, { ...definition, ...settings });
   await session.show(saved, `The ${kind} ${saved.id} on ${topic} is ${saved.status}.`);

@@ -22,6 +22,12 @@ interface Check {
 const hasStatus = (error: unknown, status: number): boolean =>
   error instanceof MillraceError && error.status === status;
 
+/** A process stays ready without its schema registry, but its subscriptions will wait. */
+const judged = (check: Check): Check =>
+  check.name === 'schema-registry' && check.detail?.startsWith('Warning: ')
+    ? { ...check, ok: false, detail: check.detail.replace('Warning: ', '') }
+    : check;
+
 /** Adds `millrace doctor`. */
 export function addDoctor(program: Command, session: () => Session): void {
   program
@@ -40,7 +46,7 @@ async function doctor(session: Session) {
   const clock = await checkClock(session);
   const refusal = await refusalOfKey(session);
   const key = { name: 'key', ok: !refusal, detail: refusal?.message ?? 'Millrace accepts it.' };
-  const checks: readonly Check[] = [address, ...parts, clock, key];
+  const checks: readonly Check[] = [address, ...parts.map(judged), clock, key];
   for (const check of checks) {
     const { name, ok, detail = ok ? 'ready' : 'not ready' } = check;
     await session.show(check, `${ok ? 'ok    ' : 'FAILED'}  ${name}: ${detail}`);

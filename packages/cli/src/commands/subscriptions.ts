@@ -84,6 +84,7 @@ async function show(session: Session, id: string) {
   const stats: object = await session.request('GET', `${PATH}/stats`, { params: { id } });
   const { topic, kind, filter } = found;
   const tenant = found.allTenants ? '(all)' : found.tenant;
+  const raw = found.raw && { raw: true };
   const { state, message, since, losesAt, lastGap } = found.health;
   const health = { health: state, reason: message, since, losesAt, lastGap };
   const { partitions, ...numbers } = stats as { partitions?: object[] };
@@ -93,7 +94,7 @@ async function show(session: Session, id: string) {
   const webhook = found.webhook && { ...found.webhook, clientCertificate };
   const settings = found.queue ?? found.batch ?? webhook;
   const text = facts(
-    { id, name: found.name, topic, kind, ...health, tenant, filter, settings, ...numbers },
+    { id, name: found.name, topic, kind, ...health, tenant, ...raw, filter, settings, ...numbers },
     partitions,
   );
   await session.show({ ...found, stats }, text);

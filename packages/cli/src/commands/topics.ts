@@ -1,5 +1,5 @@
 import type { PartitionRange } from '@millrace/client';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 
 import { Failure } from '../failure.js';
 import { Reading } from '../reading.js';
@@ -45,6 +45,12 @@ export function addTopics(program: Command, session: () => Session): void {
     .option('--no-require-tenant', 'accept them again')
     .option('--portal', 'let customers manage their webhooks on it in the portal')
     .option('--no-portal', 'hide it from the portal again')
+    .addOption(
+      new Option('--decode <mode>', 'registry: turn Avro and Protobuf into JSON').choices([
+        'registry',
+        'none',
+      ]),
+    )
     .option('--settings <json>', 'other fields of the topic', jsonObject)
     .action((topic, options) => create(session(), topic, options));
   topics
@@ -111,6 +117,7 @@ async function create(
     deduplication?: number;
     requireTenant?: boolean;
     portal?: boolean;
+    decode?: 'registry' | 'none';
     settings?: object;
   },
 ) {
@@ -120,6 +127,7 @@ async function create(
     deduplicationSeconds: options.deduplication,
     requireTenant: options.requireTenant,
     portal: options.portal,
+    decode: options.decode,
     ...options.settings,
   };
   const saved = await session.request('PUT', PATH, { params: { topic }, body });

@@ -28,6 +28,8 @@ export interface FollowOptions {
   readonly from: 'earliest' | 'latest' | (() => Promise<number | undefined>);
   /** Synchronous, in the order of offsets. If it throws, the record is logged and skipped. */
   readonly onRecord: (record: LogRecord) => void;
+  /** Fetched records wait for this. If it fails, they are fetched again. */
+  readonly beforeRecords?: () => Promise<void> | undefined;
   /** Resolves when more records may come. Default: as fast as Kafka returns them. */
   readonly room?: () => Promise<void>;
   /**
@@ -123,6 +125,10 @@ export class PartitionFollower implements LoopOwner {
     this.firstPosition.resolve();
     await this.options.room?.();
     return true;
+  }
+
+  async beforeTake({ records }: LogSlice): Promise<void> {
+    if (records.length > 0) await this.options.beforeRecords?.();
   }
 
   take(slice: LogSlice): void {

@@ -78,6 +78,8 @@ export class FollowedTable<State> {
   private regaining: Promise<void> | undefined;
   /** Called when the owner must publish everything again. Only the owner's process sets it. */
   onRefreshDue = (): void => undefined;
+  /** No record is applied before that table has everything that was written before the record. */
+  after: { caughtUp(): Promise<void> } | undefined;
 
   readonly table: StateTable<State>;
   /** Entities, deleted or not, whose last record has the signature of a key that only reads here. */
@@ -95,6 +97,7 @@ export class FollowedTable<State> {
       topic: topic.name,
       partition: 0,
       from: 'earliest',
+      beforeRecords: () => this.after?.caughtUp(),
       onRecord: (record) => this.take(record),
       onReset: () => this.distrustTopic(),
       onUnreadable: (toOffset) => this.lose(toOffset),

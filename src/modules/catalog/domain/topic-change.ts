@@ -73,6 +73,7 @@ export const newTopicSettings = (
   | 'requireSchemas'
   | 'requireTenant'
   | 'portal'
+  | 'decode'
   | 'maxEventBytes'
   | 'deduplicationSeconds'
 > => ({
@@ -83,6 +84,7 @@ export const newTopicSettings = (
   ...schemaSettings(input),
   requireTenant: input.requireTenant ?? false,
   portal: input.portal ?? false,
+  decode: input.decode ?? 'none',
   maxEventBytes: input.maxEventBytes ?? DEFAULT_MAX_EVENT_BYTES,
   deduplicationSeconds: input.deduplicationSeconds ?? 0,
 });

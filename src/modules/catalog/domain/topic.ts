@@ -1,5 +1,9 @@
 import * as s from '#common/json/schema.js';
-import { topicStateSchema, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import {
+  topicStateSchema,
+  type DecodeMode,
+  type TopicState,
+} from '#kafka/contracts/catalog.contracts.js';
 
 /** Default limit for the bytes of an event's key, headers and data. */
 export const DEFAULT_MAX_EVENT_BYTES = 1_000_000;
@@ -43,6 +47,7 @@ export interface Topic {
   readonly requireSchemas: boolean;
   readonly requireTenant: boolean;
   readonly portal: boolean;
+  readonly decode: DecodeMode;
   readonly maxEventBytes: number;
   /** 0: repeated events are stored again. */
   readonly deduplicationSeconds: number;

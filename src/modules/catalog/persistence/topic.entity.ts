@@ -1,5 +1,6 @@
 import { Column, Entity, PrimaryColumn } from 'typeorm';
 
+import type { DecodeMode } from '#kafka/contracts/catalog.contracts.js';
 import type { Topic, TopicStatus } from '../domain/topic.js';
 
 /** `pg` returns a bigint as text. Retention values fit a double exactly. */
@@ -52,6 +53,9 @@ export class TopicEntity implements Topic {
 
   @Column('boolean')
   portal!: boolean;
+
+  @Column('text')
+  decode!: DecodeMode;
 
   @Column('int', { name: 'max_event_bytes' })
   maxEventBytes!: number;

@@ -153,6 +153,7 @@ const withOwnSettings = (topic: Topic, input: TopicInput): Topic => ({
   ...schemaSettings(input, topic),
   requireTenant: input.requireTenant ?? topic.requireTenant,
   portal: input.portal ?? topic.portal,
+  decode: input.decode ?? topic.decode,
   maxEventBytes: input.maxEventBytes ?? topic.maxEventBytes,
   deduplicationSeconds: input.deduplicationSeconds ?? topic.deduplicationSeconds,
 });

@@ -2,10 +2,12 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
 import { kafkaConfig } from '#common/config/kafka.config.js';
+import { registryConfig } from '#common/config/registry.config.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import type { TopicInput } from '#kafka/contracts/catalog.contracts.js';
 import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { RegistryNotConfigured } from '#shared/schema-registry/registry.errors.js';
 import { CatalogReadOnly } from '../domain/catalog.errors.js';
 import { requireTopicName } from '../domain/topic-name.js';
 import type { Topic } from '../domain/topic.js';
@@ -38,9 +40,13 @@ export class PutTopic {
     private readonly changeTopic: ChangeTopic,
     private readonly checkUsers: CheckTopicUsers,
     @Inject(kafkaConfig.KEY) private readonly kafka: ConfigType<typeof kafkaConfig>,
+    @Inject(registryConfig.KEY) private readonly registry: ConfigType<typeof registryConfig>,
   ) {}
 
-  /** @throws the errors of the catalog and of src/shared/auth, LogError, PreconditionFailed */
+  /**
+   * @throws the errors of the catalog and of src/shared/auth, LogError, PreconditionFailed,
+   *   RegistryNotConfigured
+   */
   async execute(
     principal: Principal,
     name: string,
@@ -50,6 +56,8 @@ export class PutTopic {
     requireTopicName(name, this.kafka.prefix);
     requireTopic(principal, name);
     if (principal.tenant !== null) throw new CatalogReadOnly();
+    if (input.decode === 'registry' && this.registry.connection === undefined)
+      throw new RegistryNotConfigured();
     const found = await this.topics.find(name);
     const active = found && (await this.intents.finish(found));
     if (active === undefined) requireIfMatch(ifMatch, undefined);

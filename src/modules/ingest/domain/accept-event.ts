@@ -3,6 +3,7 @@ import { toRecord, type EventRecord } from '#common/events/codec/to-record.js';
 import { ownDelayOf } from '#common/events/delay.js';
 import { checkKey } from '#common/events/event-key.js';
 import { mapBatch } from '#common/events/event.errors.js';
+import { needsOpaque, OPAQUE } from '#common/events/registry/opaque.js';
 import { TenantRequired } from '#common/events/tenant-rule.js';
 import { TenantDeleted } from '#common/events/tenant.errors.js';
 import { checkSchema, type EventFault, type SchemaRules } from './check-schema.js';
@@ -48,8 +49,10 @@ const completed = (event: CloudEvent, { tenant, receivedAt }: Admission): CloudE
     throw new TenantMismatch("The event's tenant differs from the key's tenant.");
   }
   const owner = tenant ?? event.tenant;
-  if (owner === event.tenant && event.time !== undefined) return event;
-  return { ...plainEvent(event), tenant: owner, time: event.time ?? receivedAt() };
+  const isOpaque = tenant !== null && needsOpaque(event);
+  if (owner === event.tenant && event.time !== undefined && !isOpaque) return event;
+  const extensions = isOpaque ? { ...event.extensions, [OPAQUE]: true } : event.extensions;
+  return { ...plainEvent(event), extensions, tenant: owner, time: event.time ?? receivedAt() };
 };
 
 /**

@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { EventData } from '#common/events/event-data.js';
+import { isOpaque } from '#common/events/registry/opaque.js';
 import { compileSchema } from '#common/events/schema/compile-schema.js';
 import { textData } from '../../../../test/support/event-arbitraries.js';
 import {
@@ -42,6 +43,16 @@ const unusable = (): never => {
 };
 
 describe('accepting an event', () => {
+  it("makes a tenant's event opaque if it names a schema", () => {
+    const frame = Buffer.from([0, 0, 0, 0, 1, 2]);
+    const isMarked = (tenant: string | null, more: Partial<CloudEvent>): boolean =>
+      isOpaque(acceptEvent(eventOf({ tenant: 'acme', ...more }), rules({ tenant })).record.headers);
+    const data = EventData.received(frame);
+    const extensions = { partitionkeybase64: frame.toString('base64') };
+    expect([isMarked('acme', { data }), isMarked('acme', { extensions })]).toEqual([true, true]);
+    expect([isMarked(null, { data }), isMarked('acme', {})]).toEqual([false, false]);
+  });
+
   it('does not change a complete event', () => {
     const event = eventOf({ tenant: 'acme' });
     expect(acceptEvent(event, rules()).event).toBe(event);

@@ -41,6 +41,7 @@ export interface SubscriptionInput extends SettingsInput {
   /** Undefined: not specified. */
   readonly tenant?: string | null;
   readonly allTenants: boolean;
+  readonly raw: boolean;
   /** Not checked yet; undefined: not specified. */
   readonly start?: unknown;
 }

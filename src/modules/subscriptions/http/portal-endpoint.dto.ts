@@ -85,6 +85,7 @@ export const inputOfEndpoint = (
   name: name ?? null,
   filter: filterOf(eventTypes ?? null),
   allTenants: false,
+  raw: false,
   recordHeaders: [],
   webhook: { url },
   queue: null,
@@ -103,6 +104,7 @@ export function revisionOfEndpoint({
     name,
     filterOf: (present) => (filter === undefined ? currentFilter(present) : filter),
     allTenants: undefined,
+    raw: undefined,
     recordHeaders: undefined,
     settingsOf: {
       webhook: (present) => patchWebhook(present, url === undefined ? undefined : { url }),

@@ -47,6 +47,9 @@ class SubscriptionOptions {
   @OptionalField(optionFields.allTenants)
   readonly allTenants?: boolean | null;
 
+  @OptionalField(optionFields.raw)
+  readonly raw?: boolean | null;
+
   @OptionalField(optionFields.start)
   readonly start?: unknown;
 }
@@ -140,6 +143,7 @@ export const inputOf = (body: PutSubscriptionBody): SubscriptionInput => ({
   name: body.name ?? null,
   filter: body.filter ?? null,
   allTenants: body.allTenants ?? false,
+  raw: body.raw ?? false,
   recordHeaders: body.recordHeaders ?? [],
   queue: body.queue ?? null,
   webhook: body.webhook ?? null,
@@ -156,6 +160,7 @@ export const subscriptionView = (
     ...settings,
     filter: currentFilter(subscription),
     allTenants: subscription.allTenants ?? false,
+    raw: subscription.raw ?? false,
     start: subscription.requestedStart,
     startOffsets: subscription.start,
     since: subscription.since.toISOString(),

@@ -41,6 +41,9 @@ export class SubscriptionEntity {
   @Column('boolean', { name: 'all_tenants', default: false })
   allTenants?: boolean;
 
+  @Column('boolean', { default: false })
+  raw?: boolean;
+
   @Column('jsonb', { name: 'requested_start' })
   requestedStart!: StartPosition;
 

@@ -46,6 +46,8 @@ export interface SubscriptionRevision extends WriteOptions {
   readonly name: string | null | undefined;
   /** Undefined keeps the present value. */
   readonly allTenants: boolean | undefined;
+  /** Undefined keeps the present value. */
+  readonly raw: boolean | undefined;
   /** Creates the new filter from the present one; null: all events. */
   readonly filterOf: (present: Subscription) => FilterExpression | null;
   /** Undefined keeps the present ones. */
@@ -58,6 +60,7 @@ function changedFields(before: Subscription, after: Subscription): readonly stri
   const names = {
     name: 'name',
     allTenants: 'allTenants',
+    raw: 'raw',
     filters: 'filter',
     recordHeaders: 'recordHeaders',
     settings: before.kind,
@@ -120,9 +123,10 @@ export class ChangeSubscription {
     revision: SubscriptionRevision,
     from: FilterStart,
   ): Subscription {
-    const { name = present.name, allTenants = present.allTenants } = revision;
-    const isSame = name === present.name && allTenants === present.allTenants;
-    const named = isSame ? present : { ...present, name, allTenants };
+    const { name = present.name, allTenants = present.allTenants, raw = present.raw } = revision;
+    const isSame =
+      name === present.name && allTenants === present.allTenants && raw === present.raw;
+    const named = isSame ? present : { ...present, name, allTenants, raw };
     const topic = this.topics.get(present.topicUid);
     const revised = this.settings.revise(named, revision.settingsOf, principal);
     if (revised.kind === 'queue' && present.kind === 'queue')

@@ -161,6 +161,7 @@ export class CreateSubscription {
       kafkaTopicId,
       ...kindAndSettings,
       ...audience,
+      raw: input.raw,
       requestedStart,
       start: offsets,
       startEpochs: leaderEpochs,

@@ -17,6 +17,7 @@ export interface SubscriptionPatch {
   readonly kind?: string;
   readonly tenant?: string | null;
   readonly allTenants?: boolean | null;
+  readonly raw?: boolean | null;
   readonly start?: unknown;
   readonly filter?: FilterExpression | null;
   readonly recordHeaders?: readonly string[] | null;
@@ -43,6 +44,7 @@ export class PatchSubscription {
       identity: { topic, kind, tenant, start },
       name: patch.name,
       allTenants: patch.allTenants === null ? false : patch.allTenants,
+      raw: patch.raw === null ? false : patch.raw,
       filterOf: (present) => merged(currentFilter(present), filter),
       recordHeaders: recordHeaders === null ? [] : recordHeaders,
       settingsOf: {

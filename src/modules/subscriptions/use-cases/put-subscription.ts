@@ -74,6 +74,7 @@ export class PutSubscription {
       identity: { topic, kind, tenant, start },
       name,
       allTenants: input.allTenants,
+      raw: input.raw,
       filterOf: () => filter,
       recordHeaders,
       settingsOf: { queue: () => queue, webhook: () => webhook, batch: () => batch },

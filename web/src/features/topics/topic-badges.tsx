@@ -1,7 +1,9 @@
 import type { Schemas } from '../../api/client';
 import { Badge, Chip } from '../../components';
 
-type Marks = Partial<Pick<Schemas['TopicView'], 'status' | 'managed' | 'requireTenant' | 'portal'>>;
+type Marks = Partial<
+  Pick<Schemas['TopicView'], 'status' | 'managed' | 'requireTenant' | 'portal' | 'decode'>
+>;
 
 /** Marks a topic that is unusual. */
 export function TopicBadges({ topic }: { topic: Marks }) {
@@ -11,6 +13,7 @@ export function TopicBadges({ topic }: { topic: Marks }) {
       {!topic.managed && <Badge title="Millrace does not change it in Kafka.">Adopted</Badge>}
       {topic.requireTenant && <Badge>Tenant required</Badge>}
       {topic.portal && <Badge tone="info">In the portal</Badge>}
+      {topic.decode === 'registry' && <Badge title="With the schema registry.">Decoded</Badge>}
     </>
   );
 }

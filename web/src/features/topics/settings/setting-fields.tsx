@@ -31,7 +31,7 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
     disabled: readOnly,
   });
   const amount = (name: AmountName) => ({ ...field(name), units: UNITS[name] });
-  const flag = (name: 'requireTenant' | 'portal') => {
+  const flag = (name: 'requireTenant' | 'portal' | 'decodes') => {
     const { value, ...control } = field(name);
     return { ...control, checked: value };
   };
@@ -60,6 +60,13 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
           label="Largest event"
           hint="Key, headers and payload together."
           {...amount('maxEventBytes')}
+        />
+      </Group>
+      <Group title="Reading">
+        <Checkbox
+          label="Decode with the schema registry"
+          hint="Turns Avro and Protobuf into JSON, also for the subscriptions that exist. It needs SCHEMA_REGISTRY_URL."
+          {...flag('decodes')}
         />
       </Group>
       <Group title="Storage">

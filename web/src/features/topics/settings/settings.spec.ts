@@ -12,6 +12,7 @@ const topic: Settings = {
   requireSchemas: false,
   requireTenant: false,
   portal: false,
+  decode: 'none',
 };
 
 describe("the form of a topic's settings", () => {

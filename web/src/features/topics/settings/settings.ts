@@ -31,7 +31,9 @@ const CHECKINGS = ['off', 'check', 'enforce', 'require'];
 
 /** The settings that can change. */
 export type Settings = Record<AmountName | 'partitions', number> &
-  Record<(typeof STEPS)[number] | 'requireTenant' | 'portal', boolean>;
+  Record<(typeof STEPS)[number] | 'requireTenant' | 'portal', boolean> & {
+    decode: 'none' | 'registry';
+  };
 
 /** The settings as the form holds them. */
 export interface Draft extends Record<AmountName, Amount> {
@@ -39,6 +41,7 @@ export interface Draft extends Record<AmountName, Amount> {
   checking: string;
   requireTenant: boolean;
   portal: boolean;
+  decodes: boolean;
 }
 
 /** The largest unit that states the value exactly. */
@@ -68,6 +71,7 @@ export const draftOf = (topic: Settings): Draft => ({
   checking: CHECKINGS[STEPS.findLastIndex((step) => topic[step]) + 1]!,
   requireTenant: topic.requireTenant,
   portal: topic.portal,
+  decodes: topic.decode === 'registry',
 });
 
 /** The settings in which a draft differs from the topic. */
@@ -79,6 +83,7 @@ export function changesOf(topic: Settings, draft: Draft): Partial<Settings> {
     partitions: Number(draft.partitions),
     requireTenant: draft.requireTenant,
     portal: draft.portal,
+    decode: draft.decodes ? 'registry' : 'none',
   };
   return Object.fromEntries(
     Object.entries(wanted).filter(([name, value]) => value !== topic[name as keyof Settings]),

@@ -24,6 +24,7 @@ const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) =>
   'Trace context': !webhook.batch && ((webhook.traceHeaders ?? !tenant) ? 'Sent' : 'Held back'),
   // Their values may be credentials.
   Headers: Object.keys(webhook.headers).join(', ') || null,
+  Decoding: more.raw && 'None: raw bytes',
   'OAuth 2.0': webhook.oauth2 && <code>{webhook.oauth2.tokenUrl}</code>,
   'Client certificate':
     webhook.clientCertificate &&

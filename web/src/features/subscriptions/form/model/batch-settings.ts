@@ -1,4 +1,4 @@
-import { RECORD_HEADERS } from './common-settings';
+import { RAW, RECORD_HEADERS } from './common-settings';
 import type { Group, Texts } from './setting';
 
 const inS3 = (texts: Texts) => !/^\s*file:/i.test(texts['batch.files.url'] ?? '');
@@ -84,6 +84,7 @@ export const BATCH: readonly Group[] = [
         when: (texts) => texts['batch.files.format'] !== 'ndjson',
       },
       RECORD_HEADERS,
+      RAW,
     ],
   },
   {

@@ -51,7 +51,15 @@ export const NAME: Setting = {
 /** The filter, which has its own panel. */
 export const FILTER: Setting = { path: 'filter', label: 'Filter', type: 'json' };
 
-/** The one delivery setting that all kinds have. */
+/** Turns decoding off, for every kind. */
+export const RAW: Setting = {
+  path: 'raw',
+  label: 'Raw bytes',
+  hint: 'Skips the decoding of a topic that uses the schema registry. The filter then sees bytes too.',
+  type: 'flag',
+};
+
+/** The record headers, which every kind can deliver. */
 export const RECORD_HEADERS: Setting = {
   path: 'recordHeaders',
   label: 'Kafka headers to forward',

@@ -1,6 +1,6 @@
 import type { Subscription } from '../../queries';
 import { BATCH } from './batch-settings';
-import { ALL_TENANTS, FILTER, IDENTITY, NAME, RECORD_HEADERS } from './common-settings';
+import { ALL_TENANTS, FILTER, IDENTITY, NAME, RAW, RECORD_HEADERS } from './common-settings';
 import { filterPatch, isObject, replacing } from './filter-patch';
 import { QUEUE } from './queue-settings';
 import { textOf, valueOf, type Group, type Setting, type Texts } from './setting';
@@ -10,7 +10,7 @@ import { WEBHOOK } from './webhook-settings';
 export const GROUPS: Record<Subscription['kind'], readonly Group[]> = {
   webhook: WEBHOOK,
   queue: QUEUE,
-  stream: [{ settings: [RECORD_HEADERS] }],
+  stream: [{ settings: [RECORD_HEADERS, RAW] }],
   batch: BATCH,
 };
 

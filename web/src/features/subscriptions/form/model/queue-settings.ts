@@ -1,4 +1,4 @@
-import { ORDERINGS, RECORD_HEADERS } from './common-settings';
+import { ORDERINGS, RAW, RECORD_HEADERS } from './common-settings';
 import type { Group } from './setting';
 
 /** The settings of a queue. */
@@ -48,6 +48,7 @@ export const QUEUE: readonly Group[] = [
         type: 'number',
       },
       RECORD_HEADERS,
+      RAW,
     ],
   },
 ];

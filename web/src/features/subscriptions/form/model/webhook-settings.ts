@@ -1,4 +1,4 @@
-import { ORDERINGS, RECORD_HEADERS } from './common-settings';
+import { ORDERINGS, RAW, RECORD_HEADERS } from './common-settings';
 import { CREDENTIALS } from './credential-settings';
 import type { Group, Texts } from './setting';
 
@@ -77,6 +77,7 @@ export const WEBHOOK: readonly Group[] = [
         fixed: true,
       },
       RECORD_HEADERS,
+      RAW,
     ],
   },
   {

@@ -1,0 +1,116 @@
+import {
+  Inject,
+  Injectable,
+  Logger,
+  type OnApplicationBootstrap,
+  type OnApplicationShutdown,
+} from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
+
+import { PeriodicTask } from '#common/async/periodic-task.js';
+import { registryConfig } from '#common/config/registry.config.js';
+import { SchemaUnusable } from '#common/events/registry/decoding.errors.js';
+import type { SchemaId } from '#common/events/registry/frame.js';
+import { compileRegistered } from '#common/events/registry/registered-schema.js';
+import { Allowance } from '#common/quota/allowance.js';
+import { schemaUrn } from './decoded-event.js';
+import { fetchSchema } from './fetch-schema.js';
+import { RegistryConnection } from './registry-connection.js';
+import { RegistryUnavailable } from './registry.errors.js';
+import type { Schema } from './schema-cache.js';
+
+/** No registry has this id. The answer shows whether path, credentials and rights are right. */
+const PROBE: SchemaId = { kind: 'id', id: String(2 ** 31 - 1) };
+const PROBE_MS = { working: 30_000, failing: 5_000 };
+
+/** The error of a process that has a topic to decode, but no registry. */
+export const notConfigured = (): RegistryUnavailable =>
+  new RegistryUnavailable('is not configured in this process. Set SCHEMA_REGISTRY_URL.');
+
+/**
+ * The registry of the process. It loads schemas, and asks regularly, so that the operator learns of
+ * a fault before a new schema holds up subscriptions.
+ */
+@Injectable()
+export class SchemaRegistry implements OnApplicationBootstrap, OnApplicationShutdown {
+  /** Lookups by their outcome, without the probes. */
+  readonly lookups = { found: 0, 'unknown-schema': 0, 'unusable-schema': 0, unavailable: 0 };
+  /** The failure of the last request; undefined: it had none. */
+  problem: RegistryUnavailable | undefined;
+
+  private readonly logger = new Logger(SchemaRegistry.name);
+  private readonly warnings = new Allowance(0.1, 10);
+  private readonly connection: RegistryConnection | undefined;
+  private isStopped = false;
+  private readonly probe = new PeriodicTask({
+    run: () => this.fetch(PROBE),
+    onError: (error) => {
+      if (error !== this.problem) this.warn(String(error));
+    },
+    pauseMs: () => (this.problem ? PROBE_MS.failing : PROBE_MS.working),
+  });
+
+  constructor(@Inject(registryConfig.KEY) { connection }: ConfigType<typeof registryConfig>) {
+    this.connection = connection && new RegistryConnection(connection);
+  }
+
+  get isConfigured(): boolean {
+    return this.connection !== undefined;
+  }
+
+  onApplicationBootstrap(): void {
+    if (this.isConfigured) this.probe.start({ now: true });
+  }
+
+  async onApplicationShutdown(): Promise<void> {
+    this.isStopped = true;
+    this.connection?.close();
+    await this.probe.abandon();
+  }
+
+  /** Reads and compiles a schema. @throws RegistryUnavailable */
+  async load(id: SchemaId): Promise<Schema> {
+    try {
+      const schema = await this.compiled(id);
+      this.lookups['error' in schema ? schema.error : 'found'] += 1;
+      if ('error' in schema)
+        this.warn(`Records with ${schemaUrn(id)} are delivered as bytes. ${schema.reason}`);
+      return schema;
+    } catch (error) {
+      this.lookups.unavailable += 1;
+      throw error;
+    }
+  }
+
+  private async compiled(id: SchemaId): Promise<Schema> {
+    const fetched = await this.fetch(id);
+    if ('error' in fetched) return fetched;
+    try {
+      return { decode: await compileRegistered(fetched.schema), size: fetched.size };
+    } catch (error) {
+      if (!(error instanceof SchemaUnusable)) throw error;
+      return { error: 'unusable-schema', reason: error.message };
+    }
+  }
+
+  private async fetch(id: SchemaId): ReturnType<typeof fetchSchema> {
+    try {
+      if (this.connection === undefined) throw notConfigured();
+      const fetched = await fetchSchema(this.connection, id);
+      if (this.problem) this.logger.log('The schema registry answers again.');
+      this.problem = undefined;
+      return fetched;
+    } catch (error) {
+      if (error instanceof RegistryUnavailable && !this.isStopped) {
+        if (error.message !== this.problem?.message) this.warn(error.message);
+        this.problem = error;
+      }
+      throw error;
+    }
+  }
+
+  /** A topic full of wrong ids must not fill the log. */
+  private warn(message: string): void {
+    if (this.warnings.take(performance.now())) this.logger.warn(message);
+  }
+}
