@@ -87,6 +87,13 @@ export const fileSchema: object = {
           "portal": {
             "type": "boolean"
           },
+          "decode": {
+            "type": "string",
+            "enum": [
+              "none",
+              "registry"
+            ]
+          },
           "maxEventBytes": {
             "type": "integer",
             "minimum": 1024,
@@ -205,6 +212,12 @@ export const fileSchema: object = {
             ]
           },
           "allTenants": {
+            "type": [
+              "boolean",
+              "null"
+            ]
+          },
+          "raw": {
             "type": [
               "boolean",
               "null"

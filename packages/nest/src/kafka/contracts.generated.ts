@@ -110,6 +110,8 @@ export interface components {
                     readonly requireSchemas: boolean;
                     readonly requireTenant: boolean;
                     readonly portal: boolean;
+                    /** @enum {string} */
+                    readonly decode: "none" | "registry";
                     readonly maxEventBytes: number;
                     /** @description 0: repeated events are stored again. */
                     readonly deduplicationSeconds: number;
@@ -160,6 +162,8 @@ export interface components {
                         readonly requireSchemas: boolean;
                         readonly requireTenant: boolean;
                         readonly portal: boolean;
+                        /** @enum {string} */
+                        readonly decode: "none" | "registry";
                         readonly maxEventBytes: number;
                         /** @description 0: repeated events are stored again. */
                         readonly deduplicationSeconds: number;
@@ -196,6 +200,11 @@ export interface components {
                         readonly requireTenant?: boolean;
                         /** @description Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic. */
                         readonly portal?: boolean;
+                        /**
+                         * @description `registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `none` in a new topic.
+                         * @enum {string}
+                         */
+                        readonly decode?: "none" | "registry";
                         /**
                          * @description Maximum size of an event's key, headers and data together.
                          * @default 1000000
@@ -421,6 +430,8 @@ export interface components {
                         readonly tenant?: string | null;
                         /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
                         readonly allTenants?: boolean | null;
+                        /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
+                        readonly raw?: boolean | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
@@ -596,6 +607,7 @@ export interface components {
                     } | null;
                     readonly tenant: string | null;
                     readonly allTenants: boolean;
+                    readonly raw: boolean;
                     /** @description As requested. */
                     readonly start: ("earliest" | "latest") | {
                         /** Format: date-time */
@@ -875,6 +887,7 @@ export interface components {
                         } | null;
                         readonly tenant: string | null;
                         readonly allTenants: boolean;
+                        readonly raw: boolean;
                         /** @description As requested. */
                         readonly start: ("earliest" | "latest") | {
                             /** Format: date-time */
@@ -1125,6 +1138,8 @@ export interface components {
                         readonly tenant?: string | null;
                         /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
                         readonly allTenants?: boolean | null;
+                        /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
+                        readonly raw?: boolean | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
@@ -1338,6 +1353,8 @@ export interface components {
                         readonly tenant?: string | null;
                         /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
                         readonly allTenants?: boolean | null;
+                        /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
+                        readonly raw?: boolean | null;
                         /**
                          * @description Where the subscription starts. Converted to offsets at creation. Immutable.
                          * @default latest
