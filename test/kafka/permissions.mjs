@@ -25,31 +25,35 @@ async function rowsAfter(text) {
   const [, rest] = (await readFile(DOCUMENT, 'utf8')).split(text);
   const table = rest.split('\n\n').find((block) => block.startsWith('|'));
   return [...table.matchAll(ROW)].map(([, type, name, operations]) => ({
-    type: AclResourceTypes[type.toUpperCase()],
+    type,
     names: NAMES[name] ?? [name],
     pattern: name in NAMES ? ResourcePatternTypes.PREFIXED : ResourcePatternTypes.LITERAL,
-    operations: operations.split(', ').map((each) => AclOperationTypes[toConstant(each)]),
+    operations: operations.split(', '),
   }));
 }
 
 /** Grants a user just the required ones, on a Kafka at whose address nobody needs any. */
-export const grantDocumentedPermissions = (address, user) =>
-  grant(address, user, '### A Kafka that checks permissions');
+export const grantDocumentedPermissions = async (address, user) =>
+  grant(address, user, await rowsAfter('### A Kafka that checks permissions'));
 
 /** Grants those that complete the description of the cluster. */
-export const grantOptionalPermissions = (address, user) =>
-  grant(address, user, "These permissions of Millrace's user are optional.");
+export const grantOptionalPermissions = async (address, user) =>
+  grant(address, user, await rowsAfter("These permissions of Millrace's user are optional."));
 
-async function grant(address, user, introduction) {
-  const acl = (await rowsAfter(introduction)).flatMap(({ type, names, pattern, operations }) =>
+/** Grants operations on the topics or groups that begin with a prefix. */
+export const grantOnPrefix = (address, user, type, prefix, operations) =>
+  grant(address, user, [{ type, names: [prefix], pattern: ResourcePatternTypes.PREFIXED, operations }]);
+
+async function grant(address, user, rows) {
+  const acl = rows.flatMap(({ type, names, pattern, operations }) =>
     names.flatMap((resourceName) =>
       operations.map((operation) => ({
-        resourceType: type,
+        resourceType: AclResourceTypes[type.toUpperCase()],
         resourceName,
         resourcePatternType: pattern,
         principal: `User:${user}`,
         host: '*',
-        operation,
+        operation: AclOperationTypes[toConstant(operation)],
         permissionType: AclPermissionTypes.ALLOW,
       })),
     ),

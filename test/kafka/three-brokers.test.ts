@@ -1,3 +1,4 @@
+import { describeMissingPermissions } from '#platform/kafka-permissions.js';
 import {
   expectGoodLooks,
   expectText,
@@ -5,10 +6,11 @@ import {
   publishAll,
   useConsole,
 } from '../console/support/index.js';
+import { uniqueName } from '../support/client.js';
 import { foreignKafka, stuckConsumer } from '../support/kafka-groups.js';
 import { ModuleApp, startModules, testBed } from '../support/module-app.js';
 import { untilPasses } from '../support/until-passes.js';
-import { grantDocumentedPermissions, grantOptionalPermissions } from './permissions.mjs';
+import { grantDocumentedPermissions, grantOnPrefix, grantOptionalPermissions } from './permissions.mjs';
 import { Stage } from './support/stage.js';
 import { ThreeNodes } from './three-nodes.mjs';
 
@@ -107,6 +109,10 @@ describe('An Apache Kafka of three brokers', () => {
           await expectAt('/v1/cluster', { brokers, quorum: null, omissions }, app.client);
           await expectAt(`/v1/cluster/groups/${prefix}ingest`, { memberCount: 1 }, app.client);
           await expectAt(`/v1/cluster/topics?q=${topic}`, { total: 0 }, app.client);
+          const read = { name: topic, operations: ['Read', 'Write', 'DescribeConfigs'] };
+          const { missing } = await app.client.must('GET', '/v1/cluster/permissions');
+          expect(missing).toContainEqual(expect.objectContaining({ ...read, isRequired: true }));
+          expect(missing).not.toContainEqual(expect.objectContaining({ name: prefix }));
           await untilPasses(() => grantOptionalPermissions(address, sasl.username));
           await expectAt(`/v1/cluster/topics?q=${topic}`, { total: 1 }, app.client);
           await expectAt('/v1/cluster', { omissions: [] }, app.client);
@@ -115,6 +121,27 @@ describe('An Apache Kafka of three brokers', () => {
           await app.stop();
         }
       });
+    });
+
+    it('names exactly the permissions that a start lacks', async () => {
+      const prefix = `${uniqueName('guarded')}.`;
+      const kafka = { brokers: nodes.saslAddresses, ssl: false, prefix, sasl };
+      const [topics, groups] = ['topics', 'groups'].map((kind) => `on the ${kind} that begin with "${prefix}"`);
+      const expectLacking = (text: string) =>
+        untilPasses(async () =>
+          expect(await describeMissingPermissions(kafka)).toContain(`lacks ${text}.`),
+        );
+      const allow = (resource: string, ...operations: string[]) =>
+        untilPasses(() => grantOnPrefix(nodes.addresses[0]!, sasl.username, resource, prefix, operations));
+
+      await expectLacking(`Create, Read, Write, AlterConfigs ${topics}, and Read ${groups}`);
+      await allow('topic', 'Create', 'Read');
+      await allow('group', 'Describe');
+      await expectLacking(`Write, AlterConfigs ${topics}, and Read ${groups}`);
+      await allow('group', 'Read');
+      await expectLacking(`Write, AlterConfigs ${topics}`);
+      await allow('topic', 'Write', 'AlterConfigs');
+      await untilPasses(async () => expect(await describeMissingPermissions(kafka)).toBeUndefined());
     });
 
     // Broker 1, which Millrace asks first, freezes, dies and returns. Each test continues the last.

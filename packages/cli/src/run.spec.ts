@@ -217,6 +217,18 @@ describe('millrace', () => {
     expect(stderr).toContain('for 1 s. Kafka did not respond.');
   });
 
+  const HEALTHY = { checks: [], missing: [], isComplete: true };
+
+  it.each([
+    [true, 1, 'FAILED  permissions: Millrace\'s Kafka user lacks Write on the topic "a".'],
+    [false, 0, 'lacks Write on the topic "a", so nobody can publish there.'],
+  ])('names a missing permission (required: %s)', async (isRequired, code, line) => {
+    const missing = [{ isRequired, detail: 'Write on the topic "a"' }];
+    const fetch = async () => Response.json({ ...HEALTHY, missing });
+    const stdout = expect.stringContaining(line);
+    expect(await millrace('doctor', { fetch })).toMatchObject({ code, stdout });
+  });
+
   it('finds a part that is not ready, and a wrong clock', async () => {
     const problem = {
       code: 'HEALTH.NOT_READY',
@@ -226,7 +238,7 @@ describe('millrace', () => {
     const fetch = async (url: string) =>
       url.endsWith('/readyz')
         ? Response.json(problem, { status: 503 })
-        : Response.json({}, { headers: { date: new Date(0).toUTCString() } });
+        : Response.json(HEALTHY, { headers: { date: new Date(0).toUTCString() } });
     const { code, stdout } = await millrace('doctor --json', { fetch });
     expect(code).toBe(1);
     expect(jsonLines(stdout).filter(({ ok }) => !ok)).toMatchObject([
@@ -250,7 +262,7 @@ describe('millrace', () => {
     const first = [
       Response.json({ code: 'HEALTH.NOT_READY', detail: '', checks }, { status: 503 }),
     ];
-    const fetch = async () => first.pop() ?? Response.json({ checks: [] });
+    const fetch = async () => first.pop() ?? Response.json(HEALTHY);
     expect(await millrace('doctor', { fetch })).toMatchObject({
       code: 0,
       stderr: expect.stringContaining('Waiting for the modules'),
@@ -263,7 +275,7 @@ describe('millrace', () => {
     ['another program', /./, 1],
   ])('at the address of %s, which lacks %s, ends with %i', async (_, missing, code) => {
     const fetch: Host['fetch'] = async (url) =>
-      missing.test(url) ? new Response('', { status: 404 }) : Response.json({ checks: [] });
+      missing.test(url) ? new Response('', { status: 404 }) : Response.json(HEALTHY);
     expect(await millrace('doctor', { fetch })).toMatchObject({ code });
   });
 });

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: fecad7a1305434601a9b298725c6a4743692eaf575461b7d834160d0c51cf85d
+ * Source: 143bbf91a46ed6eb23c618b2b84e31b9eb243ddb7ab4915ac0e479dc5c595ae1
  */
 export interface paths {
     "/livez": {
@@ -1787,6 +1787,26 @@ export interface paths {
          * @description Returns the brokers with their disks, the quorum of controllers, and the number of partitions in each state. `omissions` names the facts that Kafka did not return.
          */
         get: operations["ClusterController_read"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/permissions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Check Millrace's permissions in Kafka
+         * @description Returns the ACLs that Millrace's Kafka user lacks, for its own topics and groups and for each topic of the catalog. It changes nothing.
+         */
+        get: operations["ClusterController_permissions"];
         put?: never;
         post?: never;
         delete?: never;
@@ -13286,6 +13306,66 @@ export interface operations {
                             reason: "unavailable" | "unsupported" | "forbidden";
                             detail: string;
                         }[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ClusterController_permissions: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "missing": [
+                     *         {
+                     *           "resource": "topic",
+                     *           "name": "orders",
+                     *           "pattern": "literal",
+                     *           "operations": [
+                     *             "Read"
+                     *           ],
+                     *           "isRequired": true,
+                     *           "detail": "Read on the topic \"orders\""
+                     *         }
+                     *       ],
+                     *       "isComplete": true
+                     *     }
+                     */
+                    "application/json": {
+                        missing: {
+                            /** @enum {string} */
+                            resource: "topic" | "group";
+                            name: string;
+                            /** @enum {string} */
+                            pattern: "literal" | "prefixed";
+                            operations: ("Create" | "Read" | "Write" | "Delete" | "Alter" | "DescribeConfigs" | "AlterConfigs")[];
+                            /** @description False for Write on an adopted topic, which only publishing needs. */
+                            isRequired: boolean;
+                            /** @description The same in words. */
+                            detail: string;
+                        }[];
+                        /** @description False if Kafka did not say what it allows on some resource. */
+                        isComplete: boolean;
                     };
                 };
             };

@@ -21,6 +21,13 @@ export class LogPartitionOffline extends LogUnavailable {
   }
 }
 
+/** Kafka's authorizer denies an operation. That lasts until somebody grants it. */
+export class LogForbidden extends LogUnavailable {
+  constructor(operation: string, topic: string) {
+    super(`Millrace's Kafka user lacks ${operation} on the topic "${topic}". Grant it in Kafka.`);
+  }
+}
+
 /** The broker keeps the rest of its disk as a reserve. The record was not stored. */
 export class LogDiskFull extends logErrorClass('LOG.DISK_FULL', 'unavailable') {
   constructor() {

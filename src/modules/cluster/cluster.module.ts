@@ -4,6 +4,7 @@ import { ClusterController } from './http/cluster.controller.js';
 import { ClusterMetrics } from './readings/cluster-metrics.js';
 import { ClusterReadings } from './readings/cluster-readings.js';
 import { CheckDisks } from './use-cases/check-disks.js';
+import { CheckPermissions } from './use-cases/check-permissions.js';
 import { CheckReplication } from './use-cases/check-replication.js';
 import { DescribeCluster } from './use-cases/describe-cluster.js';
 import { DescribeGroup } from './use-cases/describe-group.js';
@@ -20,6 +21,7 @@ import { ListTopics } from './use-cases/list-topics.js';
     ListGroups,
     DescribeGroup,
     CheckDisks,
+    CheckPermissions,
     CheckReplication,
     ClusterMetrics,
   ],

@@ -32,9 +32,9 @@ const judged = (check: Check): Check =>
 export function addDoctor(program: Command, session: () => Session): void {
   program
     .command('doctor')
-    .summary('check the address, the server, the key and the clocks')
+    .summary('check the address, the server, the key, the clocks and Kafka\'s ACLs')
     .description(
-      "Checks that Millrace answers, that its parts are ready, that it accepts your key, and that its clock agrees with this machine's. It changes nothing.",
+      "Checks that Millrace answers, that its parts are ready, that it accepts your key, and that its clock agrees with this machine's. With an admin key, it also names the permissions that Millrace lacks in Kafka. It changes nothing.",
     )
     .addHelpText('after', examples('doctor', 'doctor --url https://example.com/millrace --json'))
     .action(() => doctor(session()));
@@ -46,14 +46,16 @@ async function doctor(session: Session) {
   const clock = await checkClock(session);
   const refusal = await refusalOfKey(session);
   const key = { name: 'key', ok: !refusal, detail: refusal?.message ?? 'Millrace accepts it.' };
-  const checks: readonly Check[] = [address, ...parts.map(judged), clock, key];
+  const isKafkaUp = parts.every(({ name, ok }) => ok || name !== 'kafka');
+  const permissions = refusal || !isKafkaUp ? [] : await checkPermissions(session);
+  const checks: readonly Check[] = [address, ...parts.map(judged), clock, key, ...permissions];
   for (const check of checks) {
     const { name, ok, detail = ok ? 'ready' : 'not ready' } = check;
     await session.show(check, `${ok ? 'ok    ' : 'FAILED'}  ${name}: ${detail}`);
   }
   const failed = checks.filter(({ ok }) => !ok).map(({ name }) => name);
   if (failed.length > 0)
-    throw new Failure(refusal?.kind ?? 'failed', `Failed checks: ${failed.join(', ')}.`);
+    throw new Failure(refusal?.kind ?? 'failed', `Failed checks: ${[...new Set(failed)].join(', ')}.`);
 }
 
 /** Millrace answers before its modules have joined their consumer groups. That is no fault yet. */
@@ -99,6 +101,28 @@ async function checkClock({ host, url, signal, patience }: Session): Promise<Che
   const difference = `${Math.round(apartMs / 1000)} s ${before > theirs ? 'ahead of' : 'behind'}`;
   const detail = `This machine is ${difference} the server. Synchronise the clocks: times such as --from 15m and the check of webhook signatures depend on them.`;
   return { name: 'clock', ok: false, detail };
+}
+
+/** One check for each missing permission. */
+async function checkPermissions(session: Session): Promise<readonly Check[]> {
+  const name = 'permissions';
+  try {
+    const found = await session.request('GET', '/v1/cluster/permissions', { retry: false });
+    const checks = found.missing.map(({ isRequired, detail }) => ({
+      name,
+      ok: !isRequired,
+      detail: `Millrace's Kafka user lacks ${detail}${isRequired ? '' : ', so nobody can publish there'}.`,
+    }));
+    if (!found.isComplete)
+      return [...checks, { name, ok: true, detail: 'Not all checked: Kafka does not say.' }];
+    return checks.length > 0 ? checks : [{ name, ok: true, detail: 'Kafka grants all of them.' }];
+  } catch (error) {
+    if (!(error instanceof MillraceError)) throw error;
+    if (error.status !== 403 && error.status !== 404)
+      return [{ name, ok: false, detail: failureOf(error).message }];
+    const detail = 'Not checked: this needs an admin key, and the module `cluster`.';
+    return [{ name, ok: true, detail }];
+  }
 }
 
 async function refusalOfKey(session: Session): Promise<Failure | undefined> {

@@ -132,7 +132,7 @@ export class KafkaAdmin implements LogAdmin {
 
   async deleteTopic(name: string): Promise<void> {
     const answer = await this.ask(deleteTopicsV6.api, [[{ name }], REQUEST_TIMEOUT_MS]);
-    assertSuccess(name, answer.responses);
+    assertSuccess(name, 'Delete', answer.responses);
     await this.gone(name);
   }
 
@@ -161,7 +161,7 @@ export class KafkaAdmin implements LogAdmin {
       REQUEST_TIMEOUT_MS,
       validateOnly,
     ]);
-    assertSuccess(name, answer.results);
+    assertSuccess(name, 'Alter', answer.results);
     if (!validateOnly) await this.seen(name, (topic) => (topic?.partitions.length ?? 0) >= total);
   }
 
@@ -188,7 +188,7 @@ export class KafkaAdmin implements LogAdmin {
       })),
     } as incrementalAlterConfigsV1.IncrementalAlterConfigsRequestResource;
     const answer = await this.ask(incrementalAlterConfigsV1.api, [[request], validateOnly]);
-    assertSuccess(name, answer.responses);
+    assertSuccess(name, 'AlterConfigs', answer.responses);
   }
 
   async offsets(
@@ -245,14 +245,14 @@ export class KafkaAdmin implements LogAdmin {
       REQUEST_TIMEOUT_MS,
       validateOnly,
     ]);
-    assertSuccess(name, answer.topics);
+    assertSuccess(name, 'Create', answer.topics);
     return answer.topics[0]!;
   }
 
   private async fetchTopicConfigs(name: string): Promise<TopicConfigs> {
     return retrying(async () => {
       const answer = await fetchTopicConfigs(this.cluster, name, REQUEST_TIMEOUT_MS);
-      assertSuccess(name, [answer]);
+      assertSuccess(name, 'DescribeConfigs', [answer]);
       return answer;
     }, RETRY_WITHIN_MS);
   }

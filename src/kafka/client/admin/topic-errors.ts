@@ -1,5 +1,7 @@
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
+import type { AclOperation } from '../inspect/read-permissions.js';
 import {
+  LogForbidden,
   LogRequestInvalid,
   LogTopicExists,
   LogTopicGone,
@@ -36,12 +38,17 @@ export const topicErrorOf = (
     : new LogUnavailable(`Kafka cannot serve the request for topic ${topic} now: ${reason}`);
 };
 
-/** @throws LogError if one of the results is an error */
+/**
+ * @param operation the permission that the request needs
+ * @throws LogError if one of the results is an error
+ */
 export const assertSuccess = (
   topic: string,
+  operation: AclOperation,
   results: readonly { readonly errorCode: number; readonly errorMessage?: string | null }[],
 ): void => {
   for (const { errorCode, errorMessage } of results) {
+    if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw new LogForbidden(operation, topic);
     const error = topicErrorOf(topic, errorCode, errorMessage);
     if (error !== undefined) throw error;
   }

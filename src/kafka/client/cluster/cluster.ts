@@ -4,7 +4,7 @@ import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import type { Decoded, Encodable, Fields } from '@millrace/kafka-protocol/grammar/field.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
 import type { TopicDescription } from '../event-log.js';
-import { LogRequestInvalid, LogUnavailable } from '../log.errors.js';
+import { LogForbidden, LogRequestInvalid, LogUnavailable } from '../log.errors.js';
 import {
   BrokerConnection,
   type ApiVersion,
@@ -65,6 +65,7 @@ const topicsOfMetadata = (
   for (const topic of answer.topics) {
     const { name, errorCode } = topic;
     if (name === null || name === undefined || missing.has(errorCode)) continue;
+    if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw new LogForbidden('Read', name);
     if (!describable.has(errorCode)) {
       throw new LogUnavailable(`Kafka cannot describe topic ${name}: ${errorName(errorCode)}.`);
     }

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { backOffMs } from '#common/async/back-off.js';
-import { LogPartitionOffline, LogUnavailable } from '../log.errors.js';
+import { LogForbidden, LogPartitionOffline, LogUnavailable } from '../log.errors.js';
 
 const BACK_OFF = { firstMs: 25, longestMs: 500 };
 /** Short enough that the reason reaches another module before its request times out. */
-const OFFLINE_WITHIN_MS = 2_000;
+const LASTING_WITHIN_MS = 2_000;
 
 /** The pause in ms after attempt 0, 1, …: doubles from 25 ms to half a second. */
 export const pauseBeforeAttempt = (attempt: number): number => backOffMs(attempt + 1, BACK_OFF);
@@ -18,8 +18,8 @@ export const retrying = async <T>(attempt: () => Promise<T>, withinMs: number): 
       return await attempt();
     } catch (error) {
       const pause = pauseBeforeAttempt(count);
-      const isOffline = error instanceof LogPartitionOffline;
-      const end = start + (isOffline ? Math.min(withinMs, OFFLINE_WITHIN_MS) : withinMs);
+      const isLasting = error instanceof LogPartitionOffline || error instanceof LogForbidden;
+      const end = start + (isLasting ? Math.min(withinMs, LASTING_WITHIN_MS) : withinMs);
       if (!(error instanceof LogUnavailable) || performance.now() + pause > end) throw error;
       await delay(pause);
     }

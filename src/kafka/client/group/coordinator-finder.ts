@@ -8,6 +8,20 @@ import { groupError } from './member-status.js';
 const GROUP = 0;
 const TIMEOUT_MS = 3_000;
 
+/** Asks once for a group's coordinator, and stores its address. @throws LogUnavailable */
+export async function askCoordinator(
+  cluster: Cluster,
+  groupId: string,
+): Promise<{ readonly errorCode: number; readonly nodeId: number }> {
+  const answer = await cluster.ask(findCoordinatorV4.api, [GROUP, [groupId]], TIMEOUT_MS);
+  const found = answer.coordinators[0];
+  if (found === undefined)
+    throw new LogUnavailable(`Kafka returned no coordinator of group ${groupId}.`);
+  const { errorCode, nodeId, host, port } = found;
+  if (errorCode === ErrorCode.NONE) cluster.learn(nodeId, { host, port });
+  return found;
+}
+
 /** Finds and caches the broker that coordinates a group. */
 export class CoordinatorFinder {
   private broker: number | undefined;
@@ -33,18 +47,8 @@ export class CoordinatorFinder {
   }
 
   private async find(): Promise<number> {
-    const answer = await this.cluster.ask(
-      findCoordinatorV4.api,
-      [GROUP, [this.groupId]],
-      TIMEOUT_MS,
-    );
-    const found = answer.coordinators[0];
-    if (found === undefined) {
-      throw new LogUnavailable(`Kafka returned no coordinator of group ${this.groupId}.`);
-    }
-    const { errorCode, nodeId, host, port } = found;
+    const { errorCode, nodeId } = await askCoordinator(this.cluster, this.groupId);
     if (errorCode !== ErrorCode.NONE) throw groupError(this.groupId, errorCode);
-    this.cluster.learn(nodeId, { host, port });
     this.broker = nodeId;
     return nodeId;
   }

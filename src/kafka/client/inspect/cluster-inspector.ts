@@ -22,6 +22,7 @@ import {
 } from './cluster-info.js';
 import { readGroups } from './read-groups.js';
 import { readLayout, type Metadata } from './read-layout.js';
+import { readPermissions, type Permission, type PermissionCheck } from './read-permissions.js';
 import { anyOf, runningOf, Survey } from './survey.js';
 
 const QUORUM = { part: 'quorum', api: describeQuorumApi, versions: '0-1' } as const;
@@ -121,6 +122,11 @@ export class ClusterInspector {
   /** Groups with their members and offsets. */
   groups(layout: Layout): Promise<GroupsInfo> {
     return this.run('group', (survey) => readGroups(survey, layout));
+  }
+
+  /** Those of these permissions that Millrace's user lacks. @throws LogUnavailable */
+  permissions(wanted: readonly Permission[]): Promise<PermissionCheck> {
+    return this.run('ask', () => readPermissions(this.cluster, wanted));
   }
 
   /** Closes the connections. Active and later calls fail at once with LogUnavailable. */

@@ -1,9 +1,8 @@
 import { errorName, ErrorCode as code } from '@millrace/kafka-protocol/error-codes.js';
 import {
-  LogDiskFull,
+  LogDiskFull, LogForbidden,
   LogRecordTooLarge,
   LogRequestInvalid,
-  LogUnavailable,
   type LogError,
 } from '../log.errors.js';
 
@@ -73,8 +72,7 @@ export const outcomeOf = (
     return { kind: 'rejected', error };
   }
   if (denied.has(errorCode)) {
-    const error = new LogUnavailable(`Kafka does not allow Millrace to write to topic ${topic}.`);
-    return { kind: 'denied', error };
+    return { kind: 'denied', error: new LogForbidden('Write', topic) };
   }
   if (errorCode === code.POLICY_VIOLATION && message?.includes('disk is full')) {
     return perhapsStored ? { kind: 'unknown' } : { kind: 'denied', error: new LogDiskFull() };

@@ -1,7 +1,7 @@
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { BATCH_HEADER_BYTES } from '@millrace/kafka-protocol/records/batch-header.js';
 import type { BatchView } from '@millrace/kafka-protocol/records/batches.js';
-import { LogUnavailable } from '../log.errors.js';
+import { LogForbidden, LogUnavailable } from '../log.errors.js';
 import { decodeRecords, type LazyRecord, type DecodedRecords } from '../protocol/decode-records.js';
 import type { FetchResult } from '../protocol/fetch.js';
 import type { PartitionAddress } from '../protocol/partition-address.js';
@@ -99,6 +99,7 @@ export const decodeFetched = (
     const damage = new UnreadableBatch('Kafka reports a damaged batch');
     return { chunks: [], endOffset, startOffset, damage };
   }
+  if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw new LogForbidden('Read', address.topic);
   if (errorCode !== ErrorCode.NONE) {
     const { topic, partition } = address;
     throw new LogUnavailable(`${topic}/${partition} cannot be read now: ${errorName(errorCode)}.`);

@@ -4,6 +4,7 @@ import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { CheckPermissions } from '../use-cases/check-permissions.js';
 import { DescribeCluster } from '../use-cases/describe-cluster.js';
 import { DescribeGroup } from '../use-cases/describe-group.js';
 import { ListGroups } from '../use-cases/list-groups.js';
@@ -18,6 +19,7 @@ import {
   groupsSchema,
   PartitionsQuery,
   partitionsSchema,
+  permissionsSchema,
   topicsSchema,
 } from './cluster.dto.js';
 
@@ -57,6 +59,7 @@ export class ClusterController {
     private readonly listTopics: ListTopics,
     private readonly listGroups: ListGroups,
     private readonly describeGroup: DescribeGroup,
+    private readonly checkPermissions: CheckPermissions,
   ) {}
 
   @Get()
@@ -78,6 +81,31 @@ export class ClusterController {
   @ApiOkResponse({ schema: clusterSchema })
   read() {
     return this.describeCluster.execute();
+  }
+
+  @Get('permissions')
+  @RequireScope('admin')
+  @Explain({
+    summary: "Check Millrace's permissions in Kafka",
+    description:
+      "Returns the ACLs that Millrace's Kafka user lacks, for its own topics and groups and for each topic of the catalog. It changes nothing.",
+    response: {
+      missing: [
+        {
+          resource: 'topic',
+          name: 'orders',
+          pattern: 'literal',
+          operations: ['Read'],
+          isRequired: true,
+          detail: 'Read on the topic "orders"',
+        },
+      ],
+      isComplete: true,
+    },
+  })
+  @ApiOkResponse({ schema: permissionsSchema })
+  permissions() {
+    return this.checkPermissions.execute();
   }
 
   @Get('topics')

@@ -2,6 +2,7 @@ import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.j
 import { SortedQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { brokerStates, clusterParts, omissionReasons } from '#kafka/client/inspect/cluster-info.js';
+import { aclOperations } from '#kafka/client/inspect/read-permissions.js';
 import { groupOwners } from '../domain/groups.js';
 import { groupList, partitionList, positionList, topicList } from '../domain/lists.js';
 import { quorumRoles } from '../domain/nodes.js';
@@ -24,6 +25,21 @@ const pageOf = (fields: s.Fields) =>
     total: s.integer('The number of rows on all pages.'),
     ...observed,
   });
+
+/** The permissions that Kafka does not grant. */
+export const permissionsSchema = s.object({
+  missing: s.array(
+    s.object({
+      resource: s.choice(['topic', 'group']),
+      name: s.string(),
+      pattern: s.choice(['literal', 'prefixed']),
+      operations: s.array(s.choice(aclOperations)),
+      isRequired: s.boolean('False for Write on an adopted topic, which only publishing needs.'),
+      detail: s.string('The same in words.'),
+    }),
+  ),
+  isComplete: s.boolean('False if Kafka did not say what it allows on some resource.'),
+});
 
 const disk = s.object({
   path: s.string(),

@@ -4,6 +4,7 @@ import type { ConfigType } from '@nestjs/config';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import type { DiskInfo, Layout, Observed, TopicInfo } from '#kafka/client/inspect/cluster-info.js';
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
+import { ownPermissions, type Permission } from '#kafka/client/inspect/read-permissions.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
@@ -18,20 +19,31 @@ export const observedOf = (first: Observed, ...others: readonly Observed[]): Obs
   omissions: [first, ...others].flatMap(({ omissions }) => omissions),
 });
 
-/** The four readings that routes, metrics and the health check share. */
+/** The permissions that docs/deployment.md lists for a topic that exists. */
+const permissionOf = ({ name, managed }: TopicState): Permission => ({
+  resource: 'topic',
+  name,
+  pattern: 'literal',
+  operations: managed
+    ? ['Read', 'Write', 'Delete', 'Alter', 'AlterConfigs']
+    : ['Read', 'Write', 'DescribeConfigs'],
+});
+
+/** The readings that routes, metrics and the health check share. */
 @Injectable()
 export class ClusterReadings implements OnModuleDestroy {
   readonly layout = new SharedReading(() => this.inspector.layout());
   readonly quorum = new SharedReading(async () => this.inspector.quorum(await this.layout.get()));
   readonly disks = new SharedReading(async () => this.inspector.disks(await this.layout.get()));
   readonly groups = new SharedReading(() => this.readGroups());
+  readonly permissions = new SharedReading(() => this.readPermissions());
   private readonly inspector: ClusterInspector;
   private readonly prefix: string;
   private readonly catalog: StateIndex<TopicState>;
 
   constructor(
     @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
-    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
+    @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
   ) {
     this.inspector = new ClusterInspector(kafka);
     this.prefix = kafka.prefix;
@@ -52,6 +64,13 @@ export class ClusterReadings implements OnModuleDestroy {
     if (isInternal) return 'kafka';
     if (this.catalog.get(name) !== undefined) return 'catalog';
     return name.startsWith(this.prefix) ? 'millrace' : 'other';
+  }
+
+  private async readPermissions() {
+    const topics = [...this.topics.values()];
+    const wanted = [...ownPermissions(this.prefix), ...topics.map(permissionOf)];
+    const adopted = new Set(topics.filter(({ managed }) => !managed).map(({ name }) => name));
+    return { ...(await this.inspector.permissions(wanted)), adopted };
   }
 
   private async readGroups() {
