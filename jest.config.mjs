@@ -75,7 +75,8 @@ export const suites = {
   all: ['unit', 'broker', 'packaging', 'split', 'split-rest', 'crash', 'long'],
   // The second part of `npm run test:all`. A file of these keeps about a third of a core busy.
   waiting: ['modules', 'conformance'],
-  kafka: ['e2e-grouped', 'split', 'conformance', 'clients'],
+  guardedKafka: ['e2e-grouped', 'split'],
+  kafka: ['conformance', 'clients'],
   ownKafka: ['clients', 'generators', 'three-nodes'],
 };
 

@@ -15,7 +15,7 @@ const ROW = /^\| (topic|group|cluster) +\| `(.+?)` +\| \w+ +\| (.+?) +\|/gm;
 const NAMES = {
   'millrace.': ['millrace.'],
   orders: ['adopted-', '..Orders_V2-'],
-  'shop.': ['topic-', 'again-', 'commanded-', 'closed-'],
+  'shop.': ['topic-', 'again-', 'commanded-', 'closed-', 'orders-', 'compacted-'],
 };
 
 const toConstant = (operation) => operation.replace(/(?!^)[A-Z]/g, '_$&').toUpperCase();

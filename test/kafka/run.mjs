@@ -1,12 +1,12 @@
 /**
- * `npm run test:kafka`, in three passes. Each prints what it runs on, and ends with
+ * `npm run test:kafka`, in four passes. Each prints what it runs on, and ends with
  * `N passed, N failed`:
- * 1. The e2e tests, the conformance suite and the foreign clients, on Apache Kafka and the system's
- *    Postgres.
- * 2. The foreign clients on the embedded broker, with the same expectations. Beside them: generated
+ * 1. The e2e tests on the system's Postgres, and on an Apache Kafka where Millrace has only the
+ *    documented permissions. `npm run test:kafka -- e2e` runs only this pass.
+ * 2. The conformance suite and the foreign clients, on Apache Kafka.
+ * 3. The foreign clients on the embedded broker, with the same expectations. Beside them: generated
  *    clients, and three brokers of which one is stopped.
- * 3. Some e2e tests on an Apache Kafka with unusual defaults, where Millrace has only the documented
- *    permissions. `npm run test:kafka -- unusual` runs all e2e tests there, and nothing else.
+ * 4. Some e2e tests again, on a Kafka with unusual defaults.
  *
  * `npm run test:kafka -- librdkafka` only compiles librdkafka for a later run.
  */
@@ -36,7 +36,6 @@ const UNUSUAL_DEFAULTS = [
   'log.message.timestamp.type=LogAppendTime',
   'message.max.bytes=100000',
   'num.partitions=7',
-  ...GUARDED,
 ];
 /** The names of e2e tests that together use every kind of topic. */
 const WITH_EVERY_TOPIC =
@@ -96,36 +95,31 @@ async function runTests(projects, { binding, missing }, env, more = []) {
 }
 
 async function runOnApacheKafka(clients) {
-  // Each installation leaves its topics, and a Kafka with thousands learns of new ones slowly.
   const kafka = await startApacheKafka(JVM, [], await memoryFolder());
-  let postgres;
   try {
-    const bin = await findSystemPostgres();
-    postgres = bin === undefined ? undefined : await startSystemPostgres(bin);
-    console.log(
-      `On Apache Kafka ${kafka.version} and ${postgres?.version ?? 'the embedded Postgres'}`,
-    );
+    console.log(`On Apache Kafka ${kafka.version}`);
     return await runTests(suites.kafka, clients, {
       MILLRACE_TEST_KAFKA: kafka.address,
       KAFKA_CONFORMANCE_BROKERS: kafka.address,
       KAFKA_CONFORMANCE_SASL_BROKERS: kafka.saslAddress,
-      ...(postgres ? { MILLRACE_TEST_DATABASE_URL: postgres.url } : {}),
     });
   } finally {
-    await Promise.all([kafka.stop(), postgres?.stop()]);
+    await kafka.stop();
   }
 }
 
 /**
- * Millrace has a user of its own there; the tests' programs may do everything.
+ * Millrace has a user of its own there, with only the documented permissions; the tests' programs
+ * may do everything.
  * @param names the tests to run, as a pattern; all by default
  */
-async function runOnUnusualKafka(projects, names = '') {
-  const kafka = await startApacheKafka(JVM, UNUSUAL_DEFAULTS);
+async function runOnGuardedKafka(projects, defaults, env, names = '') {
+  // Each installation leaves its topics, and a Kafka with thousands learns of new ones slowly.
+  const kafka = await startApacheKafka(JVM, [...defaults, ...GUARDED], await memoryFolder());
   try {
-    console.log(`On Apache Kafka ${kafka.version} with ${UNUSUAL_DEFAULTS.join(', ')}`);
+    console.log(`On Apache Kafka ${kafka.version} with ${['ACLs', ...defaults].join(', ')}`);
     await grantDocumentedPermissions(kafka.address, saslUser.name);
-    const env = {
+    const signIn = {
       MILLRACE_TEST_KAFKA: kafka.address,
       MILLRACE_TEST_KAFKA_BROKERS: kafka.saslAddress,
       KAFKA_SASL_MECHANISM: 'scram-sha-512',
@@ -133,11 +127,25 @@ async function runOnUnusualKafka(projects, names = '') {
       KAFKA_SASL_PASSWORD: saslUser.password,
     };
     const nobody = { binding: '', missing: [] };
-    return await runTests(projects, nobody, env, ['--testNamePattern', names]);
+    return await runTests(projects, nobody, { ...signIn, ...env }, ['--testNamePattern', names]);
   } finally {
     await kafka.stop();
   }
 }
+
+/** Gives `run` the environment for the system's Postgres, if the machine has one. */
+async function withSystemPostgres(run) {
+  const bin = await findSystemPostgres();
+  const postgres = bin === undefined ? undefined : await startSystemPostgres(bin);
+  console.log(`On ${postgres?.version ?? 'the embedded Postgres'}`);
+  try {
+    return await run(postgres ? { MILLRACE_TEST_DATABASE_URL: postgres.url } : {});
+  } finally {
+    await postgres?.stop();
+  }
+}
+
+const runEndToEnd = () => withSystemPostgres((env) => runOnGuardedKafka(suites.guardedKafka, [], env));
 
 if (!(await canRunApacheKafka())) {
   console.error('Apache Kafka needs a JVM (17 or newer) and Maven on the PATH.');
@@ -147,12 +155,13 @@ if (process.argv[2] === 'librdkafka') {
   await builtLibrdkafka();
   process.exit(0);
 }
-if (process.argv[2] === 'unusual') process.exit(await runOnUnusualKafka(['e2e', 'e2e-rest']));
+if (process.argv[2] === 'e2e') process.exit(await runEndToEnd());
 const clients = await findClients();
+const endToEnd = await runEndToEnd();
 const onApacheKafka = await runOnApacheKafka(clients);
 console.log('The foreign clients on the embedded broker, and three nodes of Apache Kafka');
 const onEmbeddedBroker = await runTests(suites.ownKafka, clients, {
   KAFKA_CONFORMANCE_BROKERS: '',
 });
-const onUnusualKafka = await runOnUnusualKafka(['e2e-grouped'], WITH_EVERY_TOPIC);
-process.exitCode = onApacheKafka || onEmbeddedBroker || onUnusualKafka || 0;
+const onUnusualKafka = await runOnGuardedKafka(['e2e-grouped'], UNUSUAL_DEFAULTS, {}, WITH_EVERY_TOPIC);
+process.exitCode = endToEnd || onApacheKafka || onEmbeddedBroker || onUnusualKafka || 0;
