@@ -162,15 +162,18 @@ export async function startPlatform(
     // The Kafka client loads only now, so that it does not delay the servers.
     const { claimDatabase } = await import('./database/claim-database.js');
     const { describeMissingPermissions } = await import('./kafka-permissions.js');
-    const lacking =
-      started.broker ? undefined : await unlessAborted(describeMissingPermissions(settings.kafka), stopping);
+    const lacking = started.broker
+      ? undefined
+      : await unlessAborted(describeMissingPermissions(settings.kafka), stopping);
     // The start goes on, because somebody may be granting them now.
     if (lacking) log.warn(lacking);
     const claimed = claimDatabase(settings, log, stopping).catch(async (error: unknown) => {
       // The operator could take the new file for the original one.
       if (encryptionKeyCreated && error instanceof EncryptionKeyRefused)
         await removeEncryptionKey(dataDir);
-      throw lacking && error instanceof StartRefused ? new StartRefused(`${error.message} ${lacking}`) : error;
+      throw lacking && error instanceof StartRefused
+        ? new StartRefused(`${error.message} ${lacking}`)
+        : error;
     });
     const poolSizes = await unlessAborted(claimed, stopping);
     return {

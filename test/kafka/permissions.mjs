@@ -42,7 +42,9 @@ export const grantOptionalPermissions = async (address, user) =>
 
 /** Grants operations on the topics or groups that begin with a prefix. */
 export const grantOnPrefix = (address, user, type, prefix, operations) =>
-  grant(address, user, [{ type, names: [prefix], pattern: ResourcePatternTypes.PREFIXED, operations }]);
+  grant(address, user, [
+    { type, names: [prefix], pattern: ResourcePatternTypes.PREFIXED, operations },
+  ]);
 
 async function grant(address, user, rows) {
   const acl = rows.flatMap(({ type, names, pattern, operations }) =>

@@ -145,7 +145,8 @@ async function withSystemPostgres(run) {
   }
 }
 
-const runEndToEnd = () => withSystemPostgres((env) => runOnGuardedKafka(suites.guardedKafka, [], env));
+const runEndToEnd = () =>
+  withSystemPostgres((env) => runOnGuardedKafka(suites.guardedKafka, [], env));
 
 if (!(await canRunApacheKafka())) {
   console.error('Apache Kafka needs a JVM (17 or newer) and Maven on the PATH.');
@@ -163,5 +164,10 @@ console.log('The foreign clients on the embedded broker, and three nodes of Apac
 const onEmbeddedBroker = await runTests(suites.ownKafka, clients, {
   KAFKA_CONFORMANCE_BROKERS: '',
 });
-const onUnusualKafka = await runOnGuardedKafka(['e2e-grouped'], UNUSUAL_DEFAULTS, {}, WITH_EVERY_TOPIC);
+const onUnusualKafka = await runOnGuardedKafka(
+  ['e2e-grouped'],
+  UNUSUAL_DEFAULTS,
+  {},
+  WITH_EVERY_TOPIC,
+);
 process.exitCode = endToEnd || onApacheKafka || onEmbeddedBroker || onUnusualKafka || 0;

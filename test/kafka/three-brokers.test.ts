@@ -10,7 +10,11 @@ import { uniqueName } from '../support/client.js';
 import { foreignKafka, stuckConsumer } from '../support/kafka-groups.js';
 import { ModuleApp, startModules, testBed } from '../support/module-app.js';
 import { untilPasses } from '../support/until-passes.js';
-import { grantDocumentedPermissions, grantOnPrefix, grantOptionalPermissions } from './permissions.mjs';
+import {
+  grantDocumentedPermissions,
+  grantOnPrefix,
+  grantOptionalPermissions,
+} from './permissions.mjs';
 import { Stage } from './support/stage.js';
 import { ThreeNodes } from './three-nodes.mjs';
 
@@ -126,13 +130,17 @@ describe('An Apache Kafka of three brokers', () => {
     it('names exactly the permissions that a start lacks', async () => {
       const prefix = `${uniqueName('guarded')}.`;
       const kafka = { brokers: nodes.saslAddresses, ssl: false, prefix, sasl };
-      const [topics, groups] = ['topics', 'groups'].map((kind) => `on the ${kind} that begin with "${prefix}"`);
+      const [topics, groups] = ['topics', 'groups'].map(
+        (kind) => `on the ${kind} that begin with "${prefix}"`,
+      );
       const expectLacking = (text: string) =>
         untilPasses(async () =>
           expect(await describeMissingPermissions(kafka)).toContain(`lacks ${text}.`),
         );
       const allow = (resource: string, ...operations: string[]) =>
-        untilPasses(() => grantOnPrefix(nodes.addresses[0]!, sasl.username, resource, prefix, operations));
+        untilPasses(() =>
+          grantOnPrefix(nodes.addresses[0]!, sasl.username, resource, prefix, operations),
+        );
 
       await expectLacking(`Create, Read, Write, AlterConfigs ${topics}, and Read ${groups}`);
       await allow('topic', 'Create', 'Read');
@@ -141,7 +149,9 @@ describe('An Apache Kafka of three brokers', () => {
       await allow('group', 'Read');
       await expectLacking(`Write, AlterConfigs ${topics}`);
       await allow('topic', 'Write', 'AlterConfigs');
-      await untilPasses(async () => expect(await describeMissingPermissions(kafka)).toBeUndefined());
+      await untilPasses(async () =>
+        expect(await describeMissingPermissions(kafka)).toBeUndefined(),
+      );
     });
 
     // Broker 1, which Millrace asks first, freezes, dies and returns. Each test continues the last.

@@ -249,7 +249,7 @@ describe('millrace', () => {
 
   it('fails for a schema registry that a ready process warns of', async () => {
     const checks = [{ name: 'schema-registry', ok: true, detail: 'Warning: It refuses.' }];
-    const fetch = async () => Response.json({ checks });
+    const fetch = async () => Response.json({ ...HEALTHY, checks });
     const { code, stdout } = await millrace('doctor --json', { fetch });
     expect([code, jsonLines(stdout)[1]]).toEqual([
       1,
@@ -257,13 +257,13 @@ describe('millrace', () => {
     ]);
   });
 
-  it('waits for a Millrace that has just started', async () => {
+  it('waits for a Millrace that has just started, also longer than for an answer', async () => {
     const checks = [{ name: 'transport.ingest', ok: false }];
-    const first = [
+    const first = Array.from({ length: 5 }, () =>
       Response.json({ code: 'HEALTH.NOT_READY', detail: '', checks }, { status: 503 }),
-    ];
+    );
     const fetch = async () => first.pop() ?? Response.json(HEALTHY);
-    expect(await millrace('doctor', { fetch })).toMatchObject({
+    expect(await millrace('doctor --patience 2', { fetch })).toMatchObject({
       code: 0,
       stderr: expect.stringContaining('Waiting for the modules'),
     });

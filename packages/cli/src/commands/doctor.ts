@@ -32,7 +32,7 @@ const judged = (check: Check): Check =>
 export function addDoctor(program: Command, session: () => Session): void {
   program
     .command('doctor')
-    .summary('check the address, the server, the key, the clocks and Kafka\'s ACLs')
+    .summary("check the address, the server, the key, the clocks and Kafka's ACLs")
     .description(
       "Checks that Millrace answers, that its parts are ready, that it accepts your key, and that its clock agrees with this machine's. With an admin key, it also names the permissions that Millrace lacks in Kafka. It changes nothing.",
     )
@@ -55,7 +55,10 @@ async function doctor(session: Session) {
   }
   const failed = checks.filter(({ ok }) => !ok).map(({ name }) => name);
   if (failed.length > 0)
-    throw new Failure(refusal?.kind ?? 'failed', `Failed checks: ${[...new Set(failed)].join(', ')}.`);
+    throw new Failure(
+      refusal?.kind ?? 'failed',
+      `Failed checks: ${[...new Set(failed)].join(', ')}.`,
+    );
 }
 
 /** Millrace answers before its modules have joined their consumer groups. That is no fault yet. */
@@ -74,8 +77,11 @@ async function readiness(session: Session): Promise<readonly Check[]> {
   try {
     return (await session.request('GET', '/readyz', { retry: false })).checks;
   } catch (error) {
-    if (codeOf(error) === 'HEALTH.NOT_READY')
+    if (codeOf(error) === 'HEALTH.NOT_READY') {
+      // This 503 is an answer, so the time for one begins again.
+      session.patience.stop();
       return (error as MillraceError).problem['checks'] as Check[];
+    }
     if (hasStatus(error, 404)) {
       const detail =
         'Not checked: this address has no /readyz. Behind a gateway, ask each process.';

@@ -48,7 +48,8 @@ export const assertSuccess = (
   results: readonly { readonly errorCode: number; readonly errorMessage?: string | null }[],
 ): void => {
   for (const { errorCode, errorMessage } of results) {
-    if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw new LogForbidden(operation, topic);
+    if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+      throw new LogForbidden(operation, topic);
     const error = topicErrorOf(topic, errorCode, errorMessage);
     if (error !== undefined) throw error;
   }

@@ -1,6 +1,7 @@
 import { errorName, ErrorCode as code } from '@millrace/kafka-protocol/error-codes.js';
 import {
-  LogDiskFull, LogForbidden,
+  LogDiskFull,
+  LogForbidden,
   LogRecordTooLarge,
   LogRequestInvalid,
   type LogError,

@@ -99,7 +99,8 @@ export const decodeFetched = (
     const damage = new UnreadableBatch('Kafka reports a damaged batch');
     return { chunks: [], endOffset, startOffset, damage };
   }
-  if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw new LogForbidden('Read', address.topic);
+  if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+    throw new LogForbidden('Read', address.topic);
   if (errorCode !== ErrorCode.NONE) {
     const { topic, partition } = address;
     throw new LogUnavailable(`${topic}/${partition} cannot be read now: ${errorName(errorCode)}.`);
