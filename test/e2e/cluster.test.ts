@@ -53,7 +53,7 @@ describe('the cluster', () => {
     await expectAt(groupPath, { members: [{ clientId: 'billing', partitionCount: 3 }] });
     await expectAt(`${groupPath}/partitions?sort=lag&order=desc`, {
       data: [
-        { partition: 1, committedOffset: 1, endOffset: 3, lag: 2, member: expect.any(String) },
+        { partition: 1, committedOffset: 1, endOffset: 3, lag: 2, members: [expect.any(String)] },
         { partition: 0, lag: 0 },
         { partition: 2, committedOffset: null, lag: null },
       ],

@@ -1,3 +1,6 @@
+import type { ChildProcess } from 'node:child_process';
+import { join } from 'node:path';
+
 import { describeMissingPermissions } from '#platform/kafka-permissions.js';
 import {
   expectGoodLooks,
@@ -18,7 +21,7 @@ import {
 import { Stage } from './support/stage.js';
 import { ThreeNodes } from './three-nodes.mjs';
 
-const CONSUMER = 'org.apache.kafka.tools.consumer.ConsoleConsumer';
+const GROUP_MEMBERS = join(import.meta.dirname, 'GroupMembers.java');
 const sasl = { mechanism: 'plain', username: 'alice', password: 'alice-secret' } as const;
 const UNAVAILABLE = { allowErrors: /status of 50[34]/ };
 /** The keys of partitions 0 and 1. */
@@ -82,16 +85,48 @@ describe('An Apache Kafka of three brokers', () => {
         });
       });
 
-      it('shows a group of the new consumer protocol', async () => {
-        const topic = await stage.createTopic([[1, 2, 3]]);
-        const options = `--bootstrap-server ${nodes.addresses.join()} --topic ${topic} --group modern --consumer-property group.protocol=consumer`;
-        const consumer = nodes.java(CONSUMER, ...options.split(' '));
-        await expectAt('/v1/cluster/groups/modern', {
-          type: 'consumer',
-          members: [{ clientId: 'console-consumer', partitionCount: 1 }],
-          lag: 0,
+      describe('with Java consumers of the newer protocols', () => {
+        let topic: string;
+        let program: ChildProcess;
+
+        beforeAll(async () => {
+          // Only broker 1 has it, so the tests below see these groups without a leader.
+          topic = await stage.createTopic([[1]], 1);
+          await publishAll(harness.millrace, topic, githubEvents('issues.').slice(0, 5));
+          program = nodes.java(GROUP_MEMBERS, nodes.addresses.join(), topic);
         });
-        consumer.kill();
+
+        afterAll(() => program.kill('SIGKILL'));
+
+        it('shows the member and the lag of a consumer group', async () => {
+          await expectAt('/v1/cluster/groups/modern', {
+            type: 'consumer',
+            members: [{ clientId: 'reader', instanceId: 'reader-1', partitionCount: 1 }],
+          });
+          await expectAt('/v1/cluster/groups/modern/partitions', {
+            data: [{ topic, members: [expect.any(String)], committedOffset: 1, lag: 4 }],
+          });
+        });
+
+        it('shows the members of a share group, and a lag without the finished records', async () => {
+          const worker = { clientId: expect.stringMatching(/^worker-/), partitionCount: 1 };
+          await expectAt('/v1/cluster/groups/jobs', {
+            type: 'share',
+            members: [worker, worker],
+            lag: 1,
+            isLagComplete: true,
+            omissions: [],
+          });
+          const members = [expect.any(String), expect.any(String)];
+          await expectAt('/v1/cluster/groups/jobs/partitions', {
+            data: [{ topic, members, committedOffset: 1, endOffset: 5, lag: 1 }],
+          });
+          await expectOutput('cluster group jobs', /worker-a.*START OFFSET.* 0 +1 +5 +1 +\S+,\S+/s);
+          const page = await harness.open('/cluster/groups/jobs', UNAVAILABLE);
+          await expectText(page.getByRole('table', { name: 'Members' }), 'worker-b');
+          await expectText(page.locator('[data-label=Start]'), /^1$/);
+          await expectGoodLooks(page, 'share-group');
+        });
       });
 
       it('names forbidden parts, until the user has the optional permissions', async () => {
@@ -216,8 +251,11 @@ describe('An Apache Kafka of three brokers', () => {
         });
         await expectAt('/v1/cluster/groups/billing/partitions', {
           data: [{ lag: expect.any(Number) }, { committedOffset: 0, endOffset: null, lag: null }],
-          omissions: [{ part: 'lag', reason: 'unavailable' }],
+          omissions: expect.arrayContaining([
+            expect.objectContaining({ part: 'lag', reason: 'unavailable' }),
+          ]),
         });
+        await expectAt('/v1/cluster/groups/jobs', { lag: null, isLagComplete: false });
         await expectAt('/metrics', {
           text: expect.stringMatching(/partitions\{state="offline"\} [1-9]/),
         });

@@ -16,6 +16,8 @@ const DEFAULTS = [
   'min.insync.replicas=2',
   'offsets.topic.replication.factor=3',
   'offsets.topic.num.partitions=3',
+  'share.coordinator.state.topic.replication.factor=3',
+  'share.coordinator.state.topic.num.partitions=1',
   'log.cleaner.dedupe.buffer.size=4000000',
   // A busy machine must neither cause elections nor end a node that starts first.
   'controller.quorum.fetch.timeout.ms=6000',

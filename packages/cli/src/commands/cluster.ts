@@ -40,13 +40,13 @@ export function addCluster(program: Command, session: () => Session): void {
     .option('--state <state>', STATES)
     .option('--broker <id>', 'only partitions of which this broker has a copy', atLeast(0))
     .action((topic, options) => partitions(session(), { topic, ...options }));
-  sorted('groups', 'list the consumer groups', 'such as lag, state or memberCount')
+  sorted('groups', 'list the consumer groups and share groups', 'such as lag, type or memberCount')
     .option('--owner <owner>', 'millrace or other')
     .action((options) => groups(session(), options));
   sorted(
     'group <group>',
     "show a group's members, and its lag per partition",
-    'topic, member or lag',
+    'topic, members or lag',
   ).action((id, options) => showGroup(session(), id, options));
 }
 
@@ -158,6 +158,13 @@ async function showGroup(session: Session, group: string, options: object) {
       const query = { ...options, ...page };
       return report(await session.request('GET', `${GROUP}/partitions`, { params, query }));
     },
-    ({ member, ...position }) => ({ ...position, member }),
+    ({ topic, partition, committedOffset, endOffset, lag, members }) => ({
+      topic,
+      partition,
+      [found.type === 'share' ? 'startOffset' : 'committedOffset']: committedOffset,
+      endOffset,
+      lag,
+      members: members.join() || null,
+    }),
   );
 }

@@ -108,6 +108,14 @@ export interface MemberInfo {
   readonly assigned: readonly TopicPartition[] | null;
 }
 
+/** How far a group is in a partition. Null stands for facts that Kafka did not return. */
+export interface Commit extends TopicPartition {
+  /** For a share group its start offset: all records before it are done. */
+  readonly offset: number | null;
+  /** Only for a share group. Records after its start offset may be done too, so Kafka counts. */
+  readonly lag?: number | null;
+}
+
 /** A group. Null stands for facts that Kafka did not return. */
 export interface GroupInfo {
   readonly id: string;
@@ -116,7 +124,7 @@ export interface GroupInfo {
   readonly state: string;
   readonly coordinator: number;
   readonly members: readonly MemberInfo[] | null;
-  readonly commits: readonly (TopicPartition & { readonly offset: number })[] | null;
+  readonly commits: readonly Commit[] | null;
 }
 
 /** The groups of the brokers that responded. */

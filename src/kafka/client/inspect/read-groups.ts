@@ -2,10 +2,10 @@ import { byTopic } from '@millrace/kafka-protocol/messages/by-topic.js';
 import { Isolation } from '@millrace/kafka-protocol/messages/constants.js';
 import { listGroupsApi } from '@millrace/kafka-protocol/messages/list-groups.js';
 import { listOffsetsApi } from '@millrace/kafka-protocol/messages/list-offsets.js';
-import { offsetFetchApi } from '@millrace/kafka-protocol/messages/offset-fetch.js';
 import { groupBy } from '#common/collections/group-by.js';
 import type { TopicPartition } from '../event-log.js';
 import { partitionName, type GroupInfo, type GroupsInfo, type Layout } from './cluster-info.js';
+import { readCommits } from './read-commits.js';
 import { readMembers } from './read-members.js';
 import { runningOf, type Survey } from './survey.js';
 
@@ -48,7 +48,6 @@ async function endsAt(survey: Survey, leader: number, led: readonly TopicPartiti
 }
 
 const LIST = { part: 'groups', api: listGroupsApi, versions: '4-5' } as const;
-const COMMITS = { part: 'lag', api: offsetFetchApi, versions: '8' } as const;
 const MAX_GROUPS_PER_BROKER = 5_000;
 /** The leader of each of its partitions coordinates a share of the groups. */
 const OFFSETS_TOPIC = '__consumer_offsets';
@@ -72,11 +71,9 @@ export async function readGroups(survey: Survey, layout: Layout): Promise<Groups
 
 async function groupsOf(survey: Survey, coordinator: number): Promise<GroupInfo[]> {
   const groups = await list(survey, coordinator);
-  // A share group (KIP-932) has no committed offsets.
-  const committing = groups.filter(({ type }) => type !== 'share').map(({ id }) => id);
   const [members, commits] = await Promise.all([
     readMembers(survey, coordinator, groups),
-    readCommits(survey, coordinator, committing),
+    readCommits(survey, coordinator, groups),
   ]);
   return groups.map((group) => ({
     ...group,
@@ -100,21 +97,4 @@ async function list(survey: Survey, broker: number) {
       protocol: protocolType,
       state: groupState,
     }));
-}
-
-async function readCommits(survey: Survey, broker: number, ids: readonly string[]) {
-  const commits = new Map<string, GroupInfo['commits']>();
-  if (ids.length === 0) return commits;
-  const groups = ids.map((groupId) => ({ groupId, memberId: null, topics: null }));
-  const answer = await survey.ask(broker, COMMITS, { groupId: '', topics: null, groups });
-  for (const group of answer?.groups ?? []) {
-    if (!survey.accepts('lag', group)) continue;
-    const offsets = group.topics.flatMap(({ name: topic, partitions }) =>
-      partitions
-        .filter((one) => survey.accepts('lag', one) && one.committedOffset >= 0)
-        .map((one) => ({ topic, partition: one.partitionIndex, offset: one.committedOffset })),
-    );
-    commits.set(group.groupId, offsets);
-  }
-  return commits;
 }

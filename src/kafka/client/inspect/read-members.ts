@@ -1,6 +1,8 @@
+import type { Decoded } from '@millrace/kafka-protocol/grammar/field.js';
 import { CONSUMER_PROTOCOL } from '@millrace/kafka-protocol/messages/constants.js';
 import { consumerGroupDescribeApi } from '@millrace/kafka-protocol/messages/consumer-group-describe.js';
 import { describeGroupsApi } from '@millrace/kafka-protocol/messages/describe-groups.js';
+import { shareGroupDescribeApi } from '@millrace/kafka-protocol/messages/share-group-describe.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { decodeAssignment } from '../group/member-metadata.js';
 import { LogUnavailable } from '../log.errors.js';
@@ -8,9 +10,18 @@ import type { GroupInfo, MemberInfo } from './cluster-info.js';
 import type { Survey } from './survey.js';
 
 type Entry = readonly [group: string, members: readonly MemberInfo[]];
+type ShareGroup = Decoded<typeof shareGroupDescribeApi.response>['groups'][number];
+
+/** The part of ShareGroupDescribe's response that ConsumerGroupDescribe's has too. */
+interface Described {
+  readonly groups: readonly (Pick<ShareGroup, 'errorCode' | 'groupId'> & {
+    readonly members: readonly (ShareGroup['members'][number] & { instanceId?: string | null })[];
+  })[];
+}
 
 const CLASSIC = { part: 'members', api: describeGroupsApi, versions: '5' } as const;
 const CONSUMER = { part: 'members', api: consumerGroupDescribeApi, versions: '0' } as const;
+const SHARE = { part: 'members', api: shareGroupDescribeApi, versions: '1' } as const;
 
 /** Asks a coordinator for the members of its groups. Each type of group has its own API. */
 export async function readMembers(
@@ -21,7 +32,10 @@ export async function readMembers(
   const reads = [...groupBy(groups, ({ type }) => type)].map(async ([type, ofType]) => {
     const ids = ofType.map(({ id }) => id);
     if (type === 'classic') return readClassic(survey, broker, ids);
-    if (type === 'consumer') return readConsumers(survey, broker, ids);
+    if (type === 'consumer')
+      return entriesOf(survey, await survey.ask(broker, CONSUMER, { groupIds: ids }));
+    if (type === 'share')
+      return entriesOf(survey, await survey.ask(broker, SHARE, { groupIds: ids }));
     survey.omit('members', 'unsupported', `Millrace cannot describe groups of the type ${type}.`);
     return [];
   });
@@ -44,15 +58,15 @@ async function readClassic(survey: Survey, broker: number, groups: string[]): Pr
     ]);
 }
 
-async function readConsumers(survey: Survey, broker: number, groupIds: string[]): Promise<Entry[]> {
-  const answer = await survey.ask(broker, CONSUMER, { groupIds });
+/** Reads groups whose partitions the broker assigns. A share group has no static members. */
+function entriesOf(survey: Survey, answer: Described | undefined): Entry[] {
   return (answer?.groups ?? [])
     .filter((group) => survey.accepts('members', group))
     .map(({ groupId, members }) => [
       groupId,
       members.map((member) => ({
         id: member.memberId,
-        instanceId: member.instanceId,
+        instanceId: member.instanceId ?? null,
         clientId: member.clientId,
         host: hostOf(member),
         assigned: member.assignment.topicPartitions.flatMap(({ topicName: topic, partitions }) =>

@@ -2,6 +2,7 @@ import { ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import { encodeAssignment } from '../group/member-metadata.js';
 import type { BrokerLine } from './broker-line.js';
 import { readQuorum } from './cluster-inspector.js';
+import { readCommits } from './read-commits.js';
 import { readLayout, type Metadata } from './read-layout.js';
 import { readMembers } from './read-members.js';
 import { Survey } from './survey.js';
@@ -65,12 +66,46 @@ describe('a survey', () => {
     ];
     const survey = surveyOf({ DescribeGroups: { groups } });
     const listed = groups.map(({ groupId: id }) => ({ id, type: 'classic' }));
-    const members = await readMembers(survey, 1, [...listed, { id: 'jobs', type: 'share' }]);
+    const members = await readMembers(survey, 1, [...listed, { id: 'joins', type: 'streams' }]);
     expect([...members]).toMatchObject([
       ['valid', [{ host: '10.0.0.7', assigned }]],
       ['garbled', [{ assigned: null }]],
       ['workers', [{ assigned: null }]],
     ]);
     expect(survey.observed.omissions).toMatchObject([{ part: 'members', reason: 'unsupported' }]);
+  });
+
+  describe('of share groups', () => {
+    const jobs = { id: 'jobs', type: 'share' };
+
+    it('keeps the other groups if Kafka lacks their requests', async () => {
+      const billing = { errorCode: 0, groupId: 'billing', members: [], topics: [] };
+      const answer = { groups: [billing] };
+      const survey = surveyOf({ DescribeGroups: answer, OffsetFetch: answer });
+      const groups = [jobs, { id: 'billing', type: 'classic' }];
+      for (const read of [readMembers, readCommits])
+        expect([...(await read(survey, 1, groups))]).toEqual([['billing', []]]);
+      expect(survey.observed.omissions).toMatchObject([
+        { part: 'members', reason: 'unsupported' },
+        { part: 'lag', reason: 'unsupported' },
+      ]);
+    });
+
+    it.each([
+      ['that nobody has read', { startOffset: -1 }, [], []],
+      ['without a lag', { startOffset: 7 }, [{ offset: 7, lag: null }], ['unsupported']],
+      [
+        'that fails',
+        { startOffset: 0, errorCode: ErrorCode.LEADER_NOT_AVAILABLE },
+        [{ offset: null, lag: null }],
+        ['unavailable'],
+      ],
+    ])('invents no number for a partition %s', async (_, fields, commits, reasons) => {
+      const partitions = [{ partitionIndex: 0, errorCode: 0, lag: -1, ...fields }];
+      const groups = [{ errorCode: 0, groupId: 'jobs', topics: [{ topicName: 't', partitions }] }];
+      const survey = surveyOf({ DescribeShareGroupOffsets: { groups } });
+      expect((await readCommits(survey, 1, [jobs])).get('jobs')).toMatchObject(commits);
+      expect(survey.observed.omissions.map(({ reason }) => reason)).toEqual(reasons);
+    });
   });
 });

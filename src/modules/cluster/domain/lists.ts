@@ -39,6 +39,7 @@ export const groupList = {
   identity: ({ id }) => [id, 0],
   columns: {
     id: (row) => row.id,
+    type: (row) => row.type,
     state: (row) => row.state,
     memberCount: (row) => row.memberCount,
     partitionCount: (row) => row.partitionCount,
@@ -51,7 +52,7 @@ export const positionList = {
   identity: address,
   columns: {
     topic: (row) => row.topic,
-    member: (row) => row.member ?? '',
+    members: (row) => row.members[0] ?? '',
     lag: (row) => row.lag,
   },
 } satisfies Sorting<GroupPartition, string>;

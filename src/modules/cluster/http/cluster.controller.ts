@@ -181,11 +181,11 @@ export class ClusterController {
   @RequireScope('admin')
   @Explain({
     summary: "List a consumer group's partitions",
-    description: 'Returns the member, the committed offset, the end and the lag of each partition.',
+    description: 'Returns the members, the committed offset, the end and the lag of each partition.',
     response: listOf({
       topic: 'orders',
       partition: 0,
-      member: member.id,
+      members: [member.id],
       committedOffset: 40,
       endOffset: 42,
       lag: 2,

@@ -23,6 +23,7 @@ const columns: Column<Group>[] = [
     header: 'Belongs to',
     cell: ({ owner }) => <span className="muted nowrap">{OWNERS[owner]}</span>,
   },
+  { header: 'Type', sort: 'type', cell: ({ type }) => type },
   { header: 'State', sort: 'state', cell: ({ state }) => <State state={state} /> },
   { header: 'Members', sort: 'memberCount', numeric: true, cell: (row) => count(row.memberCount) },
   {

@@ -20,7 +20,7 @@ const memberColumns: Column<Member>[] = [
   { header: 'Partitions', numeric: true, cell: (row) => count(row.partitionCount) },
 ];
 
-const positionColumns: Column<Position>[] = [
+const positionColumns = (isShared: boolean): Column<Position>[] => [
   {
     header: 'Topic',
     sort: 'topic',
@@ -32,11 +32,12 @@ const positionColumns: Column<Position>[] = [
   },
   { header: 'Partition', numeric: true, cell: ({ partition }) => partition },
   {
-    header: 'Member',
-    sort: 'member',
-    cell: ({ member }) => <span className="mono">{member ?? none}</span>,
+    header: isShared ? 'Members' : 'Member',
+    sort: 'members',
+    cell: ({ members }) =>
+      members.length === 0 ? none : <span className="mono">{members.join(', ')}</span>,
   },
-  { header: 'Committed', numeric: true, cell: (row) => count(row.committedOffset) },
+  { header: isShared ? 'Start' : 'Committed', numeric: true, cell: (row) => count(row.committedOffset) },
   { header: 'End', numeric: true, cell: (row) => count(row.endOffset) },
   { header: 'Lag', sort: 'lag', numeric: true, cell: (row) => count(row.lag) },
 ];
@@ -65,18 +66,18 @@ function Members({ members, omissions }: Group) {
   );
 }
 
-function Positions({ group }: { group: string }) {
+function Positions({ group, isShared }: { group: string; isShared: boolean }) {
   return (
     <Panel
       title="Lag by partition"
-      description="The group resumes at its committed offset. Without a commit, the lag is unknown."
+      description={isShared ? 'Members share a partition. All records before the start are done, and the lag counts the later ones that are not.' : 'The group resumes at its committed offset. Without a commit, the lag is unknown.'}
     >
       <LiveList
         label={`Partitions of ${group}`}
         load={(request) =>
           api('GET', '/v1/cluster/groups/{group}/partitions', { params: { group }, ...request })
         }
-        columns={positionColumns}
+        columns={positionColumns(isShared)}
         rowKey={({ topic, partition }) => `${topic}/${partition}`}
         defaultSort="-lag"
         empty={<Empty title="The group has no known commits or partitions." />}
@@ -104,7 +105,7 @@ export function GroupView() {
             />
           </Panel>
           <Members {...group} />
-          <Positions group={id} />
+          <Positions group={id} isShared={group.type === 'share'} />
         </>
       )}
     </Loaded>
