@@ -273,6 +273,11 @@ describe('An Apache Kafka of three brokers', () => {
           data: [{ partition: 0 }],
           offlinePartitions: [1],
         });
+        await expectAt(`/v1/topics/${frail}/offsets`, {
+          partitions: [{ partition: 0, fromOffset: 0, toOffset: 1 }],
+          offlinePartitions: [1],
+        });
+        await expectOutput(`topics show ${frail}`, /offlinePartitions +\[1\].*^0 +0 +1$/ms);
         await expectAt(`${events}/0/0`, { offset: 0 });
         await expectAt(`${events}/0/0/fate`, {});
         await expectAt(`${events}?partition=0&limit=1`, { data: [{ offset: 0 }] });
@@ -300,6 +305,7 @@ describe('An Apache Kafka of three brokers', () => {
         ['/', '1 broker is down'],
         ['/topics', 'FRAIL'],
         ['/topics/FRAIL', 'issues.opened'],
+        ['/topics/FRAIL/settings', '2 partitions'],
         ['/topics/FRAIL/search', 'has no leader'],
         ['/topics/FRAIL', 'has no leader'],
         ['/topics/FRAIL/events/0/0', 'payments'],

@@ -96,6 +96,7 @@ export const routes: Readonly<Record<string, Route>> = {
   // `manage` or `consume`: see the e2e tests of topics.
   'GET /v1/topics': { scope: 'any', limit: 'list' },
   'GET /v1/topics/{topic}': { scope: manage, limit: 'topic' },
+  'GET /v1/topics/{topic}/offsets': { scope: manage, limit: 'topic' },
   'PUT /v1/topics/{topic}': { scope: manage, limit: 'catalog', request: json({}) },
   'DELETE /v1/topics/{topic}': { scope: manage, limit: 'catalog', request: stale },
   'GET /v1/topics/{topic}/schemas': readsTypes,

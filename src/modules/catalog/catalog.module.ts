@@ -36,6 +36,7 @@ import { CheckTopicUsers } from './use-cases/check-topic-users.js';
 import { CreateTopic } from './use-cases/create-topic.js';
 import { DeleteSchema } from './use-cases/delete-schema.js';
 import { DeleteTopic } from './use-cases/delete-topic.js';
+import { GetOffsets } from './use-cases/get-offsets.js';
 import { GetSchema } from './use-cases/get-schema.js';
 import { GetTopic } from './use-cases/get-topic.js';
 import { ListSchemas } from './use-cases/list-schemas.js';
@@ -78,6 +79,7 @@ import { SendExample } from './use-cases/send-example.js';
     CreateTopic,
     DeleteSchema,
     DeleteTopic,
+    GetOffsets,
     GetSchema,
     GetTopic,
     KafkaTopics,

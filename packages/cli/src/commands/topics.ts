@@ -1,8 +1,6 @@
-import type { PartitionRange } from '@millrace/client';
 import { Option, type Command } from 'commander';
 
 import { Failure } from '../failure.js';
-import { Reading } from '../reading.js';
 import type { Session } from '../session.js';
 import { examples, facts } from '../text.js';
 import { atLeast, duration, jsonObject } from '../values.js';
@@ -135,23 +133,19 @@ async function create(
 }
 
 async function show(session: Session, topic: string) {
-  const found = await session.request('GET', PATH, { params: { topic } });
-  const range = found.status === 'missing' ? [] : await rangeOf(session, topic);
-  const offsets = range.map(({ partition, fromOffset, toOffset }) => ({
+  const params = { topic };
+  const found = await session.request('GET', PATH, { params });
+  const { partitions = [], offlinePartitions } =
+    found.status === 'missing' ? {} : await session.request('GET', `${PATH}/offsets`, { params });
+  const offsets = partitions.map(({ partition, fromOffset, toOffset }) => ({
     partition,
     firstOffset: fromOffset,
     nextOffset: toOffset,
   }));
-  await session.show({ ...found, offsets }, facts(found, offsets));
-}
-
-/** A stream begins with its range, before any event. */
-async function rangeOf(session: Session, topic: string): Promise<readonly PartitionRange[]> {
-  const reading = new Reading(session, topic, { to: 'latest' });
-  const lines = reading.lines();
-  await lines.next();
-  await lines.return();
-  return reading.range;
+  const shown = { ...found, offlinePartitions };
+  await session.show({ ...shown, offsets }, facts(shown, offsets));
+  for (const partition of offlinePartitions ?? [])
+    session.note(`warning: Partition ${partition} has no leader, so its offsets are unknown.`);
 }
 
 async function remove(

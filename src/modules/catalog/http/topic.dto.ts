@@ -25,6 +25,20 @@ export class TopicListQuery extends PageQuery {
   readonly q?: string;
 }
 
+/** The response of GET /v1/topics/{topic}/offsets. */
+export const offsetsSchema = s.object({
+  partitions: s.array(
+    s.object({
+      partition: s.integer(),
+      fromOffset: s.integer('The first offset that Kafka still has.'),
+      toOffset: s.integer('The offset after the last one that can be read.'),
+    }),
+  ),
+  offlinePartitions: s.optional(
+    s.array(s.integer(), 'Partitions without a leader. `partitions` lacks them.'),
+  ),
+});
+
 /** Shows a topic. Only one that is still being created lacks Kafka's facts, and no route shows it. */
 export const topicView = (topic: Topic): TopicView =>
   s.pick(topicSchema, {

@@ -31,10 +31,11 @@ import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import type { Topic } from '../domain/topic.js';
 import { DeleteTopic } from '../use-cases/delete-topic.js';
+import { GetOffsets } from '../use-cases/get-offsets.js';
 import { GetTopic } from '../use-cases/get-topic.js';
 import { ListTopics } from '../use-cases/list-topics.js';
 import { PutTopic } from '../use-cases/put-topic.js';
-import { DeleteTopicQuery, TopicBody, TopicListQuery, topicView } from './topic.dto.js';
+import { DeleteTopicQuery, offsetsSchema, TopicBody, TopicListQuery, topicView } from './topic.dto.js';
 
 const show = (reply: FastifyReply, topic: Topic): TopicView => {
   reply.header('etag', etagOf(topic));
@@ -48,6 +49,7 @@ export class TopicsController {
   constructor(
     private readonly putTopic: PutTopic,
     private readonly getTopic: GetTopic,
+    private readonly getOffsets: GetOffsets,
     private readonly listTopics: ListTopics,
     private readonly deleteTopic: DeleteTopic,
   ) {}
@@ -83,6 +85,19 @@ export class TopicsController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<TopicView> {
     return show(reply, await this.getTopic.execute(principal, name));
+  }
+
+  @Get(':topic/offsets')
+  @RequireScope('manage')
+  @Explain({
+    summary: "Read a topic's offsets",
+    description:
+      'Returns where each partition begins and ends, and names the partitions that have no leader.',
+    response: { partitions: [{ partition: 0, fromOffset: 0, toOffset: 42 }] },
+  })
+  @ApiResponse({ status: 200, schema: offsetsSchema })
+  offsets(@CurrentPrincipal() principal: Principal, @Param('topic') name: string) {
+    return this.getOffsets.execute(principal, name);
   }
 
   @Put(':topic')
