@@ -9,6 +9,7 @@ import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { StateTablesModule } from '#kafka/transport/state/state-tables.module.js';
 import { DiskWatch } from '#platform/disk-watch.js';
 import { KeyGauge } from '#platform/key-gauge.js';
+import { AdoptionModule } from '#shared/adoption/adoption.module.js';
 import { DocumentsModule } from '#shared/api-docs/documents.controller.js';
 import { ReportsModule } from '#shared/attempt-log/reports.module.js';
 import { AuthModule } from '#shared/auth/auth.module.js';
@@ -61,6 +62,7 @@ export class AppModule {
         DocumentsModule,
         AuthModule,
         LogModule,
+        AdoptionModule,
         ReportsModule,
         StateTablesModule.forRoot(),
         ...chosen,

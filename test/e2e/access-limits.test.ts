@@ -165,7 +165,7 @@ describe('the access table', () => {
   });
 
   it('shows the metrics only to a key without limits', async () => {
-    const { ask } = entries.find(({ limit }) => limit === 'installation')!;
+    const { ask } = entries.find(({ name }) => name === 'GET /metrics')!;
     const codeFor = async (limits: object) =>
       ask(await millrace().createKey({ scopes: ['read'], ...limits }), targets.own);
     expect(await codeFor({})).toBeUndefined();

@@ -6,8 +6,11 @@ import { Readable } from 'node:stream';
 import type { Host } from '../../packages/cli/src/session.js';
 import { uniqueName } from '../support/client.js';
 import { jsonLines, startCommand } from '../support/command-line.js';
+import { createKafkaTopic } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
+import { foreignKafka } from '../support/kafka-groups.js';
 import { misbehave, Receiver, verifySignature, type ReceivedRequest } from '../support/receiver.js';
+import { untilMatches } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
 import { publishLabels, webhooksOf } from './support/webhooks.js';
 
@@ -62,6 +65,20 @@ describe('the command line', () => {
     expect((await start(`topics delete ${topic}`).ended).code).toBe(2);
     await must(`topics delete ${topic} --with-events`);
     expect((await start(`topics show ${topic}`).ended).code).toBe(1);
+  });
+
+  it('offers a topic of Kafka, adopts it, and creates none for a mistyped name', async () => {
+    const topic = uniqueName('adopted');
+    const mistyped = await start(`topics adopt ${topic}`).ended;
+    expect(mistyped).toMatchObject({ code: 1, stderr: expect.stringContaining('no topic') });
+    const admin = foreignKafka(millrace().installation.kafka.brokers).admin();
+    await admin.connect();
+    await createKafkaTopic(admin, { topic, numPartitions: 2 }).finally(() => admin.disconnect());
+    await untilMatches(() => start(`tail ${topic}`).ended, {
+      stderr: expect.stringContaining(`millrace topics adopt ${topic}`),
+    });
+    expect(await must('topics adopt')).toContain(topic);
+    expect(await json(`topics adopt ${topic}`)).toMatchObject([{ managed: false, partitions: 2 }]);
   });
 
   it("applies event types, and tests a tenant's webhook with an example", async () => {

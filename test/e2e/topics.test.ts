@@ -2,12 +2,12 @@ import { Kafka, logLevel } from 'kafkajs';
 
 import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
 import { isBusy } from '../support/busy.js';
-import { uniqueName, type MillraceClient, type Published } from '../support/client.js';
+import { uniqueName, type CallOptions, type MillraceClient, type Published } from '../support/client.js';
 import { createKafkaTopic, topicsAreKnown } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
 import { ForeignProgram } from '../support/foreign-program.js';
 import { Receiver } from '../support/receiver.js';
-import { untilPasses } from '../support/until-passes.js';
+import { untilMatches, untilPasses } from '../support/until-passes.js';
 import { useMillrace } from '../support/use-millrace.js';
 
 const millrace = useMillrace();
@@ -46,6 +46,69 @@ describe('topics', () => {
     expect(await admin.listTopics()).toContain(name);
     await admin.deleteTopics({ topics: [name] });
     await admin.disconnect();
+  });
+
+  describe('that exist in Kafka, but not in the catalog,', () => {
+    const name = uniqueName('adopted');
+    const path = `/v1/topics/${name}`;
+    const list = `/v1/adoptable-topics?q=${name}`;
+    const event = { json: 1 };
+    const endpoint = { topic: name, kind: 'webhook', webhook: { url: 'http://127.0.0.1:9/' } };
+    /** At least one of each module that takes the name of a topic. */
+    const requests: readonly (readonly [string, string, CallOptions?])[] = [
+      ['GET', path],
+      ['GET', `${path}/offsets`],
+      ['GET', `${path}/schemas`],
+      ['POST', `${path}/events`, event],
+      ['GET', `${path}/schema-faults`],
+      ['POST', `${path}/scheduled-events?delaySeconds=60`, event],
+      ['GET', `${path}/scheduled-events`],
+      ['PUT', `/v1/schedules/${name}`, { json: { cron: '@yearly', topic: name, event: {} } }],
+      ['POST', '/v1/sources', { json: { topic: name, provider: 'github', secrets: [] } }],
+      ['POST', '/v1/subscriptions', { json: endpoint }],
+      ['GET', `${path}/events`],
+      ['GET', `${path}/events/0/0/fate`],
+      ['POST', '/v1/batch-jobs', { json: { topic: name } }],
+    ];
+
+    beforeAll(async () => {
+      const admin = inKafka(millrace());
+      await admin.connect();
+      await createKafkaTopic(admin, { topic: name, numPartitions: 1 });
+      await admin.disconnect();
+    });
+
+    it('are offered in the 404 of every module', async () => {
+      const offer = { status: 404, code: 'CATALOG.TOPIC_NOT_FOUND', adoptable: true };
+      for (const [method, url, options] of requests) {
+        const ask = async () => ({ url, ...(await millrace().call(method, url, options)).body });
+        await untilMatches(ask, { url, ...offer });
+      }
+    });
+
+    it.each([
+      { scopes: ['manage', 'publish'], tenant: 'acme' },
+      { scopes: ['manage', 'publish'], topics: [name] },
+      { scopes: ['publish', 'consume'] },
+    ])('are hidden from a key that may not adopt every topic (%#)', async (rights) => {
+      const key = await millrace().createKey(rights);
+      for (const [method, url, options] of [
+        ['POST', `${path}/events`, event],
+        ['GET', `${path}/schemas`, {}],
+      ] as const) {
+        const ask = async () => (await millrace().call(method, url, { ...options, key })).body;
+        await untilMatches(ask, { status: 404, detail: `There is no topic "${name}".` });
+        expect(await ask()).not.toHaveProperty('adoptable');
+      }
+      expect((await millrace().call('GET', list, { key })).status).toBe(403);
+    });
+
+    it('are listed, without internal ones and those of the catalog', async () => {
+      const { prefix } = millrace().installation.kafka;
+      expect(await millrace().must('GET', list)).toEqual({ data: [{ name }], nextCursor: null });
+      for (const q of [prefix, '__consumer', await millrace().createTopic()])
+        expect((await millrace().must('GET', `/v1/adoptable-topics?q=${q}`))['data']).toEqual([]);
+    });
   });
 
   it('that are compacted have no retention, and tell a publisher that each event needs a key', async () => {

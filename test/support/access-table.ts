@@ -95,6 +95,7 @@ export const routes: Readonly<Record<string, Route>> = {
 
   // `manage` or `consume`: see the e2e tests of topics.
   'GET /v1/topics': { scope: 'any', limit: 'list' },
+  'GET /v1/adoptable-topics': { scope: manage, limit: 'installation' },
   'GET /v1/topics/{topic}': { scope: manage, limit: 'topic' },
   'GET /v1/topics/{topic}/offsets': { scope: manage, limit: 'topic' },
   'PUT /v1/topics/{topic}': { scope: manage, limit: 'catalog', request: json({}) },

@@ -54,8 +54,9 @@ export function failureOf(error: unknown): Failure {
       (error as Error).message,
     );
   const lines = [`${error.message} (${error.code})`];
-  const { errors } = error.problem;
+  const { errors, adoptable, topic } = error.problem;
   if (Array.isArray(errors)) lines.push(...errors.map((each) => `  ${JSON.stringify(each)}`));
+  if (adoptable === true) lines.push(`Or run: millrace topics adopt ${String(topic)}`);
   if (error.status === 401) lines.push(KEY_HINT);
   return new Failure(kindOf(error), lines.join('\n'));
 }

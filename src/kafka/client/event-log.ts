@@ -190,6 +190,8 @@ export interface LogAdmin {
   deleteTopic(name: string): Promise<void>;
   /** Always asks Kafka. Returns undefined if the topic does not exist. */
   describeTopic(name: string): Promise<TopicDescription | undefined>;
+  /** Asks Kafka once, without the retries of `describeTopic`. */
+  hasTopic(name: string): Promise<boolean>;
   listTopics(): Promise<readonly string[]>;
   /** @param total the new number of partitions */
   addPartitions(name: string, total: number, options?: ChangeOptions): Promise<void>;

@@ -11,6 +11,7 @@ import {
 } from '#shared/subscriptions/subscription-directory.js';
 import { schemaStateOf } from './domain/event-schema.js';
 import { topicStateOf } from './domain/topic.js';
+import { AdoptableTopicsController } from './http/adoptable-topics.controller.js';
 import { ExamplesController } from './http/examples.controller.js';
 import { PortalCatalogueController } from './http/portal.controller.js';
 import { SchemasController } from './http/schemas.controller.js';
@@ -39,6 +40,7 @@ import { DeleteTopic } from './use-cases/delete-topic.js';
 import { GetOffsets } from './use-cases/get-offsets.js';
 import { GetSchema } from './use-cases/get-schema.js';
 import { GetTopic } from './use-cases/get-topic.js';
+import { ListAdoptableTopics } from './use-cases/list-adoptable-topics.js';
 import { ListSchemas } from './use-cases/list-schemas.js';
 import { ListTopics } from './use-cases/list-topics.js';
 import { PutSchema } from './use-cases/put-schema.js';
@@ -68,6 +70,7 @@ import { SendExample } from './use-cases/send-example.js';
   ],
   controllers: [
     TopicsController,
+    AdoptableTopicsController,
     SchemasController,
     ExamplesController,
     PortalCatalogueController,
@@ -83,6 +86,7 @@ import { SendExample } from './use-cases/send-example.js';
     GetSchema,
     GetTopic,
     KafkaTopics,
+    ListAdoptableTopics,
     ListSchemas,
     ListTopics,
     PutSchema,

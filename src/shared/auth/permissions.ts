@@ -19,12 +19,16 @@ export function requireScope(principal: Principal, scope: Scope): void {
   if (!hasScope(principal, scope)) throw new ScopeMissing(scope);
 }
 
+/** Whether a key has no tenant, and no limit on topics or subscriptions. */
+export const isUnlimited = ({ topics, subscriptions, tenant }: Principal): boolean =>
+  topics === null && subscriptions === null && tenant === null;
+
 /**
  * Call this before showing figures of the whole installation.
  * @throws KeyLimited
  */
-export function requireUnlimited({ topics, subscriptions, tenant }: Principal): void {
-  if (topics !== null || subscriptions !== null || tenant !== null) throw new KeyLimited();
+export function requireUnlimited(principal: Principal): void {
+  if (!isUnlimited(principal)) throw new KeyLimited();
 }
 
 /** Whether a limit allows a name; null means no limit. */

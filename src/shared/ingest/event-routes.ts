@@ -12,6 +12,7 @@ import {
 import { useRawBodies } from '#common/http/body-parsers.js';
 import { sendProblem } from '#common/http/problem.js';
 import { OpenApiRegistry, type OpenApiOperation } from '#common/openapi/openapi-registry.js';
+import { AdoptionOffers } from '../adoption/adoption-offers.js';
 import { principalOfCall, rememberPrincipal } from '../auth/current-principal.decorator.js';
 import { KeyUses } from '../auth/key-uses.js';
 import { KeyVerifier } from '../auth/key-verifier.js';
@@ -88,6 +89,7 @@ export class EventRoutes {
     private readonly requests: RequestVerifier,
     private readonly uses: KeyUses,
     private readonly openApi: OpenApiRegistry,
+    private readonly offers: AdoptionOffers,
   ) {}
 
   /** Adds `POST /v1/topics/{topic}/{name}`. Call it before the server listens. */
@@ -95,7 +97,7 @@ export class EventRoutes {
     const server = this.host.httpAdapter.getInstance<FastifyInstance>();
     server.register(async (part) => {
       useRawBodies(part);
-      part.setErrorHandler((error, _request, reply) => sendProblem(reply, error));
+      part.setErrorHandler(async (error, request, reply) => sendProblem(reply, await this.offers.addTo(error, principalOfCall(request))));
       part.post<EventsRoute>(
         `/v1/topics/:topic/${name}`,
         {

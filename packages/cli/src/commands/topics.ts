@@ -17,7 +17,7 @@ const windowOf = (text: string): number => (text === 'off' ? 0 : duration(text))
 export function addTopics(program: Command, session: () => Session): void {
   const topics = program
     .command('topics')
-    .summary('list, create, show and delete topics')
+    .summary('list, create, adopt, show and delete topics')
     .description(
       "A topic is a log of events, split into partitions. An event's offset is its number in its partition. Reading removes nothing: events stay until the retention ends.",
     )
@@ -51,6 +51,10 @@ export function addTopics(program: Command, session: () => Session): void {
     )
     .option('--settings <json>', 'other fields of the topic', jsonObject)
     .action((topic, options) => create(session(), topic, options));
+  topics
+    .command('adopt [topic]')
+    .description('add a topic of Kafka to the catalog, unchanged; without a name, list them')
+    .action((topic) => (topic === undefined ? listAdoptable(session()) : adopt(session(), topic)));
   topics
     .command('show <topic>')
     .description("show its settings, and each partition's first and next offset")
@@ -129,6 +133,18 @@ async function create(
     ...options.settings,
   };
   const saved = await session.request('PUT', PATH, { params: { topic }, body });
+  await session.show(saved, `The topic ${topic} is ready. Partitions: ${saved.partitions}.`);
+}
+
+const listAdoptable = (session: Session) =>
+  session.list(
+    (query) => session.request('GET', '/v1/adoptable-topics', { query }),
+    ({ name }) => ({ name }),
+  );
+
+async function adopt(session: Session, topic: string) {
+  const request = { params: { topic }, query: { adopt: true }, body: {} };
+  const saved = await session.request('PUT', PATH, request);
   await session.show(saved, `The topic ${topic} is ready. Partitions: ${saved.partitions}.`);
 }
 

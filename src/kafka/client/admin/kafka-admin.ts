@@ -140,6 +140,10 @@ export class KafkaAdmin implements LogAdmin {
     return retrying(() => this.directory.refresh(name), RETRY_WITHIN_MS);
   }
 
+  async hasTopic(name: string): Promise<boolean> {
+    return (await this.cluster.topics([name], REQUEST_TIMEOUT_MS)).has(name);
+  }
+
   async listTopics(): Promise<readonly string[]> {
     const topics = await retrying(
       () => this.cluster.topics(null, REQUEST_TIMEOUT_MS),

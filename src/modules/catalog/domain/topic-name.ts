@@ -1,8 +1,7 @@
 import { ENTITY_ID } from '#common/entities/ids.js';
 import { TOPIC_NAME } from '#kafka/contracts/catalog.contracts.js';
+import { reservedStartOf } from '#kafka/contracts/topic-name-rules.js';
 import { TopicNameInvalid } from './catalog.errors.js';
-
-const reserved = ['millrace.', '__'];
 
 /**
  * Checks the name of a new or adopted topic against Kafka's rule and reserved prefixes.
@@ -10,7 +9,7 @@ const reserved = ['millrace.', '__'];
  * @throws TopicNameInvalid
  */
 export const requireTopicName = (name: string, prefix: string): void => {
-  const found = [...reserved, prefix].find((start) => start !== '' && name.startsWith(start));
+  const found = reservedStartOf(name, prefix);
   if (found !== undefined)
     throw new TopicNameInvalid(`Topic names that start with "${found}" are reserved.`, { name });
   if (!TOPIC_NAME.test(name))

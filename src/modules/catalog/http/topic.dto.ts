@@ -1,4 +1,5 @@
-import { bodyOf, OptionalField, OptionalText } from '#common/http/fields.js';
+import { DryRunQuery } from '#common/http/dry-run-query.js';
+import { bodyOf, OptionalField, OptionalText, QueryFlag } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import {
@@ -12,6 +13,12 @@ import type { Topic } from '../domain/topic.js';
 
 /** Body of PUT /v1/topics/{topic}. */
 export class TopicBody extends bodyOf(topicInputSchema.properties) {}
+
+/** Query of PUT /v1/topics/{topic}. */
+export class PutTopicQuery extends DryRunQuery {
+  @QueryFlag('Returns 404 instead of creating a topic that Kafka does not have.')
+  readonly adopt?: boolean;
+}
 
 /** Query of DELETE /v1/topics/{topic}. */
 export class DeleteTopicQuery {

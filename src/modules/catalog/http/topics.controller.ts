@@ -15,7 +15,6 @@ import type { FastifyReply } from 'fastify';
 
 import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
-import { DryRunQuery } from '#common/http/dry-run-query.js';
 import { DeclareScope } from '#common/http/route-access.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
@@ -35,7 +34,7 @@ import { GetOffsets } from '../use-cases/get-offsets.js';
 import { GetTopic } from '../use-cases/get-topic.js';
 import { ListTopics } from '../use-cases/list-topics.js';
 import { PutTopic } from '../use-cases/put-topic.js';
-import { DeleteTopicQuery, offsetsSchema, TopicBody, TopicListQuery, topicView } from './topic.dto.js';
+import { DeleteTopicQuery, offsetsSchema, PutTopicQuery, TopicBody, TopicListQuery, topicView } from './topic.dto.js';
 
 const show = (reply: FastifyReply, topic: Topic): TopicView => {
   reply.header('etag', etagOf(topic));
@@ -119,13 +118,14 @@ export class TopicsController {
     @CurrentPrincipal() principal: Principal,
     @Param('topic') name: string,
     @Body() body: TopicBody,
-    @Query() { dryRun }: DryRunQuery,
+    @Query() { dryRun, adopt }: PutTopicQuery,
     @Headers('if-match') ifMatch: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<TopicView> {
     const { topic, created } = await this.putTopic.execute(principal, name, body, {
       ifMatch,
       dryRun,
+      adopt,
     });
     if (dryRun) return topicView(topic);
     reply.code(created ? 201 : 200);

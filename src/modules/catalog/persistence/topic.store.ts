@@ -46,6 +46,12 @@ export class TopicStore {
     return rows.getMany();
   }
 
+  /** The names of all topics, also of unfinished ones. */
+  async names(): Promise<readonly string[]> {
+    const rows = await this.dataSource.manager.find(TopicEntity, { select: { name: true } });
+    return rows.map(({ name }) => name);
+  }
+
   /** Topics whose creation or deletion is not finished. */
   async unfinished(): Promise<readonly Topic[]> {
     return this.dataSource.manager.find(TopicEntity, { where: { status: Not('active') } });

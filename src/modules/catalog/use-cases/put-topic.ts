@@ -4,6 +4,7 @@ import type { ConfigType } from '@nestjs/config';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { registryConfig } from '#common/config/registry.config.js';
 import { requireIfMatch } from '#common/entities/etag.js';
+import { TopicNotFound } from '#common/events/topic.errors.js';
 import type { TopicInput } from '#kafka/contracts/catalog.contracts.js';
 import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -12,6 +13,7 @@ import { CatalogReadOnly } from '../domain/catalog.errors.js';
 import { requireTopicName } from '../domain/topic-name.js';
 import type { Topic } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
+import { KafkaTopics } from '../provisioning/kafka-topics.js';
 import { TopicIntents } from '../provisioning/topic-intents.js';
 import { ChangeTopic } from './change-topic.js';
 import { CheckTopicUsers } from './check-topic-users.js';
@@ -22,6 +24,8 @@ export interface PutTopicOptions {
   readonly ifMatch?: string;
   /** Whether to check the request, also in Kafka, and to change nothing. */
   readonly dryRun?: boolean;
+  /** Whether Kafka must have the topic already. */
+  readonly adopt?: boolean;
 }
 
 /** A topic, and whether it is new in the catalog. */
@@ -36,6 +40,7 @@ export class PutTopic {
   constructor(
     private readonly topics: TopicStore,
     private readonly intents: TopicIntents,
+    private readonly kafkaTopics: KafkaTopics,
     private readonly createTopic: CreateTopic,
     private readonly changeTopic: ChangeTopic,
     private readonly checkUsers: CheckTopicUsers,
@@ -51,13 +56,14 @@ export class PutTopic {
     principal: Principal,
     name: string,
     input: TopicInput,
-    { ifMatch, dryRun = false }: PutTopicOptions = {},
+    { ifMatch, dryRun = false, adopt = false }: PutTopicOptions = {},
   ): Promise<PutTopicResult> {
     requireTopicName(name, this.kafka.prefix);
     requireTopic(principal, name);
     if (principal.tenant !== null) throw new CatalogReadOnly();
     if (input.decode === 'registry' && this.registry.connection === undefined)
       throw new RegistryNotConfigured();
+    if (adopt && (await this.kafkaTopics.facts(name)) === undefined) throw new TopicNotFound(name);
     const found = await this.topics.find(name);
     const active = found && (await this.intents.finish(found));
     if (active === undefined) requireIfMatch(ifMatch, undefined);

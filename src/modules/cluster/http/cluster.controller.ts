@@ -116,6 +116,7 @@ export class ClusterController {
     response: listOf({
       name: 'orders',
       owner: 'catalog',
+      adoptable: false,
       state: 'healthy',
       partitionCount: 4,
       replicationFactor: 3,

@@ -98,6 +98,7 @@ export const clusterSchema = s.object({
 export const topicsSchema = pageOf({
   name: s.string(),
   owner: s.choice(topicOwners),
+  adoptable: s.boolean('Whether it belongs to another program, and is not internal.'),
   state: s.choice(partitionStates, 'The state of its worst partition.'),
   partitionCount: s.integer(),
   replicationFactor: s.integer(),

@@ -6,6 +6,7 @@ import type { DiskInfo, Layout, Observed, TopicInfo } from '#kafka/client/inspec
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
 import { ownPermissions, type Permission } from '#kafka/client/inspect/read-permissions.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { isOfferedName } from '#kafka/contracts/topic-name-rules.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
@@ -53,6 +54,11 @@ export class ClusterReadings implements OnModuleDestroy {
   /** The topics of a layout, with their owners and states. */
   topicsOf({ topics }: Layout, disks?: DiskInfo): Topic[] {
     return topics.map((topic) => topicOf(topic, this.ownerOf(topic), disks?.partitionBytes));
+  }
+
+  /** Whether Millrace offers a topic for adoption. */
+  isAdoptable({ name, owner }: Pick<Topic, 'name' | 'owner'>): boolean {
+    return owner === 'other' && isOfferedName(name, this.prefix);
   }
 
   /** Closes early, so that the shutdown does not wait for a request to a frozen broker. */

@@ -34,6 +34,7 @@ export class ListTopics {
     const data = page.data.map(({ partitions, ...topic }) => ({
       ...topic,
       partitionCount: partitions.length,
+      adoptable: this.readings.isAdoptable(topic),
     }));
     return { ...page, data, ...observed };
   }

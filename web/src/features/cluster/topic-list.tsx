@@ -9,13 +9,20 @@ type Topic = ResponseOf<'GET', '/v1/cluster/topics'>['data'][number];
 
 const route = getRouteApi('/app/cluster/topics');
 
-const ownerOf = ({ owner, name }: Topic) =>
+const ownerOf = ({ owner, name, adoptable }: Topic) =>
   owner === 'catalog' ? (
     <Link to="/topics/$topic" params={{ topic: name }}>
       {OWNERS.catalog}
     </Link>
   ) : (
-    <span className="muted nowrap">{OWNERS[owner]}</span>
+    <span className="nowrap">
+      <span className="muted">{OWNERS[owner]}</span>{' '}
+      {adoptable && (
+        <Link to="/topics/$topic" params={{ topic: name }} aria-label={`Adopt ${name}`}>
+          Adopt
+        </Link>
+      )}
+    </span>
   );
 
 const columns: Column<Topic>[] = [

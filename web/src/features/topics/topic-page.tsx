@@ -6,6 +6,7 @@ import { Empty, Failure, PageHeader, Tabs } from '../../components';
 import { formatSeconds, plural } from '../../lib/format';
 import { NeedsScope } from '../session/needs-scope';
 import { useSession } from '../session/session';
+import { AdoptButton, offersAdoption } from './adoption';
 import { topicQuery, useTopicName } from './queries';
 import { TopicBadges } from './topic-badges';
 import { checkingOf, retentionOf } from './topic-words';
@@ -59,6 +60,28 @@ function Views({ topic, path }: { topic: string; path?: string }) {
   );
 }
 
+function Missing({ topic, isAdoptable }: { topic: string; isAdoptable: boolean }) {
+  if (isAdoptable)
+    return (
+      <Empty
+        icon="box"
+        title="Kafka has this topic, but the catalog does not."
+        action={<AdoptButton topic={topic} variant="primary" />}
+      >
+        Adopt it to browse it and to subscribe to it.
+      </Empty>
+    );
+  return (
+    <Empty title="This topic does not exist.">
+      Check the name. Someone may have deleted it. Events that were{' '}
+      <Link to={SCHEDULED} params={{ topic }}>
+        scheduled for it
+      </Link>{' '}
+      are kept.
+    </Empty>
+  );
+}
+
 /** The frame around the views of one topic. It opens only those that the key may use. */
 export function TopicPage() {
   const name = useTopicName();
@@ -85,13 +108,7 @@ export function TopicPage() {
         <Empty title="Your key may not see this topic." />
       ) : hasStatus(error, 404) ? (
         <>
-          <Empty title="This topic does not exist.">
-            Check the name. Someone may have deleted it. Events that were{' '}
-            <Link to={SCHEDULED} params={{ topic: name }}>
-              scheduled for it
-            </Link>{' '}
-            are kept.
-          </Empty>
+          <Missing topic={name} isAdoptable={offersAdoption(error)} />
           {path === SCHEDULED && <Outlet />}
         </>
       ) : (

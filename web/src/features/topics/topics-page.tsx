@@ -14,6 +14,7 @@ import {
 import { useDebounced } from '../../hooks/use-debounced';
 import { plural } from '../../lib/format';
 import { useSession } from '../session/session';
+import { AdoptableTopics } from './adoption';
 import { topicCode } from './example-code';
 import { NewTopicDialog } from './new-topic-dialog';
 import { useChangesCatalog } from './queries';
@@ -95,6 +96,7 @@ function TopicList() {
         </span>
         <Pager nextCursor={(seesFigures ? figures : catalog).data?.nextCursor} />
       </div>
+      <AdoptableTopics q={q} />
     </>
   );
 }

@@ -1,0 +1,29 @@
+import { Controller, Get, Query } from '@nestjs/common';
+import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
+
+import { DeclareScope } from '#common/http/route-access.js';
+import * as s from '#common/json/schema.js';
+import { Explain } from '#common/openapi/explain.decorator.js';
+import * as sample from '#kafka/contracts/samples.js';
+import { ListAdoptableTopics } from '../use-cases/list-adoptable-topics.js';
+import { TopicListQuery } from './topic.dto.js';
+
+/** Its path is not below `/v1/topics`, where each word can be the name of a topic. */
+@ApiTags('catalog')
+@Controller('adoptable-topics')
+export class AdoptableTopicsController {
+  constructor(private readonly listTopics: ListAdoptableTopics) {}
+
+  @Get()
+  @DeclareScope('manage', undefined, { unlimited: true })
+  @Explain({
+    summary: 'List the topics that can be adopted',
+    description:
+      'Returns the topics that Kafka has and the catalog lacks, without internal ones. `PUT /v1/topics/{topic}` adopts one. The key must have no limits and no tenant.',
+    response: sample.page({ name: 'shop.public.orders' }),
+  })
+  @ApiOkResponse({ schema: s.page(s.object({ name: s.string() })) })
+  list(@Query() { limit, cursor, q }: TopicListQuery) {
+    return this.listTopics.execute(limit, cursor, q);
+  }
+}
