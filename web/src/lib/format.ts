@@ -23,6 +23,13 @@ export const formatCount = (count: number): string => whole.format(count);
 /** `12.3K`, for rates and axes. */
 export const formatCompact = (value: number): string => compact.format(value);
 
+/** `12.5%`. Only none is `0%`, and only all is `100%`. */
+export function formatShare(share: number): string {
+  if (share > 0 && share < 0.001) return '<0.1%';
+  if (share < 1 && share > 0.999) return '>99.9%';
+  return `${Math.round(share * 1000) / 10}%`;
+}
+
 /** `1.5 MB` */
 export const formatBytes = (bytes: number): string => inUnits(bytes, BYTES);
 

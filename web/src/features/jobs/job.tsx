@@ -1,5 +1,6 @@
 import type { Schemas } from '../../api/client';
 import { Chip } from '../../components';
+import { formatShare } from '../../lib/format';
 
 /** A batch job: work on a fixed range of a topic's events. */
 export type Job = Schemas['JobView'];
@@ -36,8 +37,8 @@ export function JobChips({ status, error, gaps }: Job) {
   );
 }
 
-/** The finished share of a job, rounded down. A tenant's key sees slices, but no offsets. */
+/** The finished share of a job. A tenant's key sees slices, but no offsets. */
 export function progressOf({ offsets, slices }: Job): string {
   const { done, total } = offsets ?? slices;
-  return `${total === 0 ? 100 : Math.floor((100 * done) / total)} %`;
+  return formatShare(total === 0 ? 1 : done / total);
 }

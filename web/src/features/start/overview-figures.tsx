@@ -1,12 +1,11 @@
 import { Link } from '@tanstack/react-router';
 import { Chip, Notice, Stat, Stats } from '../../components';
-import { formatCompact, formatCount, plural } from '../../lib/format';
+import { formatCompact, formatCount, formatShare, plural } from '../../lib/format';
 import { HEALTH, type Health } from '../subscriptions/health';
 import type { Overview } from './queries';
 import { useRange, useSeries } from './range';
 
 const MODULES = { stream: 'streams', queue: 'queues', webhook: 'webhooks', batch: 'batches' };
-const percent = new Intl.NumberFormat('en', { style: 'percent', maximumSignificantDigits: 2 });
 
 /** A figure that links to the list of its causes. */
 function figure(count: number | undefined, what: string, hash: string) {
@@ -52,7 +51,7 @@ function Flows() {
   const [published, delivered, failed] = (['published', 'delivered', 'failed'] as const).map(
     (field) => points?.reduce((sum, point) => sum + point[field], 0),
   );
-  const share = failed ? `${percent.format(failed / (failed + delivered!))} of all attempts` : '';
+  const share = failed ? `${formatShare(failed / (failed + delivered!))} of all attempts` : '';
   return (
     <>
       <Stat label="Published" value={figure(published, 'published', 'flows')} hint={range.label} />

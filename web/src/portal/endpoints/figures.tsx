@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { Sparkline, Stat, Stats, Time } from '../../components/portable';
-import { formatSeconds, plural } from '../../lib/format';
+import { formatSeconds, formatShare, plural } from '../../lib/format';
 import type { Attempt } from '../deliveries/queries';
 import { api } from '../session';
 import { REFRESH_MS } from './queries';
@@ -58,7 +58,7 @@ export function Figures({ id }: { id: string }) {
     <Stats>
       <Stat
         label="Success rate"
-        value={last ? `${Math.round((100 * delivered) / attempts.length)}%` : '–'}
+        value={last ? formatShare(delivered / attempts.length) : '–'}
         hint={last ? `Of the last ${plural(attempts.length, 'attempt')}` : 'No attempts yet'}
         chart={last && <Bars attempts={attempts} />}
       />

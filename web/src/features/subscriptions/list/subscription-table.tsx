@@ -3,10 +3,10 @@ import type { ReactNode } from 'react';
 import type { Schemas } from '../../../api/client';
 import { Icon, ListChanged, Name, Sparkline, Table, Time, type Column } from '../../../components';
 import { useSteadyRows } from '../../../hooks/use-steady-rows';
-import { formatCompact, formatCount } from '../../../lib/format';
+import { formatCompact, formatCount, formatShare } from '../../../lib/format';
 import { HealthChip, RecentLoss } from '../health';
 import { KINDS } from '../kinds';
-import { formatShare, toneOfErrors } from '../shares';
+import { toneOfErrors } from '../shares';
 
 type Row = Schemas['SubscriptionFiguresView'];
 

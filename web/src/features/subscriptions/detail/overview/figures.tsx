@@ -1,8 +1,8 @@
 import { Link } from '@tanstack/react-router';
 import { Sparkline, Stat, Stats } from '../../../../components';
-import { formatBytes, formatCount, formatSeconds } from '../../../../lib/format';
+import { formatBytes, formatCount, formatSeconds, formatShare } from '../../../../lib/format';
 import { useRange, useSeries } from '../../../start/range';
-import { formatShare, toneOfErrors } from '../../shares';
+import { toneOfErrors } from '../../shares';
 import { lagOf } from '../totals';
 import { useStats, useSubscription, type SubscriptionStats } from '../use-subscription';
 
