@@ -317,7 +317,7 @@ describe('subscription page: actions', () => {
     await expectText(page, 'The events wait for workers.');
     await expectGoodLooks(page, 'subscription-progress');
     await chooseAction(page, 'Delete');
-    await page.getByLabel('Type its id to confirm').fill(id);
+    await page.getByLabel(`Type ${id} to confirm`).fill(id);
     await page.keyboard.press('Enter');
     await page.waitForURL('**/console/subscriptions');
     expect((await harness.millrace.call('GET', `/v1/subscriptions/${id}`)).status).toBe(404);

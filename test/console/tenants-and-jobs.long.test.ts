@@ -79,7 +79,7 @@ describe('the pages of tenants', () => {
     await expectGoodLooks(page, 'tenant');
 
     await chooseAction(page, 'Delete');
-    await dialog.getByLabel('Type its id to confirm').fill(id);
+    await dialog.getByLabel(`Type ${id} to confirm`).fill(id);
     await press('Delete the tenant');
     await press('Release the id');
     await dialog.getByLabel(/^Release it although/).check();

@@ -59,7 +59,7 @@ describe("a topic's settings", () => {
     await press(page, 'Delete…');
     const button = page.getByRole('button', { name: 'Delete the topic and its events' });
     expect(await button.isDisabled()).toBe(true);
-    await field(page, "Type the topic's name").fill(topic);
+    await field(page, `Type ${topic} to confirm`).fill(topic);
     await button.click();
     await page.getByRole('heading', { name: 'Topics', level: 1 }).waitFor();
     expect(await harness.millrace.call('GET', path)).toMatchObject({ status: 404 });

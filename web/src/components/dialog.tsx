@@ -1,7 +1,8 @@
-import { useEffect, useRef, type ReactNode } from 'react';
+import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { Dialog as Content, Heading, Modal, ModalOverlay } from 'react-aria-components/Modal';
 import { classes } from '../lib/classes';
 import { Button } from './button';
+import { TextField } from './fields';
 import { Failure } from './states';
 
 interface DialogProps {
@@ -95,6 +96,8 @@ export interface ConfirmProps extends DialogProps {
   action: string;
   onConfirm: () => void;
   danger?: boolean;
+  /** A name that the user must type first, for an action that nothing can undo. */
+  mustType?: string;
   disabled?: boolean;
   busy?: boolean;
   error?: unknown;
@@ -102,7 +105,8 @@ export interface ConfirmProps extends DialogProps {
 
 /** A dialog with a question or a short form, and one action. */
 export function Confirm(props: ConfirmProps) {
-  const { action, onConfirm, danger, disabled, busy, error, children, ...dialog } = props;
+  const { action, onConfirm, danger, mustType, disabled, busy, error, children, ...dialog } = props;
+  const [typed, setTyped] = useState('');
   return (
     <Dialog {...dialog}>
       <form
@@ -115,13 +119,16 @@ export function Confirm(props: ConfirmProps) {
         }}
       >
         {children}
+        {mustType !== undefined && (
+          <TextField label={`Type ${mustType} to confirm`} value={typed} onChange={setTyped} />
+        )}
         <Failure error={error} />
         <div className="dialog-actions">
           <Button onClick={dialog.onClose}>Cancel</Button>
           <Button
             type="submit"
             variant={danger ? 'danger' : 'primary'}
-            disabled={disabled}
+            disabled={disabled || typed.trim() !== (mustType ?? '')}
             busy={busy}
           >
             {action}

@@ -9,7 +9,6 @@ import {
   Loaded,
   Panel,
   Table,
-  TextField,
   type Closable,
   type Column,
 } from '../../components';
@@ -20,13 +19,12 @@ type Props = Closable & { id: string };
 
 /** Asks for the tenant's id, and starts its deletion. */
 export function DeleteDialog({ id, onClose }: Props) {
-  const [typed, setTyped] = useState('');
   return (
     <ConfirmRequest
       title="Delete the tenant?"
       action="Delete the tenant"
       danger
-      disabled={typed !== id}
+      mustType={id}
       send={() => api('DELETE', '/v1/tenants/{id}', { params: { id } })}
       changes={QUERY_KEY}
       onClose={onClose}
@@ -35,7 +33,6 @@ export function DeleteDialog({ id, onClose }: Props) {
         This ends its keys and its portal, and deletes its subscriptions, dead letters, jobs,
         schedules and sources. Nothing can undo it. Its events stay until retention ends.
       </p>
-      <TextField label="Type its id to confirm" hint={id} value={typed} onChange={setTyped} />
     </ConfirmRequest>
   );
 }

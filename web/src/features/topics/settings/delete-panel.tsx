@@ -1,8 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
-import { useState } from 'react';
 import { api, hasStatus, type Schemas } from '../../../api/client';
-import { Confirm, DialogButton, Panel, TextField, type Closable } from '../../../components';
+import { Confirm, DialogButton, Panel, type Closable } from '../../../components';
 
 interface Props {
   topic: Schemas['TopicView'];
@@ -15,7 +14,6 @@ const effectOf = ({ managed }: Props['topic']) =>
     : 'Millrace forgets the topic and its event types. The events stay in Kafka.';
 
 function DeleteDialog({ topic, etag, onClose }: Props & Closable) {
-  const [typed, setTyped] = useState('');
   const client = useQueryClient();
   const navigate = useNavigate();
   const queryKey = ['topic', topic.name];
@@ -37,14 +35,13 @@ function DeleteDialog({ topic, etag, onClose }: Props & Closable) {
       title={`Delete ${topic.name}?`}
       action={topic.managed ? 'Delete the topic and its events' : 'Remove the topic'}
       danger
-      disabled={typed !== topic.name}
+      mustType={topic.name}
       busy={deletion.isPending}
       error={deletion.error}
       onConfirm={deletion.mutate}
       onClose={onClose}
     >
       <p>{effectOf(topic)}</p>
-      <TextField label="Type the topic's name" value={typed} onChange={setTyped} />
     </Confirm>
   );
 }

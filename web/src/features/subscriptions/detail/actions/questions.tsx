@@ -1,8 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
-import { useState } from 'react';
 import { api } from '../../../../api/client';
-import { Confirm, TextField, type Closable } from '../../../../components';
+import { Confirm, type Closable } from '../../../../components';
 import { plural } from '../../../../lib/format';
 import { subscriptionQuery } from '../../queries';
 import { useStats, useSubscription } from '../use-subscription';
@@ -11,7 +10,6 @@ import { useOperation } from './use-operation';
 /** Deletes the subscription after the user has typed its id. */
 export function DeleteDialog({ onClose }: Closable) {
   const { id } = useSubscription();
-  const [typed, setTyped] = useState('');
   const client = useQueryClient();
   const navigate = useNavigate();
   const remove = useMutation({
@@ -26,7 +24,7 @@ export function DeleteDialog({ onClose }: Closable) {
       title={`Delete ${id}?`}
       action="Delete the subscription"
       danger
-      disabled={typed.trim() !== id}
+      mustType={id}
       busy={remove.isPending}
       error={remove.error}
       onConfirm={remove.mutate}
@@ -36,7 +34,6 @@ export function DeleteDialog({ onClose }: Closable) {
         Delivery ends, and Millrace deletes its position, waiting events, dead letters and gaps. You
         cannot undo this. The topic keeps its events.
       </p>
-      <TextField label="Type its id to confirm" value={typed} onChange={setTyped} />
     </Confirm>
   );
 }
