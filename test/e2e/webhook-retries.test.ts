@@ -1,3 +1,4 @@
+import { eventually } from '../support/eventually.js';
 import {
   failing,
   inOrderByKey,
@@ -142,9 +143,9 @@ describe('a webhook whose receiver rejects everything', () => {
     'gets only probes, uses up no attempts, and gets all events later (ordering %s)',
     async (ordering) => {
       const topic = await millrace().createTopic({ partitions: 2 });
-      const retry = { scheduleSeconds: [1, 1], jitter: 0 };
-      // One at a time: when the breaker opens, no other request is running.
-      const broken = await subscribe(topic, { ordering, retry, maxInFlight: 1 });
+      // One at a time: when the breaker opens, no other request is running. The default schedule
+      // of these tests outlasts the 20 failures before, even if a single event has them all.
+      const broken = await subscribe(topic, { ordering, maxInFlight: 1, timeoutSeconds: 60 });
       const other = await subscribe(topic);
       broken.respond(() => ({ status: 503 }));
       const keys = Array.from('abcdefghijklmnopqrstuvwxyz');
@@ -157,7 +158,15 @@ describe('a webhook whose receiver rejects everything', () => {
       await publishLabels(millrace(), topic, ...keys.map((key) => `${key}2`));
       await other.takes(52);
       await broken.receiver.received(before + 1);
-      broken.respond(() => ({ status: 200 }));
+      const gate = latch();
+      broken.respond(() => gate.opened.then(() => ({ status: 200 })));
+      // With the next probe, the one before has failed. Only the 20 failures before count.
+      await broken.receiver.received(before + 2);
+      const attemptsUsed = async () =>
+        (await broken.waiting('?limit=100')).data.reduce((sum, { attempts }) => sum + attempts, 0);
+      await eventually(attemptsUsed, (used) => used >= 20);
+      expect(await attemptsUsed()).toBe(20);
+      gate.open();
       await publishLabels(millrace(), topic, ...labels('a', 2, 3));
       await broken.takes(54);
       // Twenty failures open it. The pause is a second at first, and doubles with each probe.
