@@ -36,6 +36,9 @@ const healthFields = {
     s.time("From this time, the topic's retention may delete events that still wait. An estimate."),
   ),
   lastGap: s.nullable(s.object({ at: s.time(), ...gapNews }), 'Its latest loss of events.'),
+  certificateExpiresAt: s.optional(
+    s.time("Only if a webhook's client certificate expires soon, or has expired."),
+  ),
 };
 
 /** The health of a subscription, as every interface shows it. */
@@ -50,7 +53,7 @@ const deliveryHealthSchema = s.object({ state: s.choice(deliveryStates), ...heal
 export type DeliveryHealth = s.Infer<typeof deliveryHealthSchema>;
 
 /** The news in a report. Each item becomes a log entry and a notification. */
-export const healthAlerts = ['failing', 'stalled', 'recovered', 'expiring', 'gap'] as const;
+export const healthAlerts = ['failing', 'stalled', 'recovered', 'expiring', 'gap', 'certificate-expiring'] as const;
 export type HealthAlert = (typeof healthAlerts)[number];
 
 const reportSchema = s.object({

@@ -85,8 +85,8 @@ async function show(session: Session, id: string) {
   const { topic, kind, filter } = found;
   const tenant = found.allTenants ? '(all)' : found.tenant;
   const raw = found.raw && { raw: true };
-  const { state, message, since, losesAt, lastGap } = found.health;
-  const health = { health: state, reason: message, since, losesAt, lastGap };
+  const { state, message, since, losesAt, lastGap, certificateExpiresAt } = found.health;
+  const health = { health: state, reason: message, since, losesAt, lastGap, certificateExpiresAt };
   const { partitions, ...numbers } = stats as { partitions?: object[] };
   const { subject, expiresAt } = found.webhook?.clientCertificate ?? {};
   // Only `--json` has the PEM, which would fill the screen.

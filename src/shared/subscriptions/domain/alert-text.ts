@@ -33,6 +33,8 @@ export function alertText(
       return 'works again.';
     case 'expiring':
       return `may lose events from ${health.losesAt}, when their retention ends.`;
+    case 'certificate-expiring':
+      return `needs a new client certificate by ${health.certificateExpiresAt}.`;
     case 'gap': {
       const { events, reasons } = health.lastGap!;
       const count = events === 0 ? 'events' : `up to ${events} event${events === 1 ? '' : 's'}`;

@@ -1,4 +1,5 @@
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { certificate } from '../../../../test/support/certificate.js';
 import type { BacklogFacts } from './backlog.js';
 import { healthOf } from './health.js';
 import { healthLimits, judgeHealth, type Judgement } from './judge-health.js';
@@ -73,6 +74,39 @@ class Checked {
 }
 
 describe("a subscription's health", () => {
+  describe('with a client certificate', () => {
+    const DAY = 86_400;
+    /** The second at which the certificate became valid. */
+    const ISSUED = (Date.UTC(2020, 0) - START) / 1_000;
+    const until = (second: number) => ({
+      kind: 'webhook',
+      settings: { clientCertificate: { certificate, expiresAt: iso(second) } },
+    });
+
+    it('warns once for each certificate, 30 days before its end', () => {
+      const webhook = new Checked(until(40 * DAY));
+      webhook.moveTo(10);
+      expect([webhook.at(10 * DAY - 1), webhook.judgement]).toEqual(['healthy', undefined]);
+      expect(webhook.at(10 * DAY, 11 * DAY, 41 * DAY)).toBe('healthy');
+      expect(webhook.health.certificateExpiresAt).toBe(iso(40 * DAY));
+      webhook.state = new Checked(until(100 * DAY)).state;
+      webhook.at(42 * DAY);
+      expect(webhook.health).not.toHaveProperty('certificateExpiresAt');
+      expect(webhook.alerts).toEqual(['certificate-expiring']);
+      webhook.at(70 * DAY);
+      expect(webhook.alerts).toHaveLength(2);
+    });
+
+    it('warns of a short-lived one only in the last quarter of its life', () => {
+      const webhook = new Checked(until(ISSUED + 4 * DAY));
+      webhook.moveTo(10);
+      webhook.at(ISSUED + 3 * DAY - 1);
+      expect(webhook.alerts).toEqual([]);
+      webhook.at(ISSUED + 3 * DAY);
+      expect(webhook.alerts).toEqual(['certificate-expiring']);
+    });
+  });
+
   it('is stalled while it waits for the schema registry, and finds what expires meanwhile', () => {
     const webhook = new Checked({ kind: 'webhook' });
     webhook.facts = { registryWaitSince: new Date(iso(1)) };

@@ -8,6 +8,7 @@ import type {
 } from '#kafka/contracts/health.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { BacklogFacts } from './backlog.js';
+import { nearCertificateEnd } from './certificate-expiry.js';
 import { healthySince } from './health.js';
 
 /** The times of the rule, in milliseconds. */
@@ -216,6 +217,7 @@ export function judgeHealth(
   const news = subscription.tenant === null ? gaps : gaps && { ...gaps, events: 0 };
   const hasGap =
     news !== undefined && (lastGap === null || now - Date.parse(lastGap.at) >= limits.alertEveryMs);
+  const certificateExpiresAt = nearCertificateEnd(subscription, now);
   const health: DeliveryHealth = {
     state,
     reason,
@@ -223,6 +225,7 @@ export function judgeHealth(
     since: state === last.health.state ? last.health.since : iso(since),
     losesAt: losesAtOf(seen, state, last.health.losesAt),
     lastGap: hasGap ? { at: iso(now), ...news } : lastGap,
+    ...(certificateExpiresAt === undefined ? {} : { certificateExpiresAt }),
   };
   // A stopped subscription neither fails nor recovers, but it does lose events.
   const trouble = state === 'failing' || state === 'stalled' ? state : null;
@@ -232,6 +235,8 @@ export function judgeHealth(
   if (alarm !== last.alarm) alerts.push(alarm ?? 'recovered');
   if (isWarned && !last.isWarned) alerts.push('expiring');
   if (hasGap) alerts.push('gap');
+  if (certificateExpiresAt && certificateExpiresAt !== last.health.certificateExpiresAt)
+    alerts.push('certificate-expiring');
   const failedAt = alerts.includes('failing') ? now : last.failedAt;
   const judgement = { health, alarm, failedAt, isWarned };
   return isDeepStrictEqual(judgement, last) ? undefined : { judgement, alerts };

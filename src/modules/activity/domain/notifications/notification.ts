@@ -111,8 +111,8 @@ function describe(
     }
     default: {
       // Only an active subscription fails, stalls or recovers, whatever its status is by now.
-      const isLoss = incident.type === 'gap' || incident.type === 'expiring';
-      const status = isLoss ? subscription.status : 'active';
+      const needsActive = ['failing', 'stalled', 'recovered'].includes(incident.type);
+      const status = needsActive ? 'active' : subscription.status;
       const { message: _, ...health } = healthOf({ ...subscription, status }, incident.health);
       return [alertText(incident.type, incident), { health, error: incident.error }];
     }

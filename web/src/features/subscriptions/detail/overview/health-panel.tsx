@@ -39,7 +39,7 @@ function Line({ tone, title, advice, tab }: Omit<Finding, 'advice'> & { advice: 
 
 /** What Millrace itself has judged. It is known even if the module that delivers is away. */
 function Judged({ stats }: { stats?: SubscriptionStats | null }) {
-  const { state, reason, message, since, losesAt, lastGap } = useSubscription().health;
+  const { state, reason, message, since, losesAt, lastGap, certificateExpiresAt } = useSubscription().health;
   // The findings say the same, with more advice.
   const isTold =
     state === 'failing' && !losesAt && stats && 'failingSince' in stats && stats.failingSince;
@@ -55,6 +55,13 @@ function Judged({ stats }: { stats?: SubscriptionStats | null }) {
               {losesAt && <LosesAt time={losesAt} />}
             </>
           }
+        />
+      )}
+      {certificateExpiresAt && (
+        <Line
+          tone="warn"
+          title={`Its client certificate is valid only until ${formatTime(certificateExpiresAt)}.`}
+          advice="After that time, every attempt fails. Give it a new certificate."
         />
       )}
       {lastGap && (
