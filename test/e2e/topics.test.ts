@@ -2,7 +2,12 @@ import { Kafka, logLevel } from 'kafkajs';
 
 import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
 import { isBusy } from '../support/busy.js';
-import { uniqueName, type CallOptions, type MillraceClient, type Published } from '../support/client.js';
+import {
+  uniqueName,
+  type CallOptions,
+  type MillraceClient,
+  type Published,
+} from '../support/client.js';
 import { createKafkaTopic, topicsAreKnown } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
 import { ForeignProgram } from '../support/foreign-program.js';

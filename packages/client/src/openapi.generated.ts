@@ -415,6 +415,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/topics/{topic}/offsets": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read a topic's offsets
+         * @description Returns where each partition begins and ends, and names the partitions that have no leader.
+         */
+        get: operations["TopicsController_offsets"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/adoptable-topics": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the topics that can be adopted
+         * @description Returns the topics that Kafka has and the catalog lacks, without internal ones. `PUT /v1/topics/{topic}` adopts one. The key must have no limits and no tenant.
+         */
+        get: operations["AdoptableTopicsController_list"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/topics/{topic}/schemas": {
         parameters: {
             query?: never;
@@ -1904,7 +1944,7 @@ export interface paths {
         };
         /**
          * List a consumer group's partitions
-         * @description Returns the member, the committed offset, the end and the lag of each partition.
+         * @description Returns the members, the committed offset, the end and the lag of each partition.
          */
         get: operations["ClusterController_groupPartitions"];
         put?: never;
@@ -4122,6 +4162,11 @@ export interface components {
                 /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                 events: number;
             } | null;
+            /**
+             * Format: date-time
+             * @description Only if a webhook's client certificate expires soon, or has expired.
+             */
+            certificateExpiresAt?: string;
         };
         SubscriptionView: {
             uid: string;
@@ -6229,6 +6274,8 @@ export interface operations {
             query?: {
                 /** @description Checks the request and returns its result with 200, but stores nothing. */
                 dryRun?: boolean;
+                /** @description Returns 404 instead of creating a topic that Kafka does not have. */
+                adopt?: boolean;
             };
             header?: never;
             path: {
@@ -6342,6 +6389,107 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TopicsController_offsets: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @example orders */
+                topic: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "partitions": [
+                     *         {
+                     *           "partition": 0,
+                     *           "fromOffset": 0,
+                     *           "toOffset": 42
+                     *         }
+                     *       ]
+                     *     }
+                     */
+                    "application/json": {
+                        partitions: {
+                            partition: number;
+                            /** @description The first offset that Kafka still has. */
+                            fromOffset: number;
+                            /** @description The offset after the last one that can be read. */
+                            toOffset: number;
+                        }[];
+                        /** @description Partitions without a leader. `partitions` lacks them. */
+                        offlinePartitions?: number[];
+                    };
+                };
+            };
+            /** @description An error; docs/errors.md explains the codes. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AdoptableTopicsController_list: {
+        parameters: {
+            query?: {
+                limit?: number;
+                /** @description `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Only topics with this text in their name, in any case. */
+                q?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "data": [
+                     *         {
+                     *           "name": "shop.public.orders"
+                     *         }
+                     *       ],
+                     *       "nextCursor": null
+                     *     }
+                     */
+                    "application/json": {
+                        data: {
+                            name: string;
+                        }[];
+                        nextCursor: string | null;
+                    };
+                };
             };
             /** @description An error; docs/errors.md explains the codes. */
             default: {
@@ -13412,6 +13560,7 @@ export interface operations {
                      *         {
                      *           "name": "orders",
                      *           "owner": "catalog",
+                     *           "adoptable": false,
                      *           "state": "healthy",
                      *           "partitionCount": 4,
                      *           "replicationFactor": 3,
@@ -13430,6 +13579,8 @@ export interface operations {
                             name: string;
                             /** @enum {string} */
                             owner: "catalog" | "millrace" | "kafka" | "other";
+                            /** @description Whether it belongs to another program, and is not internal. */
+                            adoptable: boolean;
                             /**
                              * @description The state of its worst partition.
                              * @enum {string}
@@ -13595,7 +13746,7 @@ export interface operations {
                 order?: "asc" | "desc";
                 /** @description A part of the name, in any case. */
                 q?: string;
-                sort?: "id" | "state" | "memberCount" | "partitionCount" | "lag";
+                sort?: "id" | "type" | "state" | "memberCount" | "partitionCount" | "lag";
                 /** @description Whose groups to list. */
                 owner?: "millrace" | "other";
             };
@@ -13649,7 +13800,7 @@ export interface operations {
                             partitionCount: number;
                             /** @description The sum of the known lags of its partitions. */
                             lag: number | null;
-                            /** @description False if commits or the ends of committed partitions are unknown. */
+                            /** @description False if the commits, or the lag of a committed partition, are unknown. */
                             isLagComplete: boolean;
                         }[];
                         nextCursor: string | null;
@@ -13740,7 +13891,7 @@ export interface operations {
                         partitionCount: number;
                         /** @description The sum of the known lags of its partitions. */
                         lag: number | null;
-                        /** @description False if commits or the ends of committed partitions are unknown. */
+                        /** @description False if the commits, or the lag of a committed partition, are unknown. */
                         isLagComplete: boolean;
                         members: {
                             id: string;
@@ -13785,7 +13936,7 @@ export interface operations {
                 /** @description `nextCursor` of the previous page. */
                 cursor?: string;
                 order?: "asc" | "desc";
-                sort?: "topic" | "member" | "lag";
+                sort?: "topic" | "members" | "lag";
             };
             header?: never;
             path: {
@@ -13807,7 +13958,9 @@ export interface operations {
                      *         {
                      *           "topic": "orders",
                      *           "partition": 0,
-                     *           "member": "billing-7f3a",
+                     *           "members": [
+                     *             "billing-7f3a"
+                     *           ],
                      *           "committedOffset": 40,
                      *           "endOffset": 42,
                      *           "lag": 2
@@ -13823,12 +13976,13 @@ export interface operations {
                         data: {
                             topic: string;
                             partition: number;
-                            /** @description The id of the member that reads it. */
-                            member: string | null;
+                            /** @description The ids of those that read it: in a share group, several. */
+                            members: string[];
+                            /** @description For a share group, its start offset. */
                             committedOffset: number | null;
                             /** @description The high watermark. */
                             endOffset: number | null;
-                            /** @description Null without a commit or a known end. */
+                            /** @description Null without a commit or a known end. Kafka counts that of a share group. */
                             lag: number | null;
                         }[];
                         nextCursor: string | null;

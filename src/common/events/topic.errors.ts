@@ -15,7 +15,8 @@ export class TopicNotFound extends errorClass('CATALOG.TOPIC_NOT_FOUND', 'not-fo
 
 /** The topic of a TopicNotFound, also of one from another module's reply. */
 export function missingTopicOf(error: unknown): string | undefined {
-  if (!(error instanceof MillraceError) || error.code !== 'CATALOG.TOPIC_NOT_FOUND') return undefined;
+  if (!(error instanceof MillraceError) || error.code !== 'CATALOG.TOPIC_NOT_FOUND')
+    return undefined;
   const { topic } = error.details;
   return typeof topic === 'string' ? topic : undefined;
 }

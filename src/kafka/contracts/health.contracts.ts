@@ -53,7 +53,14 @@ const deliveryHealthSchema = s.object({ state: s.choice(deliveryStates), ...heal
 export type DeliveryHealth = s.Infer<typeof deliveryHealthSchema>;
 
 /** The news in a report. Each item becomes a log entry and a notification. */
-export const healthAlerts = ['failing', 'stalled', 'recovered', 'expiring', 'gap', 'certificate-expiring'] as const;
+export const healthAlerts = [
+  'failing',
+  'stalled',
+  'recovered',
+  'expiring',
+  'gap',
+  'certificate-expiring',
+] as const;
 export type HealthAlert = (typeof healthAlerts)[number];
 
 const reportSchema = s.object({

@@ -97,7 +97,9 @@ export class EventRoutes {
     const server = this.host.httpAdapter.getInstance<FastifyInstance>();
     server.register(async (part) => {
       useRawBodies(part);
-      part.setErrorHandler(async (error, request, reply) => sendProblem(reply, await this.offers.addTo(error, principalOfCall(request))));
+      part.setErrorHandler(async (error, request, reply) =>
+        sendProblem(reply, await this.offers.addTo(error, principalOfCall(request))),
+      );
       part.post<EventsRoute>(
         `/v1/topics/:topic/${name}`,
         {

@@ -810,6 +810,11 @@ export interface components {
                             /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                             readonly events: number;
                         } | null;
+                        /**
+                         * Format: date-time
+                         * @description Only if a webhook's client certificate expires soon, or has expired.
+                         */
+                        readonly certificateExpiresAt?: string;
                     };
                 };
             };
@@ -1090,6 +1095,11 @@ export interface components {
                                 /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                                 readonly events: number;
                             } | null;
+                            /**
+                             * Format: date-time
+                             * @description Only if a webhook's client certificate expires soon, or has expired.
+                             */
+                            readonly certificateExpiresAt?: string;
                         };
                     }[];
                     readonly nextCursor: string | null;
@@ -1658,8 +1668,13 @@ export interface components {
                         /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;
+                    /**
+                     * Format: date-time
+                     * @description Only if a webhook's client certificate expires soon, or has expired.
+                     */
+                    readonly certificateExpiresAt?: string;
                 };
-                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap")[];
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
                 /** @description The cause of `failing`. */
                 readonly error?: {
                     readonly code: string;
@@ -1718,8 +1733,13 @@ export interface components {
                         /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;
+                    /**
+                     * Format: date-time
+                     * @description Only if a webhook's client certificate expires soon, or has expired.
+                     */
+                    readonly certificateExpiresAt?: string;
                 };
-                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap")[];
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
                 /** @description The cause of `failing`. */
                 readonly error?: {
                     readonly code: string;
@@ -1762,8 +1782,13 @@ export interface components {
                         /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;
+                    /**
+                     * Format: date-time
+                     * @description Only if a webhook's client certificate expires soon, or has expired.
+                     */
+                    readonly certificateExpiresAt?: string;
                 };
-                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap")[];
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
                 /** @description The cause of `failing`. */
                 readonly error?: {
                     readonly code: string;
@@ -1929,8 +1954,13 @@ export interface components {
                         /** @description Offsets in these gaps, matching or not; 0: the number is unknown, as always for a tenant's subscription. */
                         readonly events: number;
                     } | null;
+                    /**
+                     * Format: date-time
+                     * @description Only if a webhook's client certificate expires soon, or has expired.
+                     */
+                    readonly certificateExpiresAt?: string;
                 };
-                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap")[];
+                readonly alerts: readonly ("failing" | "stalled" | "recovered" | "expiring" | "gap" | "certificate-expiring")[];
                 /** @description The cause of `failing`. */
                 readonly error?: {
                     readonly code: string;

@@ -34,7 +34,14 @@ import { GetOffsets } from '../use-cases/get-offsets.js';
 import { GetTopic } from '../use-cases/get-topic.js';
 import { ListTopics } from '../use-cases/list-topics.js';
 import { PutTopic } from '../use-cases/put-topic.js';
-import { DeleteTopicQuery, offsetsSchema, PutTopicQuery, TopicBody, TopicListQuery, topicView } from './topic.dto.js';
+import {
+  DeleteTopicQuery,
+  offsetsSchema,
+  PutTopicQuery,
+  TopicBody,
+  TopicListQuery,
+  topicView,
+} from './topic.dto.js';
 
 const show = (reply: FastifyReply, topic: Topic): TopicView => {
   reply.header('etag', etagOf(topic));

@@ -182,7 +182,8 @@ export class ClusterController {
   @RequireScope('admin')
   @Explain({
     summary: "List a consumer group's partitions",
-    description: 'Returns the members, the committed offset, the end and the lag of each partition.',
+    description:
+      'Returns the members, the committed offset, the end and the lag of each partition.',
     response: listOf({
       topic: 'orders',
       partition: 0,

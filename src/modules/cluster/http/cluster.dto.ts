@@ -134,7 +134,9 @@ const group = {
   memberCount: s.nullable(s.integer()),
   partitionCount: s.integer(),
   lag: s.nullable(s.integer('The sum of the known lags of its partitions.')),
-  isLagComplete: s.boolean('False if the commits, or the lag of a committed partition, are unknown.'),
+  isLagComplete: s.boolean(
+    'False if the commits, or the lag of a committed partition, are unknown.',
+  ),
 };
 
 const member = s.object({
@@ -162,7 +164,9 @@ export const groupPartitionsSchema = pageOf({
   members: s.array(s.string(), 'The ids of those that read it: in a share group, several.'),
   committedOffset: s.nullable(s.integer('For a share group, its start offset.')),
   endOffset: s.nullable(s.integer('The high watermark.')),
-  lag: s.nullable(s.integer('Null without a commit or a known end. Kafka counts that of a share group.')),
+  lag: s.nullable(
+    s.integer('Null without a commit or a known end. Kafka counts that of a share group.'),
+  ),
 });
 
 const MAX_NAME_LENGTH = 255;

@@ -11,7 +11,10 @@ const NOTICE_SHARE = 1 / 4;
  * The end of a webhook's client certificate, if it is near or past. Pure.
  * @param now Unix milliseconds
  */
-export function nearCertificateEnd(subscription: SubscriptionState, now: number): string | undefined {
+export function nearCertificateEnd(
+  subscription: SubscriptionState,
+  now: number,
+): string | undefined {
   const stored = subscription.kind === 'webhook' && subscription.settings.clientCertificate;
   if (!stored) return undefined;
   const end = Date.parse(stored.expiresAt);

@@ -37,7 +37,11 @@ const positionColumns = (isShared: boolean): Column<Position>[] => [
     cell: ({ members }) =>
       members.length === 0 ? none : <span className="mono">{members.join(', ')}</span>,
   },
-  { header: isShared ? 'Start' : 'Committed', numeric: true, cell: (row) => count(row.committedOffset) },
+  {
+    header: isShared ? 'Start' : 'Committed',
+    numeric: true,
+    cell: (row) => count(row.committedOffset),
+  },
   { header: 'End', numeric: true, cell: (row) => count(row.endOffset) },
   { header: 'Lag', sort: 'lag', numeric: true, cell: (row) => count(row.lag) },
 ];
@@ -70,7 +74,11 @@ function Positions({ group, isShared }: { group: string; isShared: boolean }) {
   return (
     <Panel
       title="Lag by partition"
-      description={isShared ? 'Members share a partition. All records before the start are done, and the lag counts the later ones that are not.' : 'The group resumes at its committed offset. Without a commit, the lag is unknown.'}
+      description={
+        isShared
+          ? 'Members share a partition. All records before the start are done, and the lag counts the later ones that are not.'
+          : 'The group resumes at its committed offset. Without a commit, the lag is unknown.'
+      }
     >
       <LiveList
         label={`Partitions of ${group}`}

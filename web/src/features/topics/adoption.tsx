@@ -1,7 +1,15 @@
 import { keepPreviousData, useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { api, MillraceError } from '../../api/client';
-import { Confirm, DialogButton, Failure, Panel, Table, type Closable, type Column } from '../../components';
+import {
+  Confirm,
+  DialogButton,
+  Failure,
+  Panel,
+  Table,
+  type Closable,
+  type Column,
+} from '../../components';
 import { useSession } from '../session/session';
 import { topicQuery, useChangesCatalog } from './queries';
 
@@ -15,7 +23,8 @@ function AdoptDialog({ topic, onClose }: Closable & { topic: string }) {
   const navigate = useNavigate();
   const queryClient = useQueryClient();
   const adopt = useMutation({
-    mutationFn: () => api('PUT', '/v1/topics/{topic}', { params: { topic }, query: { adopt: true }, body: {} }),
+    mutationFn: () =>
+      api('PUT', '/v1/topics/{topic}', { params: { topic }, query: { adopt: true }, body: {} }),
     onSuccess: (adopted) => {
       queryClient.setQueryData(topicQuery(topic).queryKey, adopted);
       return navigate({ to: '/topics/$topic', params: { topic } });

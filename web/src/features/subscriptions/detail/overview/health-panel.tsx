@@ -39,7 +39,8 @@ function Line({ tone, title, advice, tab }: Omit<Finding, 'advice'> & { advice: 
 
 /** What Millrace itself has judged. It is known even if the module that delivers is away. */
 function Judged({ stats }: { stats?: SubscriptionStats | null }) {
-  const { state, reason, message, since, losesAt, lastGap, certificateExpiresAt } = useSubscription().health;
+  const { state, reason, message, since, losesAt, lastGap, certificateExpiresAt } =
+    useSubscription().health;
   // The findings say the same, with more advice.
   const isTold =
     state === 'failing' && !losesAt && stats && 'failingSince' in stats && stats.failingSince;
