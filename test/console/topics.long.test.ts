@@ -209,7 +209,7 @@ describe('topics', () => {
     await admin.connect();
     for (const topic of [listed, named]) await createKafkaTopic(admin, { topic, numPartitions: 3 });
     await admin.disconnect();
-    const page = await harness.open('/topics', { allowErrors: /status of 404/ });
+    const page = await harness.open(`/topics?q=${name}`, { allowErrors: /status of 404/ });
     await expectText(page.getByRole('table', { name: 'Other topics in Kafka' }), named);
     await expectGoodLooks(page, 'topics-adoptable');
     await press(page, `Adopt ${listed}`);

@@ -87,7 +87,7 @@ describe('topics', () => {
       const offer = { status: 404, code: 'CATALOG.TOPIC_NOT_FOUND', adoptable: true };
       for (const [method, url, options] of requests) {
         const ask = async () => ({ url, ...(await millrace().call(method, url, options)).body });
-        await untilMatches(ask, { url, ...offer });
+        await untilPasses(async () => expect(await ask()).toMatchObject({ url, ...offer }));
       }
     });
 

@@ -14,12 +14,12 @@ class AdoptionFilter extends ProblemFilter {
     super();
   }
 
-  override catch(error: unknown, host: ArgumentsHost): void | Observable<never> {
+  override catch(thrown: unknown, host: ArgumentsHost): void | Observable<never> {
     // oxlint-disable-next-line promise/valid-params -- it is no promise
     const respond = (shown: unknown) => super.catch(shown, host);
-    if (host.getType() !== 'http' || missingTopicOf(error) === undefined) return respond(error);
+    if (host.getType() !== 'http' || missingTopicOf(thrown) === undefined) return respond(thrown);
     const caller = principalOfCall(host.switchToHttp().getRequest<object>());
-    void this.offers.addTo(error, caller).then(respond);
+    void this.offers.addTo(thrown, caller).then(respond);
   }
 }
 

@@ -9,20 +9,13 @@ type Topic = ResponseOf<'GET', '/v1/cluster/topics'>['data'][number];
 
 const route = getRouteApi('/app/cluster/topics');
 
-const ownerOf = ({ owner, name, adoptable }: Topic) =>
+const ownerOf = ({ owner, name }: Topic) =>
   owner === 'catalog' ? (
     <Link to="/topics/$topic" params={{ topic: name }}>
       {OWNERS.catalog}
     </Link>
   ) : (
-    <span className="nowrap">
-      <span className="muted">{OWNERS[owner]}</span>{' '}
-      {adoptable && (
-        <Link to="/topics/$topic" params={{ topic: name }} aria-label={`Adopt ${name}`}>
-          Adopt
-        </Link>
-      )}
-    </span>
+    <span className="muted nowrap">{OWNERS[owner]}</span>
   );
 
 const columns: Column<Topic>[] = [
@@ -56,6 +49,21 @@ const columns: Column<Topic>[] = [
     cell: (row) => count(row.minInSyncReplicas),
   },
   { header: 'Size', sort: 'sizeBytes', numeric: true, cell: (row) => bytes(row.sizeBytes) },
+  {
+    header: 'Actions',
+    hideHeader: true,
+    cell: ({ name, adoptable }) =>
+      adoptable && (
+        <Link
+          className="button small"
+          to="/topics/$topic"
+          params={{ topic: name }}
+          aria-label={`Adopt ${name}`}
+        >
+          Adopt
+        </Link>
+      ),
+  },
 ];
 
 /** All of Kafka's topics, with their replication and size. */
