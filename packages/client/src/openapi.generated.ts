@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 143bbf91a46ed6eb23c618b2b84e31b9eb243ddb7ab4915ac0e479dc5c595ae1
+ * Source: b2a4b46c4b807f30aaed070b1d9785a1eebb4248e1c4dbd92b6ee2c04426a6d2
  */
 export interface paths {
     "/livez": {
