@@ -340,7 +340,7 @@ describe('an Avro schema', () => {
     ['invalid F size', { type: 'fixed', name: 'F', size: '1' }],
     ['100 levels', many(101).reduce<unknown>((items) => ({ type: 'array', items }), 'int')],
     ['1000 named types', many(1001).map((name) => record(name, {}))],
-    ['20000 fields', { type: 'enum', name: 'E', symbols: many(20_001) }],
+    ['10000 fields', { type: 'enum', name: 'E', symbols: many(10_001) }],
     ['1048576 bytes', { type: 'int', doc: 'x'.repeat(2 ** 20) }],
   ])('is unusable: %s', async (message, schema) => {
     await expect(compile(schema)).rejects.toMatchObject({

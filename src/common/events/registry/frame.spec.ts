@@ -48,6 +48,14 @@ describe('frameOf', () => {
     expect(frameOf('value', null, headers)).toBeUndefined();
   });
 
+  it.each(['aa', '03 0a0141 aa'])("has Apicurio's name of a message once in %s", (bytes) => {
+    const headers = [
+      header('apicurio.value.globalId', '0000000000000005'),
+      header('apicurio.protobuf.type', '41'),
+    ];
+    expect(frameOf('value', hex(bytes), headers)).toEqual(frame('globalId', '5', '03 0a0141 aa'));
+  });
+
   it('leaves Avro alone that Apicurio wrote as JSON', () => {
     const encoding = { name: 'apicurio.value.encoding', value: Buffer.from('JSON') };
     const headers = [header('apicurio.value.globalId', '0000000000000005'), encoding];

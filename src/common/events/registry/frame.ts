@@ -13,7 +13,7 @@ export interface SchemaId {
 /** A key or a value that a serializer wrote. */
 export interface Frame {
   readonly schema: SchemaId;
-  /** The bytes after the id. For Protobuf, they begin with the message indexes. */
+  /** The bytes after the id. For Protobuf, they begin with the message's indexes or name. */
   readonly payload: Buffer;
 }
 
@@ -26,6 +26,7 @@ const headerNames = (part: string) => ({
   globalId: `apicurio.${part}.globalId`,
   contentId: `apicurio.${part}.contentId`,
   encoding: `apicurio.${part}.encoding`,
+  message: `apicurio.protobuf.type${part === 'key' ? '.key' : ''}`,
 });
 const HEADERS = { key: headerNames('key'), value: headerNames('value') };
 
@@ -49,6 +50,12 @@ function withGuid(bytes: Buffer): Frame | undefined {
   return { schema: { kind: 'guid', id }, payload: bytes.subarray(GUID_END) };
 }
 
+/** Puts the name of a Protobuf message before its bytes, unless Apicurio 3 has done so. */
+function withMessageName(name: Buffer, bytes: Buffer): Buffer {
+  const prefix = Buffer.concat([Buffer.of(name.length + 2, 0x0a, name.length), name]);
+  return prefix.equals(bytes.subarray(0, prefix.length)) ? bytes : Buffer.concat([prefix, bytes]);
+}
+
 function fromHeaders(
   names: typeof HEADERS.key,
   bytes: Buffer,
@@ -65,7 +72,9 @@ function fromHeaders(
   const id = globalId ?? last(names.contentId);
   // Apicurio can write Avro as JSON, which needs no schema.
   if (id?.length !== 8 || last(names.encoding)?.toString() === 'JSON') return undefined;
-  return numbered(globalId ? 'globalId' : 'id', id.readBigInt64BE(), bytes);
+  const message = last(names.message);
+  const payload = message ? withMessageName(message, bytes) : bytes;
+  return numbered(globalId ? 'globalId' : 'id', id.readBigInt64BE(), payload);
 }
 
 /**

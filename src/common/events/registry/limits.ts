@@ -5,11 +5,15 @@ export const LIMITS = {
   /** Records, messages, enums and fixed types in a schema, with its references. */
   namedTypes: 1000,
   /** Fields, branches and symbols in a schema, with its references. */
-  members: 20_000,
+  members: 10_000,
   /** Of one Protobuf message: protobufjs needs time by the square of this number. */
-  fieldsOfMessage: 2000,
+  fieldsOfMessage: 1000,
+  /** Of a Protobuf type, with its package. Each of its fields costs time by this length. */
+  fullNameLength: 300,
   /** Levels of a schema, and of a value. */
   depth: 100,
+  /** Levels of Protobuf's groups. They have no length, so each level reads all inner ones again. */
+  groupDepth: 10,
   /** Of a decimal's unscaled value. That is enough for Postgres's largest precision, 1,000. */
   decimalBytes: 512,
   /** A few bytes can stand for any amount of JSON, so a record's size limits that of its JSON. */

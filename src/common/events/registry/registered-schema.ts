@@ -38,6 +38,7 @@ function textsOf(root: RegisteredSchema): string[] {
 /** Only a process that meets a format loads its library. */
 const compilers = {
   AVRO: async () => (await import('./avro-decoder.js')).compileAvro,
+  PROTOBUF: async () => (await import('./protobuf-decoder.js')).compileProtobuf,
 };
 
 /** A parser's message may quote the whole schema. */
@@ -49,7 +50,7 @@ const MAX_MESSAGE_LENGTH = 300;
  */
 export async function compileRegistered(schema: RegisteredSchema): Promise<Decode> {
   if (schema.type === 'JSON') return decodeJson;
-  if (schema.type !== 'AVRO')
+  if (!Object.hasOwn(compilers, schema.type))
     throw new SchemaUnusable('The schema is neither Avro, Protobuf nor JSON Schema.');
   const compile = await compilers[schema.type]();
   try {

@@ -64,6 +64,14 @@ export class Transcoder {
 
   /** An unsigned integer of up to 64 bits, in groups of seven. */
   varint(): Long {
+    const first = this.at < this.end ? this.input[this.at]! : 0x80;
+    if (first >= 0x80) return this.longVarint();
+    this.at += 1;
+    return first;
+  }
+
+  /** Apart from `varint`, so that V8 inlines that. */
+  private longVarint(): Long {
     const { input } = this;
     let low = 0;
     for (let shift = 0; shift < 28; shift += 7) {
@@ -86,6 +94,7 @@ export class Transcoder {
   zigzag(): Long {
     const value = this.varint();
     if (typeof value === 'bigint') return (value >> 1n) ^ -(value & 1n);
+    if (value < 2 ** 30) return (value >> 1) ^ -(value & 1);
     return (value & 1) === 0 ? value / 2 : -(value + 1) / 2;
   }
 
