@@ -263,7 +263,7 @@ describe('an Avro record that does not fit', () => {
     [
       'has a giant decimal',
       { type: 'bytes', logicalType: 'decimal' },
-      '01'.repeat(513),
+      `8214${'01'.repeat(1281)}`,
       'too-large',
     ],
   ])('%s', async (_, schema, payload, reason) => {

@@ -14,8 +14,8 @@ export const LIMITS = {
   depth: 100,
   /** Levels of Protobuf's groups. They have no length, so each level reads all inner ones again. */
   groupDepth: 10,
-  /** Of a decimal's unscaled value. That is enough for Postgres's largest precision, 1,000. */
-  decimalBytes: 512,
+  /** Of a decimal's unscaled value. Debezium turns Postgres's negative scales into 2,047 digits more. */
+  decimalBytes: 1280,
   /** A few bytes can stand for any amount of JSON, so a record's size limits that of its JSON. */
   jsonBytes: { atLeast: 32 * 1024, perByte: 128, atMost: 16 * 1024 * 1024 },
 } as const;
