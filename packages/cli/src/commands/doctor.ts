@@ -120,7 +120,14 @@ async function checkPermissions(session: Session): Promise<readonly Check[]> {
       detail: `Millrace's Kafka user lacks ${detail}${isRequired ? '' : ', so nobody can publish there'}.`,
     }));
     if (!found.isComplete)
-      return [...checks, { name, ok: true, detail: 'Not all checked: Kafka does not say.' }];
+      return [
+        ...checks,
+        {
+          name,
+          ok: true,
+          detail: 'Not all checked: this Kafka has no ACLs, or does not report them.',
+        },
+      ];
     return checks.length > 0 ? checks : [{ name, ok: true, detail: 'Kafka grants all of them.' }];
   } catch (error) {
     if (!(error instanceof MillraceError)) throw error;
