@@ -52,6 +52,28 @@ describe('millrace subscriptions', () => {
     ]);
   });
 
+  it.each([
+    ['--type a --type b', { exact: { type: ['a', 'b'] } }],
+    [
+      '--filter {"data":{"exact":{"n":[1.50,9007199254740993,0.10000000000000000001,"1e400"]}}}',
+      {
+        data: {
+          exact: {
+            n: [1.5, { number: '9007199254740993' }, { number: '0.10000000000000000001' }, '1e400'],
+          },
+        },
+      },
+    ],
+  ])('sends the filter of %s', async (options, filter) => {
+    const bodies: unknown[] = [];
+    const fetch: Host['fetch'] = async (_, { body }) => {
+      if (body) bodies.push(JSON.parse(body as string));
+      return Response.json({ id: 's' });
+    };
+    await millrace(`subscriptions create s --topic t --kind stream ${options}`, { fetch });
+    expect(bodies).toMatchObject([{ filter }]);
+  });
+
   it('shows a recent loss, also of a healthy subscription', async () => {
     const lostAt = (id: string, at: Date) => ({
       id,

@@ -1,6 +1,8 @@
 /** Parsers for the values of options. Each throws InvalidArgumentError. */
 import { InvalidArgumentError, Option } from 'commander';
 
+import { replaceInexact } from './numbers.js';
+
 const SECONDS = { s: 1, m: 60, h: 3_600, d: 86_400 };
 const DURATION = /^\d{1,7}[smhd]$/;
 const POSITION =
@@ -54,14 +56,20 @@ export function position(text: string): Position {
   return { offsets: Object.fromEntries(pairs.map(([, partition, at]) => [partition, Number(at)])) };
 }
 
-/** Any JSON value. It rejects long numbers, which JavaScript would round. */
-export function jsonValue(text: string, expected = 'JSON'): unknown {
+function rejectNumber(): never {
+  throw new Error('Numbers beyond 2^53, or with more than 15 digits, need the REST API');
+}
+
+/** Any JSON value. @param inexact replaces a number that JavaScript would round */
+export function jsonValue(
+  text: string,
+  expected = 'JSON',
+  inexact: (number: string) => string = rejectNumber,
+): unknown {
   try {
-    return JSON.parse(text, (_, value: unknown) => {
-      if (Number.isInteger(value) && !Number.isSafeInteger(value))
-        throw new Error('Numbers beyond 2^53 need the REST API');
-      return value;
-    });
+    // A syntax error must name a place in the text as it was given.
+    JSON.parse(text);
+    return JSON.parse(replaceInexact(text, inexact));
   } catch (error) {
     throw new InvalidArgumentError(
       `Use ${expected} in single quotes. ${(error as Error).message}.`,
@@ -69,12 +77,14 @@ export function jsonValue(text: string, expected = 'JSON'): unknown {
   }
 }
 
-/** Like `jsonValue`, for an object. */
-export function jsonObject(text: string): Record<string, unknown> {
+function objectOf(text: string, inexact?: (number: string) => string): Record<string, unknown> {
   if (!text.trimStart().startsWith('{'))
     throw new InvalidArgumentError('Use a JSON object in single quotes. It must begin with {.');
-  return jsonValue(text, 'a JSON object') as Record<string, unknown>;
+  return jsonValue(text, 'a JSON object', inexact) as Record<string, unknown>;
 }
+
+/** Like `jsonValue`, for an object. It rejects numbers that JavaScript would round. */
+export const jsonObject = (text: string) => objectOf(text);
 
 /** An HTTP address. */
 export function httpUrl(text: string): string {
@@ -84,20 +94,22 @@ export function httpUrl(text: string): string {
 
 /** The values of `--type` and `--filter`. */
 export interface FilterOptions {
-  readonly type?: string;
+  readonly type?: string | string[];
   readonly filter?: Record<string, unknown>;
 }
 
 /** `--type`, a short form of `--filter`. */
 export const typeOption = () =>
-  new Option('--type <type>', 'only events of this type').conflicts('filter');
+  new Option('--type <type>', 'only events of this type; repeat it for several')
+    .argParser((type, earlier?: string | string[]) => (earlier ? [earlier, type].flat() : type))
+    .conflicts('filter');
 
-/** `--filter`. */
+/** `--filter`. Long numbers keep their digits. */
 export const filterOption = () =>
   new Option(
     '--filter <json>',
     `only matching events, such as '{"prefix":{"type":"order."}}'`,
-  ).argParser(jsonObject);
+  ).argParser((text) => objectOf(text, (number) => `{"number":"${number}"}`));
 
 /** The filter expression of both options. */
 export const filterOf = ({ type, filter }: FilterOptions) =>

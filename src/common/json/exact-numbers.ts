@@ -35,6 +35,28 @@ export function decimalOf(text: string): string | undefined {
   return `${sign}${significant}e${Number(`${exponentSign}${exponent}`) + shift}`;
 }
 
+/** The sign of a canonical number, its digits, and the power of ten that its first digit has. */
+function partsOf(decimal: string): { sign: number; digits: string; magnitude: number } {
+  if (decimal === '0') return { sign: 0, digits: '', magnitude: 0 };
+  const isNegative = decimal.startsWith('-');
+  const end = decimal.lastIndexOf('e');
+  const digits = decimal.slice(isNegative ? 1 : 0, end);
+  const magnitude = digits.length - 1 + Number(decimal.slice(end + 1));
+  return { sign: isNegative ? -1 : 1, digits, magnitude };
+}
+
+/**
+ * Orders two results of `decimalOf`. Its time grows only with the shorter one.
+ * @returns a negative number if `left` is less, 0 if they are equal, or a positive number
+ */
+export function compareDecimals(left: string, right: string): number {
+  const [a, b] = [partsOf(left), partsOf(right)];
+  if (a.sign !== b.sign) return a.sign - b.sign;
+  if (a.magnitude !== b.magnitude) return a.sign * (a.magnitude - b.magnitude);
+  if (a.digits === b.digits) return 0;
+  return a.digits < b.digits ? -a.sign : a.sign;
+}
+
 /** Whether a number's double represents no other number with as few digits. */
 export function fitsDouble(text: string): boolean {
   if (text.length <= DOUBLE_DIGITS && !/[eE]/.test(text)) return true;

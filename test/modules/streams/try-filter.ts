@@ -46,6 +46,14 @@ export function tryFilterTests(app: () => StreamsApp): void {
       expect((await tryOn(name, { json: { filter: { sql: '' } } })).status).toBe(400);
     });
 
+    it('compares numbers', async () => {
+      const { name } = await app().createTopic();
+      await app().publishNumbers(name, 1, 4);
+      const filter = { data: { gt: { n: { number: '1.99999999999999999999' } }, lt: { n: 4 } } };
+      const { events } = (await tryOn(name, { json: { filter } })).body;
+      expect(events.map(({ matches }) => matches)).toEqual([false, true, true, false]);
+    });
+
     it("finds a tenant's events behind those of others, and shows no others", async () => {
       const { name } = await app().createTopic();
       await app().publish(

@@ -4,8 +4,11 @@ import { JsonEditor, type JsonEditorProps } from './json-editor';
 
 const CONDITIONS = {
   'Type is': { exact: { type: 'order.created' } },
+  'Type is one of': { exact: { type: ['order.paid', 'order.refunded'] } },
   'Type starts with': { prefix: { type: 'order.' } },
   'Payload field is': { data: { exact: { 'customer.country': 'NL' } } },
+  'Number is at least': { data: { gte: { total: 100 } } },
+  'Array contains': { data: { arrayContains: { tags: 'urgent' } } },
 };
 
 function withCondition(filter: unknown, condition: object): object {
@@ -22,7 +25,7 @@ export function FilterEditor(props: Omit<JsonEditorProps, 'label'> & { label?: s
       <JsonEditor
         label="Filter"
         rows={Math.min(14, Math.max(3, props.value.split('\n').length))}
-        hint="Use exact, prefix, suffix, data, all, any and not. An empty filter matches every event."
+        hint="Use exact, prefix, suffix, data, all, any and not. In data also exists, gt, gte, lt, lte, arrayContains and elemMatch. An empty filter matches every event."
         {...props}
       />
       <div className="row small">

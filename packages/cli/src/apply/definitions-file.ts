@@ -1,6 +1,7 @@
 import type { Document, LineCounter, YAMLError } from 'yaml';
 
 import { Failure } from '../failure.js';
+import { isInexact } from '../numbers.js';
 import { printable } from '../text.js';
 import type { Definitions, Fault, Path } from './definitions.js';
 import { faultsOf } from './validate.js';
@@ -42,13 +43,18 @@ function syntaxFault({ code, message, pos: [offset] }: YAMLError, text: string):
   return [offset, `This is not valid YAML: ${message}.`];
 }
 
+const INEXACT =
+  'Numbers beyond 2^53, or with more than 15 digits, need the REST API. In a filter, write { number: "DIGITS" }.';
+
 /** JSON would turn these into null or into another number. */
 function inexactNumbers(yaml: Yaml, document: Document): Located[] {
   const found: Located[] = [];
   yaml.visit(document, {
-    Scalar(_, { value, range }) {
-      if (typeof value === 'number' && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER))
-        found.push([range![0], 'Numbers beyond 2^53 need the REST API.']);
+    Scalar(_, { value, range, source = '', format }) {
+      if (typeof value !== 'number') return;
+      const isDecimal = format !== 'HEX' && format !== 'OCT';
+      if (!Number.isFinite(value) || isInexact(isDecimal ? source : String(value)))
+        found.push([range![0], INEXACT]);
     },
   });
   return found;

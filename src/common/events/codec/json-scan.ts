@@ -12,6 +12,9 @@ export interface Range {
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const COMMA = 0x2c;
+const MINUS = 0x2d;
+const ZERO = 0x30;
+const NINE = 0x39;
 const OPEN_BRACKET = 0x5b;
 const CLOSE_BRACKET = 0x5d;
 const OPEN_BRACE = 0x7b;
@@ -112,4 +115,31 @@ export const textAt = (json: Buffer, path: readonly string[]): string => {
         ? elementStarts(json, at)[Number(step)]!
         : memberRange(json, step, at)!.start;
   return json.toString('utf8', at, skipValue(json, at));
+};
+
+/**
+ * The text with some of its numbers replaced.
+ * @param replace returns JSON, or undefined to keep the number
+ * @returns undefined if it has replaced none
+ */
+export const replaceNumbers = (
+  json: Buffer,
+  replace: (number: string) => string | undefined,
+): string | undefined => {
+  let [text, copied] = ['', 0];
+  for (let at = 0; at < json.length;) {
+    const byte = json[at]!;
+    if (byte === QUOTE) at = skipString(json, at);
+    else if (byte !== MINUS && (byte < ZERO || byte > NINE)) at += 1;
+    else {
+      const end = skipValue(json, at);
+      const other = replace(json.toString('latin1', at, end));
+      if (other !== undefined) {
+        text += json.toString('utf8', copied, at) + other;
+        copied = end;
+      }
+      at = end;
+    }
+  }
+  return copied === 0 ? undefined : text + json.toString('utf8', copied);
 };

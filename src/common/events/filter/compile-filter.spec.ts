@@ -10,7 +10,6 @@ import { plainEvent, type CloudEvent } from '../cloud-event.js';
 import { parseJsonEvent } from '../codec/json-format.js';
 import { EventData } from '../event-data.js';
 import { compileFilter } from './compile-filter.js';
-import { indexConditionOf } from './index-condition.js';
 import { normaliseFilter } from './normalise-filter.js';
 import { filterLimits, parseFilter } from './parse-filter.js';
 
@@ -57,19 +56,6 @@ describe('filter algebra', () => {
       }),
     );
   });
-
-  it('matches no event that its index condition excludes', () => {
-    fc.assert(
-      fc.property(tree, anyEvent, (f, event) => {
-        const condition = indexConditionOf(normaliseFilter(parseFilter(f)));
-        if (condition === undefined || !compileFilter(f)(event)) return;
-        const value = { type: event.type, subject: event.subject, ...event.extensions }[
-          condition.name
-        ];
-        expect(condition.values).toContain(String(value));
-      }),
-    );
-  });
 });
 
 const event = parseJsonEvent({
@@ -96,6 +82,14 @@ describe('filters', () => {
     [{ exact: { priority: 5 } }, true],
     [{ exact: { priority: '5' } }, true],
     [{ exact: { constructor: 'x' } }, false],
+    [{ exact: { type: ['push', 'pull_request.opened'], priority: [4, 5] } }, true],
+    [{ exact: { type: ['push', 'pull_request'] } }, false],
+    [{ not: { exact: { missing: ['a', 'b'] } } }, true],
+    [{ data: { gte: { size: 1.5 }, lt: { size: 2 } } }, true],
+    [{ data: { elemMatch: { commits: { exact: { id: 'y' } } } } }, true],
+    [{ data: { elemMatch: { commits: { prefix: { id: 'x' }, suffix: { id: 'y' } } } } }, false],
+    [{ data: { arrayContains: { action: 'opened' } } }, false],
+    [{ data: { exists: { 'commits.*.id': true } } }, false],
     [[], true],
     [{ data: { exact: { action: 'opened', 'repository.private': false } } }, true],
     [{ data: { exact: { 'repository.private': 'false' } } }, false],
@@ -197,6 +191,16 @@ describe('filters', () => {
     ['FILTER.INVALID', { data: { exact: { 'a..b': 1 } } }],
     ['FILTER.INVALID', { data: { exact: { '/a~2': 1 } } }],
     ['FILTER.INVALID', { data: { exists: { a: 'yes' } } }],
+    ['FILTER.INVALID', { exact: { type: [] } }],
+    ['FILTER.INVALID', { exact: { type: [['a']] } }],
+    ['FILTER.INVALID', { prefix: { type: ['a'] } }],
+    ['FILTER.INVALID', { data: { gt: { a: '5' } } }],
+    ['FILTER.INVALID', { data: { gt: { a: [5] } } }],
+    ['FILTER.INVALID', { data: { gt: { a: null } } }],
+    ['FILTER.INVALID', { data: { gt: { '': 5 } } }],
+    ['FILTER.INVALID', { data: { arrayContains: { a: { id: 1 } } } }],
+    ['FILTER.INVALID', { data: { elemMatch: { a: {} } } }],
+    ['FILTER.UNKNOWN_DIALECT', { data: { elemMatch: { a: { sku: 'x' } } } }],
     ['FILTER.TOO_LARGE', deep(filterLimits.depth + 1)],
     ['FILTER.TOO_LARGE', { any: wide }],
     ['FILTER.TOO_LARGE', { exact: { type: 'x'.repeat(filterLimits.textLength + 1) } }],
@@ -204,7 +208,30 @@ describe('filters', () => {
     expect(() => compileFilter(filter)).toThrow(expect.objectContaining({ code }));
   });
 
-  it('suggests a replacement for SQL', () => {
-    expect(() => compileFilter({ sql: 'TRUE' })).toThrow(/exact, prefix, suffix/);
+  it('counts the values of lists, the conditions on elements, and their levels', () => {
+    const values = (length: number) => ({ exact: { type: Array.from({ length }, () => 'a') } });
+    const inArrays = (length: number) =>
+      Array.from({ length }, (_, n) => ({
+        data: n % 2 ? { arrayContains: { a: [1, 2] } } : { elemMatch: { a: { gt: { n } } } },
+      }));
+    const inner = (levels: number): object =>
+      levels === 0 ? { exists: { a: true } } : { elemMatch: { a: inner(levels - 1) } };
+    for (const [filterOf, limit] of [
+      [values, filterLimits.conditions],
+      [inArrays, filterLimits.elementConditions],
+      [(levels: number) => ({ data: inner(levels) }), filterLimits.depth],
+    ] as const) {
+      expect(() => compileFilter(filterOf(limit))).not.toThrow();
+      expect(() => compileFilter(filterOf(limit + 1))).toThrow(`at most ${limit} `);
+    }
+  });
+
+  it.each([
+    [{ sql: 'TRUE' }, 'exact, prefix, suffix'],
+    [{ data: { $in: { a: [1] } } }, 'Give "exact" a list'],
+    [{ data: { contains: { a: 1 } } }, 'arrayContains'],
+    [{ gt: { a: 1 } }, 'under "data"'],
+  ])('suggests a replacement for %j', (filter, hint) => {
+    expect(() => compileFilter(filter)).toThrow(hint);
   });
 });

@@ -1,58 +1,24 @@
-import { decimalOf, fitsDouble } from '#common/json/exact-numbers.js';
 import { attributeOf, type CloudEvent } from '../cloud-event.js';
-import { textAt } from '../codec/json-scan.js';
-import { valueAt } from './data-path.js';
-import type {
-  AttributeCondition,
-  DataCondition,
-  DataPath,
-  FilterNode,
-  NumberValue,
-  TextTest,
-} from './filter-node.js';
+import { dataPredicateOf } from './compile-data.js';
+import type { AttributeCondition, FilterNode } from './filter-node.js';
 import { normaliseFilter } from './normalise-filter.js';
 import { parseFilter } from './parse-filter.js';
 
 /** Decides whether an event passes a filter. */
 export type EventPredicate = (event: CloudEvent) => boolean;
 
-const passes = (test: TextTest, text: string, value: string): boolean =>
-  test === 'exact'
-    ? text === value
-    : test === 'prefix'
-      ? text.startsWith(value)
-      : text.endsWith(value);
-
-const attribute = ({ test, name, value }: AttributeCondition): EventPredicate => {
-  return (event) => {
-    const text = attributeOf(event, name);
-    return text !== undefined && passes(test, text, value);
-  };
-};
-
-/**
- * Compares numbers as doubles, and their digits only if several numbers may have the same double:
- * those with many digits or an extreme exponent.
- */
-const number = (path: DataPath, { double, decimal }: NumberValue): EventPredicate => {
-  const isShort =
-    double !== 0 && fitsDouble(String(double)) && decimal === decimalOf(String(double));
-  return ({ data }) => {
-    if (data?.kind !== 'json' || valueAt(data.value, path) !== double) return false;
-    if (isShort && !data.mayHaveLongNumbers) return true;
-    return decimalOf(textAt(data.bytes, path)) === decimal;
-  };
-};
-
-const data = (condition: DataCondition): EventPredicate => {
-  const { test, path, value: wanted } = condition;
-  if (typeof wanted === 'object' && wanted !== null) return number(path, wanted);
-  return (event) => {
-    const found = event.data?.kind === 'json' ? valueAt(event.data.value, path) : undefined;
-    if (test === 'exists') return (found !== undefined) === wanted;
-    if (test === 'exact') return found === wanted;
-    return typeof found === 'string' && passes(test, found, wanted);
-  };
+const attribute = (condition: AttributeCondition): EventPredicate => {
+  const { name } = condition;
+  if (condition.test === 'exact') {
+    const [only, ...more] = condition.values;
+    if (more.length === 0) return (event) => attributeOf(event, name) === only;
+    const values = new Set<string | undefined>(condition.values);
+    return (event) => values.has(attributeOf(event, name));
+  }
+  const { test, value } = condition;
+  return test === 'prefix'
+    ? (event) => attributeOf(event, name)?.startsWith(value) === true
+    : (event) => attributeOf(event, name)?.endsWith(value) === true;
 };
 
 /** Converts a parsed filter into a predicate. */
@@ -61,7 +27,7 @@ export const predicateOf = (node: FilterNode): EventPredicate => {
     case 'attribute':
       return attribute(node);
     case 'data':
-      return data(node);
+      return dataPredicateOf(node);
     case 'not': {
       const inner = predicateOf(node.of);
       return (event) => !inner(event);

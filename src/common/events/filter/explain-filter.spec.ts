@@ -7,10 +7,17 @@ import { explainFilter, type Clause } from './explain-filter.js';
 
 /** Evaluates a clause by its text alone, as its reader would. */
 function isMet({ test, negated, expected, found }: Clause): boolean {
-  const [wanted, value] = [JSON.parse(expected), JSON.parse(found ?? 'null')];
+  const [wanted, value] = [JSON.parse(expected), JSON.parse(found?.replace('…', '') ?? 'null')];
+  const isNumber = typeof value === 'number';
   const results = {
     exists: (found !== null) === wanted,
-    exact: found === expected,
+    exact: found !== null && [wanted].flat().includes(value),
+    gt: isNumber && value > wanted,
+    gte: isNumber && value >= wanted,
+    lt: isNumber && value < wanted,
+    lte: isNumber && value <= wanted,
+    arrayContains: Array.isArray(value) && [wanted].flat().some((one) => value.includes(one)),
+    elemMatch: undefined,
     prefix: typeof value === 'string' && value.startsWith(wanted),
     suffix: typeof value === 'string' && value.endsWith(wanted),
   };
@@ -37,6 +44,13 @@ describe('explainFilter', () => {
     const filter = { data: { exact: { '/a.b': { number: '9007199254740993' } } } };
     expect(explainFilter(filter, eventWith('{"a.b":9007199254740992}'), 1).clauses).toMatchObject([
       { field: 'data/a.b', expected: '9007199254740993', found: '9007199254740992' },
+    ]);
+  });
+
+  it('shows the conditions on an element, and the elements', () => {
+    const filter = { data: { elemMatch: { items: { gt: { n: 2 } } } } };
+    expect(explainFilter(filter, eventWith('{"items":[{"n":2.0}]}'), 1).clauses).toMatchObject([
+      { field: 'data.items', test: 'elemMatch', expected: '{"gt":{"n":2}}', found: '[{"n":2.0}]' },
     ]);
   });
 

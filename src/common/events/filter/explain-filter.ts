@@ -23,6 +23,7 @@ export interface Clause {
   readonly test: Condition['test'];
   /** Whether the filter requires the test to fail. */
   readonly negated: boolean;
+  /** An array lists alternatives. For `elemMatch`, it is the object of its conditions. */
   readonly expected: string;
   /** Null: the event has no such field. */
   readonly found: string | null;
@@ -67,11 +68,18 @@ function pathText(path: DataPath): string {
   return `data/${path.map((step) => step.replaceAll('~', '~0').replaceAll('/', '~1')).join('/')}`;
 }
 
-function expectedText(value: Scalar): string {
+function scalarText(value: Scalar): string {
   if (typeof value === 'string') return quoted(value);
   if (typeof value !== 'object' || value === null) return String(value);
   const short = String(value.double);
   return value.decimal === decimalOf(short) ? short : cut(value.decimal.replace(/e0$/, ''));
+}
+
+function expectedText(condition: Condition): string {
+  if (condition.test === 'elemMatch') return cut(condition.written);
+  if ('value' in condition) return scalarText(condition.value);
+  const texts = condition.values.map(scalarText);
+  return texts.length === 1 ? texts[0]! : cut(`[${texts.join(',')}]`);
 }
 
 function foundText(condition: Condition, event: CloudEvent): string | null {
@@ -84,9 +92,10 @@ function foundText(condition: Condition, event: CloudEvent): string | null {
   const value = valueAt(data.value, condition.path);
   if (value === undefined) return null;
   if (typeof value === 'string') return quoted(value);
+  const showsElements =
+    Array.isArray(value) && (condition.test === 'arrayContains' || condition.test === 'elemMatch');
   // The parsed value may have lost the digits that decide.
-  if (typeof value === 'number' && data.mayHaveLongNumbers)
-    return cut(textAt(data.bytes, condition.path));
+  if (typeof value === 'number' || showsElements) return cut(textAt(data.bytes, condition.path));
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   return Array.isArray(value) ? '[…]' : '{…}';
 }
@@ -105,7 +114,7 @@ export function explainFilter(
     field: cut(condition.op === 'attribute' ? condition.name : pathText(condition.path)),
     test: condition.test,
     negated,
-    expected: expectedText(condition.value),
+    expected: expectedText(condition),
     found: foundText(condition, event),
   }));
   return { passes, clauses, moreClauses: deciding.length - clauses.length };

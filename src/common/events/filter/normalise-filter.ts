@@ -5,7 +5,7 @@ const costOf = (node: FilterNode): number => {
     case 'attribute':
       return 1;
     case 'data':
-      return 100;
+      return node.test === 'arrayContains' || node.test === 'elemMatch' ? 200 : 100;
     case 'not':
       return costOf(node.of);
     default:

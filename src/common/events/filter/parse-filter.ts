@@ -2,21 +2,27 @@ import { decimalOf } from '#common/json/exact-numbers.js';
 import { isJsonObject } from '#common/json/json-object.js';
 import { isAttributeName } from '../attribute-rules.js';
 import { parseDataPath } from './data-path.js';
-import type { DataCondition, FilterNode, NumberValue, Scalar, TextTest } from './filter-node.js';
+import { dataTests, type DataCondition, type FilterNode, type NumberValue, type Scalar, type TextTest } from './filter-node.js';
 import { FilterDialectUnknown, FilterInvalid, FilterTooLarge } from './filter.errors.js';
 
-/** Limits of one expression. */
-export const filterLimits = { depth: 16, conditions: 512, textLength: 2048 } as const;
+/**
+ * Limits of one expression. Each value of a list counts as a condition. `elementConditions` limits
+ * those that are tested on every element of an array, whose time grows with the payload.
+ */
+export const filterLimits = {
+  depth: 16,
+  conditions: 512,
+  elementConditions: 32,
+  textLength: 2048,
+} as const;
 
 class FilterParser {
   private conditions = 0;
+  private elementConditions = 0;
 
   /** All expressions of an array must match, as in the Subscriptions API's `filters`. */
   parse(expression: unknown, where: string, depth: number): FilterNode {
-    if (depth > filterLimits.depth)
-      throw new FilterTooLarge(`A filter may have at most ${filterLimits.depth} nested levels.`, {
-        path: where,
-      });
+    checkDepth(depth, where);
     if (Array.isArray(expression)) return this.list('all', expression, where, depth);
     if (!isJsonObject(expression)) throw invalid('A filter must be an object or an array', where);
     const [dialect, more] = Object.keys(expression);
@@ -32,7 +38,7 @@ class FilterParser {
       case 'suffix':
         return this.attributes(dialect, operand, where);
       case 'data':
-        return this.data(operand, where);
+        return all(this.data(operand, where, depth, false));
       case 'all':
       case 'any':
         if (!Array.isArray(operand) || operand.length === 0)
@@ -63,55 +69,82 @@ class FilterParser {
             `"${name}" is not an attribute name; put fields of the payload under "data"`,
             where,
           );
-        return {
-          op: 'attribute',
-          test,
-          name,
-          value: attributeText(value, test, `${where}/${name}`),
-        };
+        const at = `${where}/${name}`;
+        return test === 'exact'
+          ? { op: 'attribute', test, name, values: this.values(value, at, attributeText) }
+          : { op: 'attribute', test, name, value: textOf(value, test, at) };
       }),
     );
   }
 
-  private data(operand: unknown, where: string): FilterNode {
-    return all(
-      members(operand, where).flatMap(([test, fields]) =>
-        members(fields, `${where}/${test}`).map(([path, value]) => {
-          this.count(where);
-          return dataCondition(test, path, value, `${where}/${test}`);
-        }),
-      ),
-    );
+  private data(operand: unknown, where: string, depth: number, inArray: boolean): DataCondition[] {
+    checkDepth(depth, where);
+    return members(operand, where).flatMap(([name, fields]) => {
+      const test = dataTests.find((known) => known === name);
+      const within = `${where}/${name}`;
+      if (test === undefined) throw unknownDialect(`data/${name}`, within);
+      return members(fields, within).map(([field, value]): DataCondition => {
+        this.count(within);
+        if (inArray || test === 'arrayContains') this.countElementCondition(within);
+        const path = inArray && field === '' ? [] : parseDataPath(field, within);
+        const at = `${within}/${field}`;
+        switch (test) {
+          case 'exact':
+          case 'arrayContains':
+            return { op: 'data', test, path, values: this.values(value, at, scalarOf) };
+          case 'prefix':
+          case 'suffix':
+            return { op: 'data', test, path, value: textOf(value, test, at) };
+          case 'exists':
+            if (typeof value !== 'boolean') throw invalid('"exists" takes true or false', at);
+            return { op: 'data', test, path, value };
+          case 'elemMatch': {
+            const of = this.data(value, at, depth + 1, true);
+            return { op: 'data', test, path, of, written: JSON.stringify(value) };
+          }
+          default: {
+            const digits = digitsOf(value, at);
+            if (digits === undefined) throw invalid(`"${test}" takes a number, without quotes`, at);
+            return { op: 'data', test, path, value: numberValue(digits, at) };
+          }
+        }
+      });
+    });
   }
 
-  private count(where: string): void {
-    this.conditions += 1;
+  /** One value, or a list of alternatives. */
+  private values<Value>(
+    operand: unknown,
+    where: string,
+    read: (value: unknown, where: string) => Value,
+  ): Value[] {
+    if (!Array.isArray(operand)) return [read(operand, where)];
+    if (operand.length === 0) throw invalid('An empty list would match nothing', where);
+    this.count(where, operand.length - 1);
+    return operand.map((value, index) => read(value, `${where}/${index}`));
+  }
+
+  private count(where: string, added = 1): void {
+    this.conditions += added;
     if (this.conditions > filterLimits.conditions)
-      throw new FilterTooLarge(`A filter may have at most ${filterLimits.conditions} conditions.`, {
-        path: where,
-      });
+      throw tooLarge(`${filterLimits.conditions} conditions; each value of a list is one`, where);
+  }
+
+  private countElementCondition(where: string): void {
+    this.elementConditions += 1;
+    if (this.elementConditions > filterLimits.elementConditions)
+      throw tooLarge(`${filterLimits.elementConditions} conditions on elements of arrays`, where);
   }
 }
 
-const dataCondition = (
-  test: string,
-  field: string,
-  value: unknown,
-  where: string,
-): DataCondition => {
-  const path = parseDataPath(field, where);
-  const at = `${where}/${field}`;
-  if (test === 'prefix' || test === 'suffix')
-    return { op: 'data', test, path, value: textOf(value, test, at) };
-  if (test === 'exists') {
-    if (typeof value !== 'boolean') throw invalid('"exists" takes true or false', at);
-    return { op: 'data', test, path, value };
-  }
-  if (test !== 'exact') throw unknownDialect(`data/${test}`, where);
-  const is = (wanted: Scalar): DataCondition => ({ op: 'data', test, path, value: wanted });
-  if (value === null || typeof value === 'boolean') return is(value);
-  const digits = digitsOf(value, at);
-  return is(digits === undefined ? textOf(value, 'exact', at) : numberValue(digits, at));
+const checkDepth = (depth: number, where: string): void => {
+  if (depth > filterLimits.depth) throw tooLarge(`${filterLimits.depth} nested levels`, where);
+};
+
+const scalarOf = (value: unknown, where: string): Scalar => {
+  if (value === null || typeof value === 'boolean') return value;
+  const digits = digitsOf(value, where);
+  return digits === undefined ? textOf(value, 'exact', where) : numberValue(digits, where);
 };
 
 /** The digits of a number or of a `NumberText`, which replaces numbers that do not fit a double. */
@@ -133,16 +166,15 @@ const numberValue = (digits: string, where: string): NumberValue => {
 };
 
 /** Integers and booleans compare in CloudEvents' canonical string form. */
-const attributeText = (value: unknown, test: TextTest, where: string): string => {
-  if (test !== 'exact') return textOf(value, test, where);
+const attributeText = (value: unknown, where: string): string => {
   const plain = typeof value === 'boolean' ? String(value) : digitsOf(value, where);
-  return textOf(plain ?? value, test, where);
+  return textOf(plain ?? value, 'exact', where);
 };
 
 const textOf = (value: unknown, test: TextTest, where: string): string => {
   if (typeof value !== 'string' || (value === '' && test !== 'exact'))
     throw invalid(
-      test === 'exact' ? '"exact" takes a plain value' : `"${test}" takes a non-empty string`,
+      test === 'exact' ? 'Expected a plain value, or a list of them' : `"${test}" takes a non-empty string`,
       where,
     );
   if (value.length > filterLimits.textLength)
@@ -164,13 +196,22 @@ const all = (of: readonly FilterNode[]): FilterNode =>
 const invalid = (why: string, where: string): FilterInvalid =>
   new FilterInvalid(`${why} (at "${where || '/'}").`, { path: where || '/' });
 
+const tooLarge = (limit: string, where: string): FilterTooLarge =>
+  new FilterTooLarge(`A filter may have at most ${limit}.`, { path: where });
+
+const hintFor = (dialect: string): string => {
+  if (dialect === 'sql')
+    return ' CloudEvents SQL is not supported. Use exact, prefix, suffix, all, any and not.';
+  if (/^(data\/)?\$?n?in$/.test(dialect))
+    return ' Give "exact" a list of values. Put it into "not" to exclude them.';
+  if (dialect.startsWith('data/')) return ` "data" supports ${dataTests.join(', ')}.`;
+  if (dataTests.some((test) => test === dialect))
+    return ' It tests fields of the payload: put it under "data".';
+  return ' Use exact, prefix, suffix, all, any, not or data.';
+};
+
 const unknownDialect = (dialect: string, where: string): FilterDialectUnknown => {
-  const hint =
-    dialect === 'sql'
-      ? ' CloudEvents SQL is not supported. Use exact, prefix, suffix, all, any and not.'
-      : dialect.startsWith('data/')
-        ? ' "data" supports exact, prefix, suffix and exists.'
-        : ' Use exact, prefix, suffix, all, any, not or data.';
+  const hint = hintFor(dialect);
   return new FilterDialectUnknown(`Unknown filter dialect "${dialect}".${hint}`, {
     path: where,
     dialect,

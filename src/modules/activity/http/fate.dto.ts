@@ -1,4 +1,5 @@
 import { DEFAULT_PAGE_LIMIT } from '#common/collections/paging.js';
+import { dataTests } from '#common/events/filter/filter-node.js';
 import { OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
@@ -20,9 +21,9 @@ import { SHOWN_ATTEMPTS } from '../domain/fate/subscription-fate.js';
 
 const clause = s.object({
   field: s.string('An attribute, or `data` and a path into the payload.'),
-  test: s.choice(['exact', 'prefix', 'suffix', 'exists']),
+  test: s.choice(dataTests),
   negated: s.boolean('Whether the filter requires the test to fail.'),
-  expected: s.string('JSON text, cut if it is long.'),
+  expected: s.string('JSON text, cut if it is long. An array lists alternatives.'),
   found: s.optional(
     s.nullable(
       s.string(),

@@ -1,12 +1,15 @@
 import * as fc from 'fast-check';
 
 import { attributeOf, type CloudEvent } from '#common/events/cloud-event.js';
+import { compileFilter } from '#common/events/filter/compile-filter.js';
+import { EventData } from '#common/events/event-data.js';
 import type {
   FilterRevision,
   SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { anyEvent } from '../../../../test/support/event-arbitraries.js';
+import { anyFilter, filteredEvent } from '../../../../test/support/filter-arbitraries.js';
 import { cases } from '../../../../test/support/property-cases.js';
 import { SubscriptionIndex } from './subscription-index.js';
 
@@ -77,12 +80,15 @@ const typeIs = (type: string): FilterRevision => ({
   filter: { exact: { type } },
 });
 
-const eventOf = (type: string): CloudEvent => ({
+const itemOf = (filter: Filter) => ({ filters: [{ number: 1, from: {}, filter }] });
+
+const eventOf = (type: string, data?: unknown): CloudEvent => ({
   specversion: '1.0',
   id: '1',
   source: '/s',
   type,
   extensions: {},
+  data: data === undefined ? undefined : EventData.json(data),
 });
 
 describe('the index of subscriptions', () => {
@@ -120,6 +126,59 @@ describe('the index of subscriptions', () => {
       { numRuns: cases(300) },
     );
     expect(matched).toBeGreaterThan(cases(100));
+  });
+
+  it('returns every match among so many filters that it looks into the payload', () => {
+    const many = fc.array(anyFilter, { minLength: 60, maxLength: 60 });
+    fc.assert(
+      fc.property(many, fc.array(filteredEvent, { minLength: 10 }), (filters, events) => {
+        const index = new SubscriptionIndex<ReturnType<typeof itemOf>>();
+        const items = filters.map(itemOf);
+        for (const item of items) index.add(item);
+        for (const item of items.splice(0, 20)) index.delete(item);
+        const passes = new Map(items.map((item) => [item, compileFilter(item.filters[0]!.filter)]));
+        for (const event of events) {
+          const matches = (from: typeof items) =>
+            from.filter((item) => passes.get(item)!(event)).map((item) => items.indexOf(item));
+          expect(matches([...index.candidates({ event })]).sort()).toEqual(matches(items).sort());
+        }
+      }),
+      { numRuns: cases(50) },
+    );
+  });
+
+  it.each<[string, (own: string[]) => Filter]>([
+    ['types', (own) => ({ exact: { type: own } })],
+    ['values of a field', (own) => ({ data: { exact: { customer: own } } })],
+    ['elements', (own) => ({ data: { arrayContains: { tags: own } } })],
+    ['fields of elements', (own) => ({ data: { elemMatch: { items: { exact: { sku: own } } } } })],
+    [
+      'values, beside a type that all share',
+      (own) => ({ all: [{ exact: { type: 'b5000' } }, { data: { exact: { customer: own } } }] }),
+    ],
+  ])('does not scan 10,000 subscriptions with lists of %s', (_, filterOfValues) => {
+    const index = new SubscriptionIndex<ReturnType<typeof itemOf>>();
+    const items = Array.from({ length: 10_000 }, (_, n) =>
+      itemOf(filterOfValues([`a${n}`, `b${n}`])),
+    );
+    for (const item of items) index.add(item);
+    const data = { customer: 'a5000', tags: ['x', 'a5000', 'b5000'], items: [{}, { sku: 'a5000' }] };
+    const candidates = index.candidates({ event: eventOf('b5000', data) });
+    expect(candidates.filter((item) => item === items[5_000])).toHaveLength(1);
+    expect(candidates.length).toBeLessThan(20);
+  });
+
+  it('does not read the event for a few filters on the payload, or for deleted ones', () => {
+    const index = new SubscriptionIndex<ReturnType<typeof itemOf>>();
+    const items = Array.from({ length: 40 }, (_, n) => itemOf({ data: { exact: { n } } }));
+    for (const item of items) index.add(item);
+    for (const item of items.splice(3)) index.delete(item);
+    const unread = {
+      get event(): never {
+        throw new Error('The index has read the event.');
+      },
+    };
+    expect(index.candidates(unread)).toEqual(items);
   });
 
   it('does not return subscriptions that require another value', () => {

@@ -1,5 +1,10 @@
-import { attributeOf, type CloudEvent } from '#common/events/cloud-event.js';
-import { indexConditionOf, type IndexCondition } from '#common/events/filter/index-condition.js';
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import {
+  indexEntriesOf,
+  valuesOfField,
+  type IndexedField,
+  type IndexEntry,
+} from '#common/events/filter/index-entries.js';
 import { normaliseFilter } from '#common/events/filter/normalise-filter.js';
 import { parseFilter } from '#common/events/filter/parse-filter.js';
 import type { FilterRevision } from '#kafka/contracts/subscriptions.contracts.js';
@@ -9,71 +14,86 @@ export interface Indexed {
   readonly filters: readonly FilterRevision[];
 }
 
-/** An attribute and the values of which every match has one; undefined: any event may match. */
-function conditionOf(filters: readonly FilterRevision[]): IndexCondition | undefined {
-  const found = filters.map(({ filter }) =>
-    filter === null ? undefined : indexConditionOf(normaliseFilter(parseFilter(filter))),
-  );
-  const [first] = found;
-  if (first === undefined || !found.every((condition) => condition?.name === first.name)) {
-    return undefined;
-  }
-  return { name: first.name, values: found.flatMap((condition) => condition?.values ?? []) };
-}
+/** Parsing a payload costs about as much as testing the attributes for this many filters. */
+const PAYLOAD_COST = 16;
+
+const isInPayload = ({ field }: IndexEntry): boolean => 'paths' in field;
 
 /**
  * Finds the items whose filters an event may pass, without evaluating each filter: it looks up the
- * attribute value that a filter requires. The caller must still match the candidates. All other
- * items cannot match. Pure.
+ * values that a filter requires, of an attribute or in the payload. The caller must still match
+ * the candidates. All other items cannot match. Pure.
  */
 export class SubscriptionIndex<Item extends Indexed> {
   private readonly unconditional = new Set<Item>();
   /** The same as a list, which most events get as it is; undefined: it has changed. */
   private always: readonly Item[] | undefined;
-  private readonly byAttribute = new Map<string, Map<string, Set<Item>>>();
-  private readonly conditions = new Map<Item, IndexCondition | undefined>();
+  private readonly byField = new Map<
+    string,
+    { readonly field: IndexedField; readonly buckets: Map<unknown, Set<Item>> }
+  >();
+  private readonly entries = new Map<Item, readonly IndexEntry[]>();
 
   get size(): number {
-    return this.conditions.size;
+    return this.entries.size;
   }
 
   add(item: Item): void {
     this.delete(item);
-    const condition = conditionOf(item.filters);
-    this.conditions.set(item, condition);
-    if (condition === undefined) this.unconditional.add(item);
-    else for (const value of condition.values) this.bucket(condition.name, value).add(item);
+    const entries = this.entriesFor(item.filters);
+    this.entries.set(item, entries ?? []);
+    if (entries === undefined) this.unconditional.add(item);
+    else for (const entry of entries) this.bucket(entry).add(item);
   }
 
   delete(item: Item): void {
-    const condition = this.conditions.get(item);
-    this.conditions.delete(item);
+    for (const { field, value } of this.entries.get(item) ?? []) {
+      const buckets = this.byField.get(field.id)?.buckets;
+      const bucket = buckets?.get(value);
+      bucket?.delete(item);
+      if (bucket?.size === 0) buckets?.delete(value);
+      if (buckets?.size === 0) this.byField.delete(field.id);
+    }
+    this.entries.delete(item);
     this.unconditional.delete(item);
     this.always = undefined;
-    const values = this.byAttribute.get(condition?.name ?? '');
-    for (const value of condition?.values ?? []) {
-      const bucket = values?.get(value);
-      bucket?.delete(item);
-      if (bucket?.size === 0) values?.delete(value);
-    }
   }
 
-  /** Returns each candidate once. It reads the event only if a filter requires an attribute. */
+  /** Returns each candidate once. It reads the event only if a filter requires a value. */
   candidates(read: { readonly event: CloudEvent }): readonly Item[] {
-    let found = (this.always ??= [...this.unconditional]);
-    for (const [name, values] of this.byAttribute) {
-      const value = attributeOf(read.event, name);
-      const items = value === undefined ? undefined : values.get(value);
-      if (items !== undefined) found = [...found, ...items];
+    const always = (this.always ??= [...this.unconditional]);
+    let hits: Set<Set<Item>> | undefined;
+    for (const { field, buckets } of this.byField.values()) {
+      for (const value of valuesOfField(field, read.event)) {
+        const bucket = buckets.get(value);
+        if (bucket !== undefined) (hits ??= new Set()).add(bucket);
+      }
     }
-    return found;
+    if (hits === undefined) return always;
+    const [first, ...more] = hits;
+    const found = more.length === 0 ? first! : new Set([...hits].flatMap((hit) => [...hit]));
+    return [...always, ...found];
   }
 
-  private bucket(name: string, value: string): Set<Item> {
-    let values = this.byAttribute.get(name);
-    if (values === undefined) this.byAttribute.set(name, (values = new Map()));
-    let items = values.get(value);
-    if (items === undefined) values.set(value, (items = new Set()));
+  /**
+   * Chooses the values that the fewest items share: many filters may name the same type, and each
+   * its own customer. A few filters do not justify parsing every payload.
+   */
+  private entriesFor(filters: readonly FilterRevision[]): readonly IndexEntry[] | undefined {
+    const of = filters.map(({ filter }) => normaliseFilter(parseFilter(filter ?? [])));
+    const costOf = (entry: IndexEntry): number =>
+      (this.byField.get(entry.field.id)?.buckets.get(entry.value)?.size ?? 0) +
+      (isInPayload(entry) ? PAYLOAD_COST : 0);
+    const entries = indexEntriesOf({ op: 'any', of }, costOf);
+    if (entries === undefined || entries.length === 0) return undefined;
+    return this.size < PAYLOAD_COST && entries.some(isInPayload) ? undefined : entries;
+  }
+
+  private bucket({ field, value }: IndexEntry): Set<Item> {
+    let known = this.byField.get(field.id);
+    if (known === undefined) this.byField.set(field.id, (known = { field, buckets: new Map() }));
+    let items = known.buckets.get(value);
+    if (items === undefined) known.buckets.set(value, (items = new Set()));
     return items;
   }
 }

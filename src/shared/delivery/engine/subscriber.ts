@@ -204,7 +204,7 @@ export abstract class Subscriber {
   }
 }
 
-/** The subscriptions of one topic, indexed by tenant and by the attributes that they require. */
+/** The subscriptions of one topic, indexed by tenant and by the values that they require. */
 export class TopicSubscribers {
   /** null: the subscriptions without a tenant. A subscription's tenant never changes. */
   private readonly byTenant = new Map<string | null, SubscriptionIndex<Subscriber>>();

@@ -3,7 +3,18 @@ import type { SubscriptionFate } from './queries';
 
 type Clause = NonNullable<SubscriptionFate['match']['filter']>['clauses'][number];
 
-const VERBS = { exact: 'be', prefix: 'start with', suffix: 'end with', exists: 'exist' };
+const VERBS: Record<Clause['test'], string> = {
+  exact: 'be',
+  prefix: 'start with',
+  suffix: 'end with',
+  exists: 'exist',
+  gt: 'be a number above',
+  gte: 'be a number of at least',
+  lt: 'be a number below',
+  lte: 'be a number of at most',
+  arrayContains: 'be an array with',
+  elemMatch: 'be an array with an element that matches',
+};
 
 function ClauseItem({ clause: { field, test, negated, expected, found } }: { clause: Clause }) {
   const isNegative = negated !== (test === 'exists' && expected === 'false');
@@ -11,6 +22,7 @@ function ClauseItem({ clause: { field, test, negated, expected, found } }: { cla
     <li>
       <code>{field}</code> must {isNegative && 'not '}
       {VERBS[test]}
+      {expected.startsWith('[') && ' one of'}
       {test !== 'exists' && (
         <>
           {' '}

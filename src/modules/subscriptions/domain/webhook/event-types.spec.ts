@@ -4,6 +4,8 @@ describe('a list of event types', () => {
   it('is read back from its filter, and from a single condition', () => {
     expect(typesOfFilter(filterOfTypes(['a', 'b', 'a'])!)).toEqual(['a', 'b']);
     expect(typesOfFilter({ exact: { type: 'a' } })).toEqual(['a']);
+    const any = [{ exact: { type: 'a' } }, { exact: { type: ['b', 'c'] } }];
+    expect(typesOfFilter({ any })).toEqual(['a', 'b', 'c']);
   });
 
   it.each([

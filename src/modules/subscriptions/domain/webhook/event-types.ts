@@ -4,7 +4,7 @@ import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.
 
 /** The filter that passes these types; null: all. */
 export const filterOfTypes = (types: readonly string[] | null): FilterExpression | null =>
-  types && { any: [...new Set(types)].map((type) => ({ exact: { type } })) };
+  types && { exact: { type: [...new Set(types)] } };
 
 /** The value of an object that has only this member. */
 const onlyMember = (value: unknown, name: string): unknown =>
@@ -14,6 +14,6 @@ const onlyMember = (value: unknown, name: string): unknown =>
 export function typesOfFilter(filter: FilterExpression): readonly string[] | undefined {
   const choices = onlyMember(filter, 'any') ?? [filter];
   if (!Array.isArray(choices)) return undefined;
-  const types = choices.map((choice) => onlyMember(onlyMember(choice, 'exact'), 'type'));
+  const types = choices.flatMap((choice) => onlyMember(onlyMember(choice, 'exact'), 'type'));
   return types.every((type) => typeof type === 'string') ? types : undefined;
 }
