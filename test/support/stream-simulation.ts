@@ -1,6 +1,7 @@
 /** Long because it plays all around one stream reader: log, leases, commits, filters, gaps. */
 import { setImmediate as turn } from 'node:timers/promises';
 
+import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
 import type { EventPosition } from '#common/events/event-envelope.js';
 import type { EventLog, LogSlice, PartitionReadOptions } from '#kafka/client/event-log.js';
 import type {
@@ -13,6 +14,7 @@ import type { GapStore, MetGap } from '#modules/streams/persistence/gap.store.js
 import type { Claim } from '#modules/streams/persistence/lease.store.js';
 import type { ItemSink } from '#modules/streams/reading/reader-items.js';
 import { Reader } from '#modules/streams/reading/reader.js';
+import type { Decoder } from '#modules/streams/reading/record-events.js';
 import { startAtCursor, type StartingPoint } from '#modules/streams/reading/starting-point.js';
 import { defaultStreamLimits } from '#modules/streams/reading/stream-limits.js';
 import type { TopicWatch } from '#modules/streams/reading/topic-watch.js';
@@ -47,6 +49,22 @@ export class StreamSimulation {
   /** Whether the reader's process must doubt its leases. */
   readonly leases = { stale: false };
   held: readonly Partition[] = PARTITIONS;
+  /** Whether the topic decodes. Every other record then waits for its schema. */
+  decodes = false;
+  private readonly resolved = new WeakSet<object>();
+  private readonly registry: Decoder = {
+    decodes: () => this.decodes,
+    resolveCached: (records) => records.findIndex((record) => !this.isResolved(record)),
+    resolve: async (records) => {
+      await turn();
+      for (const record of records) this.resolved.add(record);
+    },
+    eventOf: (record) => {
+      if (!this.isResolved(record)) throw new Error(`${record.offset} is not resolved`);
+      return fromRecord(record);
+    },
+    errorOf: () => undefined,
+  };
   reader = this.open(undefined);
 
   get state(): SubscriptionState {
@@ -74,6 +92,8 @@ export class StreamSimulation {
       topics: {} as TopicWatch,
       reporter: { countDelivered: () => undefined },
       counts: new DeliveryCounts(),
+      decoder: this.registry,
+      decoding: { waits: () => undefined, goesOn: () => undefined, undecodable: () => undefined },
       gaps: { record: (met: MetGap) => this.recordGap(met) } as unknown as GapStore,
       log: {
         read: (position: PartitionReadOptions) => this.read(position.partition, position.offset),
@@ -207,6 +227,10 @@ export class StreamSimulation {
         return isWanted && !this.handedOut.has(position) ? [position] : [];
       }),
     );
+  }
+
+  private isResolved(record: ReadRecord): boolean {
+    return record.offset % 2 === 0 || this.resolved.has(record);
   }
 
   private isWanted(filters: readonly FilterRevision[], partition: number, offset: number): boolean {

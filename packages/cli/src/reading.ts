@@ -20,6 +20,7 @@ export interface Selection extends FilterOptions {
   readonly key?: string;
   readonly keyBase64?: string;
   readonly partition?: number;
+  readonly raw?: boolean;
 }
 
 /** Adds the options of a selection. */
@@ -35,7 +36,8 @@ export const withSelection = (command: Command): Command =>
     .addOption(filterOption())
     .option('--key <key>', 'only events with this key')
     .option('--key-base64 <bytes>', 'the same for a key that is not text')
-    .option('--partition <number>', 'only this partition', atLeast(0));
+    .option('--partition <number>', 'only this partition', atLeast(0))
+    .option('--raw', 'the bytes of records, even if the topic decodes them');
 
 /** Reads a selection, and reports its gaps. */
 export class Reading {
@@ -59,6 +61,7 @@ export class Reading {
       key,
       keyBase64,
       partition,
+      raw: this.selection.raw,
       filter: filterOf(this.selection),
       signal,
       onRange: (range) => this.onRange(range),

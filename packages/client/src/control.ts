@@ -20,7 +20,7 @@ export interface Control {
 export type Line<Data> = Control | (Message<Data> & { control?: undefined; cursor: string });
 
 /**
- * Reports a gap, and detects an end that a new connection cannot cure.
+ * Reports a gap or a wait, and detects an end that a new connection cannot cure.
  * @throws MillraceError CLIENT.STREAM_ENDED, or the error of `onGap`
  */
 export async function obey(line: Control, name: string, { onGap }: ReadOptions): Promise<void> {
@@ -29,6 +29,7 @@ export async function obey(line: Control, name: string, { onGap }: ReadOptions):
     if (onGap) await onGap(facts as Gap);
     else warn(`"${name}" has missed events: ${JSON.stringify(facts)}`);
   }
+  if (control === 'waiting') warn(`"${name}" waits for the schema registry.`);
   if (control === 'end' && ['deleted', 'broken', 'revoked'].includes(line.reason!)) {
     const subject = line.reason === 'revoked' ? 'the key' : 'it';
     const message = `"${name}" has ended, because ${subject} is ${line.reason}.`;

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: b2a4b46c4b807f30aaed070b1d9785a1eebb4248e1c4dbd92b6ee2c04426a6d2
+ * Source: 8738364c6933e46898c62f3308b8b6e7380f8e915548129186c8fe598f47a663
  */
 export interface paths {
     "/livez": {
@@ -3252,6 +3252,8 @@ export interface components {
             } | null;
             /** @description Only this tenant's events. A tenant's key sets its own. */
             tenant?: string | null;
+            /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
+            raw?: boolean | null;
             /** @default 50 */
             limit?: number;
         };
@@ -11426,6 +11428,8 @@ export interface operations {
                 keyBase64?: string;
                 /** @description A filter expression as JSON. */
                 filter?: string;
+                /** @description Returns the bytes of records, even if the topic has `decode`. */
+                raw?: boolean;
             };
             header?: never;
             path: {
@@ -11504,6 +11508,8 @@ export interface operations {
                              * @description The time of the Kafka record, to which `from` and `to` refer.
                              */
                             storedAt: string | null;
+                            /** @description The schema that the record names, if its payload is still bytes. The topic's `decode` turns such payloads into JSON. */
+                            encodedWith?: string;
                             /** @description The exact text of a JSON payload that has line breaks. */
                             dataText?: string;
                         }[];
@@ -11926,7 +11932,10 @@ export interface operations {
     };
     BrowseController_one: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Returns the bytes of records, even if the topic has `decode`. */
+                raw?: boolean;
+            };
             header?: never;
             path: {
                 /** @example orders */
@@ -11993,6 +12002,8 @@ export interface operations {
                          * @description The time of the Kafka record, to which `from` and `to` refer.
                          */
                         storedAt: string | null;
+                        /** @description The schema that the record names, if its payload is still bytes. The topic's `decode` turns such payloads into JSON. */
+                        encodedWith?: string;
                         /** @description The exact text of a JSON payload that has line breaks. */
                         dataText?: string;
                     };
@@ -12833,15 +12844,20 @@ export interface operations {
                                         /** @description An attribute, or `data` and a path into the payload. */
                                         field: string;
                                         /** @enum {string} */
-                                        test: "exact" | "prefix" | "suffix" | "exists";
+                                        test: "exact" | "prefix" | "suffix" | "exists" | "gt" | "gte" | "lt" | "lte" | "arrayContains" | "elemMatch";
                                         /** @description Whether the filter requires the test to fail. */
                                         negated: boolean;
-                                        /** @description JSON text, cut if it is long. */
+                                        /** @description JSON text, cut if it is long. An array lists alternatives. */
                                         expected: string;
                                         /** @description Like `expected`. Null: the event lacks the field. Needs the scope `consume`. */
                                         found?: string | null;
                                     }[];
                                     moreClauses: number;
+                                    /**
+                                     * @description Why the filter could not look into the payload. `not-decoded`: it has a schema's id, and the topic needs `decode`.
+                                     * @enum {string}
+                                     */
+                                    unreadPayload?: "not-decoded" | "raw" | "undecodable" | "not-json";
                                 } | null;
                             };
                             /**

@@ -23,6 +23,8 @@ export interface TailOptions extends ReadOptions {
   /** Replaces `key` for a key that is not text. */
   readonly keyBase64?: string;
   readonly partition?: number;
+  /** Yields the bytes of records, even if the topic decodes them. */
+  readonly raw?: boolean;
   /** Called at the start of each connection, and when partitions are added. */
   readonly onRange?: (partitions: readonly PartitionRange[]) => void;
 }
@@ -93,7 +95,7 @@ export async function* tailBytes(
   const call = (): Call => ({
     path: '/v1/topics/{topic}/events',
     params: { topic },
-    query: { from, to, filter, key, keyBase64, partition },
+    query: { from, to, filter, key, keyBase64, partition, raw: options.raw },
     headers: cursor ? { 'last-event-id': cursor } : {},
   });
   for await (const lines of readLines(connection, call, signal)) {

@@ -41,6 +41,8 @@ export interface EventPosition {
   readonly headers?: readonly KafkaHeader[];
   /** The record's timestamp. Set it to show the event as a topic's list does. */
   readonly storedAtMs?: number;
+  /** The schema of a payload that is still bytes. It is shown with `storedAtMs`. */
+  readonly encodedWith?: string | undefined;
   /** The event's message id, if the caller has it already. */
   readonly messageId?: string;
 }
@@ -74,16 +76,22 @@ export function writeEnvelope(
   out.fragment(OFFSET);
   out.integer(offset);
   writeKey(out, event);
-  if (storedAtMs !== undefined) writeStored(out, event, storedAtMs);
+  if (storedAtMs !== undefined) writeStored(out, event, storedAtMs, position.encodedWith);
   if (headers !== undefined && headers.length > 0)
     out.text(`,"headers":${JSON.stringify(showHeaders(headers))}`);
   out.fragment(EVENT);
   writeEvent(out, event, options);
 }
 
-/** `storedAt`, and `dataText` if the payload is JSON whose line breaks the envelope replaces. */
-function writeStored(out: JsonWriter, { data }: CloudEvent, storedAtMs: number): void {
+/** `storedAt`, `encodedWith`, and `dataText` if the payload is JSON whose line breaks the envelope replaces. */
+function writeStored(
+  out: JsonWriter,
+  { data }: CloudEvent,
+  storedAtMs: number,
+  encodedWith: string | undefined,
+): void {
   out.fragment(storedAtMember(storedAtMs));
+  if (encodedWith !== undefined) out.ascii(`,"encodedWith":${JSON.stringify(encodedWith)}`);
   if (data?.kind !== 'json' || data.isOneLineJson || !data.bytes.some(isLineBreak)) return;
   out.ascii(',"dataText":');
   out.stringOfBytes(data.bytes);

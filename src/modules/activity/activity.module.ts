@@ -5,6 +5,7 @@ import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migra
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { OpaqueIds } from '#shared/portal/opaque-ids.js';
 import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
+import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { AttemptLog } from './domain/attempts/attempt.js';
 import { AttemptsController } from './http/attempts.controller.js';
 import { AuditLogController } from './http/audit-log.controller.js';
@@ -78,6 +79,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
         AddLastDeliveries1798243510000,
       ],
     }),
+    SchemaRegistryModule,
     TransportModule.forModule({ module: 'activity', sendsRequests: true }),
   ],
   controllers: [

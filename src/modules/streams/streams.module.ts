@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { streamHealthReported } from '#kafka/contracts/health.contracts.js';
 import { streamRequests } from '#kafka/contracts/streams.contracts.js';
+import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
 import { streamTables } from './persistence/stream-tables.js';
 import { StreamAdapter } from './reading/stream-adapter.js';
@@ -56,6 +57,7 @@ import { TryFilter } from './use-cases/try-filter.js';
       AddWatchedStreams1798243220003,
       AddPositionEpochs1798243210001,
     ],
+    imports: [SchemaRegistryModule],
     controllers: [
       StreamsController,
       ReadTokensController,

@@ -14,7 +14,8 @@ import { withRecordKey } from '#common/events/codec/record-key.js';
 import { EventData } from '#common/events/event-data.js';
 import { isTombstone } from '#common/events/event-key.js';
 import { RecordDoesNotFit } from '#common/events/registry/decoding.errors.js';
-import { frameOf, type Frame, type SchemaId } from '#common/events/registry/frame.js';
+import { schemaUrn } from '#common/events/registry/encoding.js';
+import { frameOf, type Frame } from '#common/events/registry/frame.js';
 import type { Schema } from './schema-cache.js';
 
 /** The extension of an event whose key or value Millrace could not decode. */
@@ -45,10 +46,6 @@ const JSON_TYPE = 'application/json';
 const BYTES_TYPE = 'application/octet-stream';
 const QUOTE = 0x22;
 const JAVA_LONG_BYTES = 8;
-
-/** The `dataschema` of a decoded event. Customers see it, so it does not name the registry. */
-export const schemaUrn = ({ kind, id }: SchemaId): string =>
-  `urn:schema-registry:${kind === 'globalId' ? 'global-id' : kind}:${id}`;
 
 function decode(schema: Schema, { payload }: Frame): Buffer | DecodeError {
   if ('error' in schema) return schema.error;

@@ -13,7 +13,7 @@ import { SchemaUnusable } from '#common/events/registry/decoding.errors.js';
 import type { SchemaId } from '#common/events/registry/frame.js';
 import { compileRegistered } from '#common/events/registry/registered-schema.js';
 import { Allowance } from '#common/quota/allowance.js';
-import { schemaUrn } from './decoded-event.js';
+import { schemaUrn } from '#common/events/registry/encoding.js';
 import { fetchSchema } from './fetch-schema.js';
 import { RegistryConnection } from './registry-connection.js';
 import { RegistryUnavailable } from './registry.errors.js';

@@ -45,7 +45,10 @@ subscriptions:
     ['topics:\n  a:\n  a:', 'm.yaml:3: This name appears twice'],
     ['topics: {}\n---\ntopics: {}', 'm.yaml:2: The file must be one document'],
     ['topics: &a { a: *a }', 'm.yaml has an alias that cannot be resolved'],
-    ['subscriptions:\n  a: { filter: { data: { gt: { n: 0.10000000000000000001 } } } }', 'm.yaml:2: Numbers beyond'],
+    [
+      'subscriptions:\n  a: { filter: { data: { gt: { n: 0.10000000000000000001 } } } }',
+      'm.yaml:2: Numbers beyond',
+    ],
     ['topics:\n  a: { retentionSeconds: .inf }', 'm.yaml:2: Numbers beyond'],
     ['topics: {}\nsubscriptions:', 'm.yaml:2: subscriptions must be a mapping.'],
     [

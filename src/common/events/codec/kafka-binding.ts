@@ -62,6 +62,12 @@ function structured(
   return viewOf(record, headers, { ...envelope.extensions, ...headers.extensions }, payload.data);
 }
 
+/** Short Avro and Protobuf values often pass for text. A header with a schema's id corrects that. */
+const formatOf = (value: ByteRange, type: string | undefined, { namesSchema }: HeaderReading) =>
+  namesSchema && type === undefined && EventData.at(value, undefined).kind === 'text'
+    ? 'application/octet-stream'
+    : type;
+
 function binary(
   record: ReadRecord,
   headers: HeaderReading,
@@ -73,7 +79,12 @@ function binary(
   // Some producers write an event without data as an empty value without a content type.
   const hasData = value !== undefined && (value.length > 0 || type !== undefined);
   const memo = isStored(record) ? record : undefined;
-  return viewOf(record, headers, extensions, hasData ? EventData.at(value, type, memo) : undefined);
+  return viewOf(
+    record,
+    headers,
+    extensions,
+    hasData ? EventData.at(value, formatOf(value, type, headers), memo) : undefined,
+  );
 }
 
 /**

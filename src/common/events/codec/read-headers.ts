@@ -5,6 +5,7 @@ import { attributeFault, isAttributeName } from '../attribute-rules.js';
 import type { ByteRange } from '../byte-range.js';
 import { isKnownAttribute, knownAttributes, type KnownAttribute } from '../cloud-event.js';
 import { isEventFormat } from '../content-type.js';
+import { valueSchemaHeaders } from '../registry/frame.js';
 import { indexOf, type StoredAttributes } from './event-view.js';
 import { RecentValues } from './recent-values.js';
 
@@ -24,6 +25,8 @@ export interface HeaderReading {
   extensions: Record<string, ByteRange> | undefined;
   /** Whether there is a `ce_` header, valid or not. */
   isBinary: boolean;
+  /** Whether a header has the id of the value's schema. */
+  namesSchema: boolean;
   contentType: ContentType | undefined;
   /** That header's value if it is a valid `datacontenttype`. */
   dataType: ByteRange | undefined;
@@ -32,6 +35,7 @@ export interface HeaderReading {
 }
 
 const PREFIX = 'ce_';
+const SCHEMA_HEADERS = new Set(valueSchemaHeaders.map((name) => name.toLowerCase()));
 const FIRST_PRINTABLE = 0x20;
 const LAST_PRINTABLE = 0x7e;
 
@@ -131,6 +135,7 @@ function keep(reading: HeaderReading, header: HeaderName, value: ByteRange): voi
   } else if (role === 'other') {
     if ((name === 'traceparent' || name === 'tracestate') && value.isUtf8())
       reading[name] = value.toString();
+    else if (SCHEMA_HEADERS.has(name)) reading.namesSchema = true;
   } else if (keepAttribute(reading, header, value) || value.isUtf8()) reading.isBinary = true;
 }
 
@@ -142,6 +147,7 @@ export function readHeaders(headers: ByteRange): HeaderReading {
     attributes: noAttributes.slice(),
     extensions: undefined,
     isBinary: false,
+    namesSchema: false,
     contentType: undefined,
     dataType: undefined,
     traceparent: undefined,

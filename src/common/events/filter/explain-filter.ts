@@ -36,6 +36,8 @@ export interface FilterExplanation {
   readonly clauses: readonly Clause[];
   /** How many further clauses the limit has left out. */
   readonly moreClauses: number;
+  /** Whether any of these clauses is about the payload. */
+  readonly testsData: boolean;
 }
 
 interface Match {
@@ -117,5 +119,6 @@ export function explainFilter(
     expected: expectedText(condition),
     found: foundText(condition, event),
   }));
-  return { passes, clauses, moreClauses: deciding.length - clauses.length };
+  const testsData = deciding.some(({ condition }) => condition.op === 'data');
+  return { passes, clauses, moreClauses: deciding.length - clauses.length, testsData };
 }

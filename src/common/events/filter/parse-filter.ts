@@ -2,7 +2,14 @@ import { decimalOf } from '#common/json/exact-numbers.js';
 import { isJsonObject } from '#common/json/json-object.js';
 import { isAttributeName } from '../attribute-rules.js';
 import { parseDataPath } from './data-path.js';
-import { dataTests, type DataCondition, type FilterNode, type NumberValue, type Scalar, type TextTest } from './filter-node.js';
+import {
+  dataTests,
+  type DataCondition,
+  type FilterNode,
+  type NumberValue,
+  type Scalar,
+  type TextTest,
+} from './filter-node.js';
 import { FilterDialectUnknown, FilterInvalid, FilterTooLarge } from './filter.errors.js';
 
 /**
@@ -174,7 +181,9 @@ const attributeText = (value: unknown, where: string): string => {
 const textOf = (value: unknown, test: TextTest, where: string): string => {
   if (typeof value !== 'string' || (value === '' && test !== 'exact'))
     throw invalid(
-      test === 'exact' ? 'Expected a plain value, or a list of them' : `"${test}" takes a non-empty string`,
+      test === 'exact'
+        ? 'Expected a plain value, or a list of them'
+        : `"${test}" takes a non-empty string`,
       where,
     );
   if (value.length > filterLimits.textLength)

@@ -30,6 +30,11 @@ const headerNames = (part: string) => ({
 });
 const HEADERS = { key: headerNames('key'), value: headerNames('value') };
 
+/** The headers that may have the id of a value's schema. */
+export const valueSchemaHeaders = (['confluent', 'globalId', 'contentId'] as const).map(
+  (name) => HEADERS.value[name],
+);
+
 /** Registries count from 1. So a small Java long, whose first five bytes are zero, is no frame. */
 const numbered = (kind: SchemaId['kind'], id: number | bigint, payload: Buffer) =>
   id > 0 ? { schema: { kind, id: String(id) }, payload } : undefined;

@@ -15,7 +15,7 @@ import {
   subscriptionStatuses,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { attemptSchema } from '../domain/attempts/attempt.js';
-import { matchResults, type MatchResult } from '../domain/fate/match.js';
+import { matchResults, unreadReasons, type MatchResult } from '../domain/fate/match.js';
 import { fateStates, nextSteps } from '../domain/fate/outcome.js';
 import { SHOWN_ATTEMPTS } from '../domain/fate/subscription-fate.js';
 
@@ -37,6 +37,12 @@ const filter = s.object({
   isCurrent: s.boolean('False: the filter has changed since.'),
   clauses: s.array(clause, 'The conditions that decide the result.'),
   moreClauses: s.integer(),
+  unreadPayload: s.optional(
+    s.choice(
+      unreadReasons,
+      "Why the filter could not look into the payload. `not-decoded`: it has a schema's id, and the topic needs `decode`.",
+    ),
+  ),
 });
 
 const subscriptionFate = s.object({

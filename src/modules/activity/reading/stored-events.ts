@@ -2,14 +2,16 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
+import { encodingOf } from '#common/events/registry/encoding.js';
 import { EventNotFound, TopicNotFound } from '#common/events/topic.errors.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
 import { LogTopicGone, LogUnavailable, LogUnreadable } from '#kafka/client/log.errors.js';
 import { findRecord } from '#kafka/client/read-record.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import type { EventPosition } from '#kafka/contracts/delivery-status.js';
-import { seesTenant } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { readOnce, type RecordView } from '#shared/schema-registry/read-once.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { LocatedEvent } from '../domain/fate/match.js';
 
 const READ_WITHIN_MS = 2_000;
@@ -22,11 +24,14 @@ export interface StoredEvent extends LocatedEvent {
 /** Reads the event whose fate or delivery a caller asks for. */
 @Injectable()
 export class StoredEvents {
-  constructor(@Inject(EVENT_LOG) private readonly log: EventLog) {}
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    private readonly decoder: RecordDecoder,
+  ) {}
 
   /**
    * The event at a position. The tenant of a lost event is unknown, so only the operator gets it.
-   * @throws TopicNotFound, EventNotFound, LogUnavailable
+   * @throws TopicNotFound, EventNotFound, LogUnavailable, RegistryUnavailable
    */
   async require(
     principal: Principal,
@@ -38,16 +43,24 @@ export class StoredEvents {
     if (partition >= description.partitions.length) throw new EventNotFound();
     const position = { topic, topicId: description.id, partition, offset };
     const record = await this.recordAt(position);
-    const event = record === undefined ? null : fromRecord(record);
-    if (!seesTenant(principal, event?.tenant ?? null)) throw new EventNotFound();
-    return { position, event, leaderEpoch: record?.leaderEpoch, record };
+    if (record === undefined && principal.tenant === null) return { position, event: null, record };
+    const event = record && (await readOnce(this.decoder, record, principal));
+    if (record === undefined || event === undefined) throw new EventNotFound();
+    const plain = fromRecord(record);
+    const rawEvent = this.decoder.decodes(topic) ? plain : undefined;
+    const isEncoded = encodingOf(record, plain) !== undefined;
+    return { position, event, rawEvent, isEncoded, leaderEpoch: record.leaderEpoch, record };
   }
 
-  /** The event at a position, of any tenant; undefined: Kafka has lost it. @throws LogUnavailable */
-  async find(position: EventPosition): Promise<CloudEvent | undefined> {
+  /**
+   * The event at a position, as a subscription gets it.
+   * @returns undefined if Kafka has lost it, or has another tenant's event there
+   * @throws LogUnavailable, RegistryUnavailable
+   */
+  async find(position: EventPosition, view: RecordView): Promise<CloudEvent | undefined> {
     try {
       const record = await this.recordAt(position);
-      return record && fromRecord(record);
+      return record && (await readOnce(this.decoder, record, view));
     } catch (error) {
       if (error instanceof EventNotFound || error instanceof LogTopicGone) return undefined;
       throw error;

@@ -19,7 +19,7 @@ import { OpenTopicReader } from '../use-cases/open-topic-reader.js';
 import { eventBody, listBody } from './event-bodies.js';
 import { negotiate } from './stream-format.js';
 import { StreamResponder } from './stream-responder.js';
-import { BrowseQueryParameters, oneEvent, pageOfEvents } from './streams.dto.js';
+import { BrowseQueryParameters, EventQuery, oneEvent, pageOfEvents } from './streams.dto.js';
 
 const JSON_BODY = 'application/json; charset=utf-8';
 
@@ -91,10 +91,11 @@ export class BrowseController {
     @Param('topic') topic: string,
     @Param('partition', naturalNumber()) partition: number,
     @Param('offset', naturalNumber()) offset: number,
+    @Query() { raw }: EventQuery,
     @Res() reply: FastifyReply,
   ): Promise<void> {
     const found = await this.quotas.scan(holderOf(principal), gone, () =>
-      this.getEvent.execute(principal, topic, partition, offset),
+      this.getEvent.execute(principal, topic, partition, offset, raw),
     );
     await reply.type(JSON_BODY).send(eventBody(found));
   }

@@ -2,11 +2,17 @@ import { ApiHideProperty, type ApiResponseOptions } from '@nestjs/swagger';
 import { Allow } from 'class-validator';
 
 import { DEFAULT_PAGE_LIMIT, MAX_PAGE_LIMIT } from '#common/collections/paging.js';
-import { Field, OptionalField, OptionalText, QueryInteger } from '#common/http/fields.js';
+import {
+  Field,
+  OptionalField,
+  OptionalText,
+  QueryFlag,
+  QueryInteger,
+} from '#common/http/fields.js';
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { gapSchema, positionFields, recordHeaderSchema } from '#kafka/contracts/delivery-shapes.js';
-import { envelopeFields, filterSchema } from '#kafka/contracts/event-shapes.js';
+import { envelopeFields, filterSchema, rawSchema } from '#kafka/contracts/event-shapes.js';
 
 const MAX_CURSOR = 64 * 1024;
 
@@ -48,6 +54,14 @@ export class CommitBody {
 
 const MAX_TEXT = 16 * 1024;
 
+const RAW = 'Returns the bytes of records, even if the topic has `decode`.';
+
+/** Query of GET /v1/topics/{topic}/events/{partition}/{offset}. */
+export class EventQuery {
+  @QueryFlag(RAW)
+  readonly raw?: boolean;
+}
+
 /** Query of GET /v1/topics/{topic}/events. */
 export class BrowseQueryParameters extends PageQuery {
   @QueryInteger({ minimum: 0, description: 'Default: all partitions, ordered by time.' })
@@ -81,6 +95,9 @@ export class BrowseQueryParameters extends PageQuery {
 
   @OptionalText(MAX_TEXT, 'A filter expression as JSON.')
   readonly filter?: string;
+
+  @QueryFlag(RAW)
+  readonly raw?: boolean;
 }
 
 /** How long a read token lasts, unless the request says so. */
@@ -109,6 +126,9 @@ export class TryFilterBody {
     description: "Only this tenant's events. A tenant's key sets its own.",
   })
   readonly tenant?: string | null;
+
+  @OptionalField(rawSchema)
+  readonly raw?: boolean | null;
 
   @OptionalField(s.integer({ minimum: 1, maximum: MAX_PAGE_LIMIT, default: DEFAULT_PAGE_LIMIT }))
   readonly limit?: number;
@@ -152,6 +172,11 @@ const envelope = s.object({
 const storedEvent = s.object({
   ...envelope.properties,
   storedAt: s.nullable(s.time('The time of the Kafka record, to which `from` and `to` refer.')),
+  encodedWith: s.optional(
+    s.string(
+      "The schema that the record names, if its payload is still bytes. The topic's `decode` turns such payloads into JSON.",
+    ),
+  ),
   dataText: s.optional(s.string('The exact text of a JSON payload that has line breaks.')),
 });
 

@@ -5,6 +5,7 @@ import { isBase64 } from '#common/events/codec/json-format.js';
 import { hasKey } from '#common/events/event-key.js';
 import { compileFilter, type EventPredicate } from '#common/events/filter/compile-filter.js';
 import { applicationHeaders } from '#common/events/record-headers.js';
+import { encodingOf } from '#common/events/registry/encoding.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { RequestInvalid, CursorInvalid } from '#common/http/request-errors.js';
 import {
@@ -54,6 +55,8 @@ export interface BrowseQuery extends BrowseWhere {
   readonly keyBase64?: string;
   /** A filter expression. */
   readonly filter?: unknown;
+  /** Whether records stay as they are, even if the topic decodes them. */
+  readonly raw?: boolean;
 }
 
 /**
@@ -67,7 +70,8 @@ export const foundEvent = (
 ): FoundEvent => {
   const { topic, partition, offset, timestamp } = record;
   const shown = tenant === null ? applicationHeaders(record) : [];
-  return { event, position: { topic, partition, offset, headers: shown, storedAtMs: timestamp } };
+  const stored = { storedAtMs: timestamp, encodedWith: encodingOf(record, event) };
+  return { event, position: { topic, partition, offset, headers: shown, ...stored } };
 };
 
 function wantedKey({ key, keyBase64 }: BrowseQuery): Buffer | undefined {

@@ -96,6 +96,10 @@ export class PartitionSource implements LoopOwner {
     return this.options.partition;
   }
 
+  get isClosed(): boolean {
+    return this.loop.isClosed;
+  }
+
   /** Its part of a cursor. Each event needs those of all partitions, so it is kept until it changes. */
   get cursorPart(): string {
     const { partition, position, epoch } = this;

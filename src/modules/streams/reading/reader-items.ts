@@ -13,10 +13,11 @@ export interface FoundEvent {
 
 /**
  * A message about the stream itself: `assigned` (the reader's present partitions), `gap`, `paused`,
- * `resumed`, `range` (the offsets that a topic's reader will read).
+ * `resumed`, `range` (the offsets that a topic's reader will read), `waiting` (for the schema
+ * registry).
  */
 export interface ControlItem {
-  readonly name: 'assigned' | 'range' | 'gap' | 'paused' | 'resumed';
+  readonly name: 'assigned' | 'range' | 'gap' | 'paused' | 'resumed' | 'waiting';
   readonly body: Readonly<Record<string, unknown>>;
   readonly cursor: string;
 }

@@ -61,6 +61,11 @@ const freeze = fc.boolean().map((stale) =>
     simulation.reader.wake();
   }),
 );
+const decode = fc
+  .boolean()
+  .map((decodes) =>
+    step(decodes ? 'decode' : 'stop decoding', (simulation) => (simulation.decodes = decodes)),
+  );
 const expire = fc
   .tuple(partition, share)
   .map(([of, part]) =>
@@ -97,6 +102,7 @@ const steps = fc.oneof(
     hear,
     pause,
     freeze,
+    decode,
     expire,
     damage,
     commit,

@@ -1,7 +1,6 @@
 import { Logger } from '@nestjs/common';
 
 import { messageOf } from '#common/errors/message-of.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { positionOf } from '#common/events/event-envelope.js';
 import type { EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
@@ -13,6 +12,7 @@ import {
   newestRevision,
   SubscriptionMatcher,
 } from '#shared/subscriptions/domain/subscription-matcher.js';
+import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { cursorHead, cursorLayout, type Cursor } from '../domain/cursor.js';
 import { MovingCursor } from '../domain/moving-cursor.js';
 import type { Skipped } from '../domain/skipped.js';
@@ -22,6 +22,7 @@ import type { LeaseProof } from './lease-proof.js';
 import { PartitionSource, type SourceOwner } from './partition-source.js';
 import { Puller, type Collected } from './puller.js';
 import type { ControlItem, EndReason, ItemSink, Pulled, PullOptions } from './reader-items.js';
+import { isOfTenant, RecordEvents, type Decoder, type EventsOwner } from './record-events.js';
 import { SourceSet } from './source-set.js';
 import { Beginnings, type StartingPoint } from './starting-point.js';
 import { sliceLimits, type StreamLimits } from './stream-limits.js';
@@ -87,6 +88,8 @@ export interface ReaderServices extends RecoveryServices {
   readonly leases: Pick<LeaseProof, 'stale'>;
   readonly reporter: Pick<Reporter, 'countDelivered'>;
   readonly counts: DeliveryCounts;
+  readonly decoder: Decoder;
+  readonly decoding: Pick<DecodingReports, 'waits' | 'goesOn' | 'undecodable'>;
 }
 
 /** The reader's id, key and start. */
@@ -101,13 +104,14 @@ export interface ReaderIdentity {
  * One reader of a subscription. It merges its partitions into one stream of items, which a client
  * pulls. It keeps at most one slice per partition, so not pulling causes back-pressure.
  */
-export class Reader implements SourceOwner {
+export class Reader implements SourceOwner, EventsOwner {
   readonly client: PollClient = { idleSince: undefined, uncommitted: undefined };
   private readonly logger = new Logger('StreamReader');
   private readonly sources = new SourceSet();
   private readonly beginnings: Beginnings;
   private readonly notices: Omit<ControlItem, 'cursor'>[] = [];
   private readonly puller = new Puller(this, (sink, budget) => this.collect(sink, budget));
+  private readonly events: RecordEvents;
   private matcher: SubscriptionMatcher;
   private assignedOnce = false;
   private assignmentChanged = false;
@@ -123,6 +127,7 @@ export class Reader implements SourceOwner {
     private topicId: string,
   ) {
     this.matcher = new SubscriptionMatcher(state);
+    this.events = new RecordEvents(services.decoder, this);
     this.beginnings = new Beginnings(identity.startingPoint);
   }
 
@@ -247,6 +252,17 @@ export class Reader implements SourceOwner {
     this.announce('gap', { partition, fromOffset: from, toOffset: to, reason });
   }
 
+  onWait(partition: number, error: unknown, isNew: boolean): void {
+    this.services.decoding.waits(this.state.uid);
+    if (!isNew) return;
+    this.onFailure(partition, error);
+    this.announce('waiting', { reason: 'registry-unavailable' });
+  }
+
+  onWaitEnd(): void {
+    this.services.decoding.goesOn(this.state.uid);
+  }
+
   private drop(source: PartitionSource): void {
     this.sources.drop(source);
     this.assignmentChanged = true;
@@ -270,10 +286,12 @@ export class Reader implements SourceOwner {
     const withheld = this.paused || this.endReason !== undefined || this.services.leases.stale;
     if (withheld) return { count: notices.length, left: budget, more: 'none' };
     const cursor = new MovingCursor(this, cursorLayout);
-    const { counts } = this.services;
+    const { counts, decoder, decoding } = this.services;
+    const { uid, topic, tenant, raw } = this.state;
+    const decodes = !raw && decoder.decodes(topic);
+    const eventOf = this.events.reading(decodes, isOfTenant(tenant));
     const now = Date.now();
-    const { left, more } = this.sources.take(budget, (record, source) => {
-      const event = fromRecord(record);
+    const { left, more } = this.sources.take(budget, eventOf, (record, event, source) => {
       const { partition, offset, leaderEpoch } = record;
       if (!this.matcher.matches(this.topicId, { partition, offset, leaderEpoch, event }))
         return false;
@@ -282,6 +300,7 @@ export class Reader implements SourceOwner {
       const after = cursor.at(partition, source.position.offset, source.position.leaderEpoch);
       sink.event(event, positionOf(record, this.state), after);
       counts.delivered(1, record.bytes, record.timestamp, now);
+      if (decodes && decoder.errorOf(record) !== undefined) decoding.undecodable(uid);
       return true;
     });
     const events = budget.maxEvents - left.maxEvents;

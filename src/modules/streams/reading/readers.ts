@@ -15,6 +15,8 @@ import { Reporter } from '#shared/attempt-log/reporter.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { KeyUses } from '#shared/auth/key-uses.js';
 import { ADMIN } from '#shared/auth/principal.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { TooManyReaders } from '../domain/streams.errors.js';
 import { GapStore } from '../persistence/gap.store.js';
@@ -87,6 +89,8 @@ export class Readers implements OnModuleDestroy {
     private readonly metrics: DeliveryMetrics,
     private readonly skips: SkipCommitter,
     private readonly uses: KeyUses,
+    private readonly decoder: RecordDecoder,
+    private readonly decoding: DecodingReports,
     @Inject(CLOCK) private readonly clock: Clock,
     quotas: Quotas,
   ) {
@@ -128,7 +132,10 @@ export class Readers implements OnModuleDestroy {
 
   /** Opens a reader without a subscription. @throws TooManyReaders, ShuttingDown */
   readTopic(holder: Holder, reading: TopicReading): TopicReader {
-    const reader = this.admit(holder, () => new TopicReader(this.log, this.limits, reading));
+    const reader = this.admit(
+      holder,
+      () => new TopicReader(this.log, this.limits, this.decoder, reading),
+    );
     this.ofTopics.add(reader);
     if (this.isRevoked(reader.keyUid)) reader.end('revoked');
     return reader;
@@ -181,9 +188,20 @@ export class Readers implements OnModuleDestroy {
     identity: ReaderIdentity,
     own: Partial<ReaderServices> = {},
   ): Reader {
-    const { log, limits, topics, gaps, leases, reporter } = this;
+    const { log, limits, topics, gaps, leases, reporter, decoder, decoding } = this;
     const counts = this.metrics.of(subscription.topic);
-    const services = { log, limits, topics, gaps, leases, reporter, counts, ...own };
+    const services = {
+      log,
+      limits,
+      topics,
+      gaps,
+      leases,
+      reporter,
+      counts,
+      decoder,
+      decoding,
+      ...own,
+    };
     const reader = this.admit(holder, () => new Reader(services, subscription, identity, topic.id));
     this.open.add(reader);
     return reader;

@@ -1,3 +1,4 @@
+import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { rematchOffset } from '#shared/subscriptions/domain/subscription-matcher.js';
@@ -5,9 +6,12 @@ import type { Cursor } from '../domain/cursor.js';
 import type { SkippedRange } from '../domain/skipped.js';
 import type { PartitionSource } from './partition-source.js';
 import type { Budget } from './reader-items.js';
+import type { EventOf } from './record-events.js';
 
 /** After this many records, other work of the process can run. */
 const SCAN_AT_ONCE = 2_000;
+/** A record counts once more for each so many bytes that decoding has added. */
+const BYTES_PER_SCAN = 1_024;
 /** Size of an event in addition to its record. */
 const EVENT_OVERHEAD_BYTES = 200;
 
@@ -15,7 +19,7 @@ const EVENT_OVERHEAD_BYTES = 200;
 export interface Taken {
   readonly left: Budget;
   /**
-   * `now`: records were taken, and more may be ready. `soon`: they are being fetched. `none`: the log
+   * `now`: records were taken, and more may be ready. `soon`: they, or their schemas, are being fetched. `none`: the log
    * has no more yet.
    */
   readonly more: 'now' | 'soon' | 'none';
@@ -97,17 +101,26 @@ export class SourceSet {
    * @param use called after each record is taken, so positions are already after it. @returns
    * whether the record is an event for the client, and so counts against the budget
    */
-  take(budget: Budget, use: (record: LogRecord, source: PartitionSource) => boolean): Taken {
+  take(
+    budget: Budget,
+    eventOf: EventOf,
+    use: (record: LogRecord, event: CloudEvent, source: PartitionSource) => boolean,
+  ): Taken {
     let { maxEvents: events, maxBytes: bytes } = budget;
     let scans = SCAN_AT_ONCE;
     const now = performance.now();
     for (const source of this.sources.values()) source.dropStale(now);
     for (const source of this.rotated())
-      for (; events > 0 && bytes > 0 && scans > 0 && source.peek() !== undefined; scans -= 1) {
-        const record = source.shift();
-        if (!use(record, source)) continue;
+      while (events > 0 && bytes > 0 && scans > 0) {
+        const record = source.peek();
+        const event = record && eventOf(record, source);
+        if (record === undefined || event === undefined) break;
+        source.shift();
+        const added = Math.max(0, (event.data?.length ?? 0) - record.bytes);
+        scans -= 1 + Math.floor(added / BYTES_PER_SCAN);
+        if (!use(record, event, source)) continue;
         events -= 1;
-        bytes -= record.bytes + EVENT_OVERHEAD_BYTES;
+        bytes -= record.bytes + added + EVENT_OVERHEAD_BYTES;
       }
     for (const source of this.sources.values()) source.demand();
     return {

@@ -1,6 +1,7 @@
 import { Logger } from '@nestjs/common';
 
 import { messageOf } from '#common/errors/message-of.js';
+import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
 import { reconcile, type Gap, type LogState, type Reconciled } from '#kafka/client/position.js';
 import { MovingCursor } from '../domain/moving-cursor.js';
@@ -18,6 +19,7 @@ import type {
   PullOptions,
   Budget,
 } from './reader-items.js';
+import { isOfTenant, RecordEvents, type Decoder, type EventsOwner } from './record-events.js';
 import { SourceSet } from './source-set.js';
 import { sliceLimits, type StreamLimits } from './stream-limits.js';
 
@@ -26,8 +28,12 @@ export interface TopicReading {
   readonly keyUid: string;
   readonly topic: BrowsedTopic;
   readonly ranges: readonly PartitionRange[];
+  /** The key's tenant. The records of others need no schema. */
+  readonly tenant: string | null;
+  /** Whether records stay as they are, even if the topic decodes them. */
+  readonly raw: boolean;
   /** Returns undefined for a record that the client does not want, or may not see. */
-  select(record: LogRecord): FoundEvent | undefined;
+  select(record: LogRecord, event: CloudEvent): FoundEvent | undefined;
 }
 
 /** A partition's source, and the offset at which it ends. */
@@ -37,20 +43,23 @@ interface Part {
 }
 
 /** Reads or follows a range of a topic. It has no subscription and no lease, and stores nothing. */
-export class TopicReader implements ItemReader, SourceOwner {
+export class TopicReader implements ItemReader, SourceOwner, EventsOwner {
   ended: EndReason | undefined;
   private readonly logger = new Logger('TopicReader');
   private readonly parts = new Map<number, Part>();
   /** The sources that have not reached their end. */
   private readonly sources = new SourceSet();
+  private readonly events: RecordEvents;
   private readonly notices: ControlItem[] = [];
   private readonly puller = new Puller(this, (sink, budget) => this.collect(sink, budget));
 
   constructor(
     private readonly log: EventLog,
     private readonly limits: StreamLimits,
+    private readonly decoder: Decoder,
     private readonly reading: TopicReading,
   ) {
+    this.events = new RecordEvents(decoder, this);
     this.add(reading.ranges);
   }
 
@@ -127,6 +136,12 @@ export class TopicReader implements ItemReader, SourceOwner {
       this.announce('gap', { partition, fromOffset: from, toOffset: Math.min(to, end), reason });
   }
 
+  onWait(partition: number, error: unknown, isNew: boolean): void {
+    if (!isNew) return;
+    this.onFailure(partition, error);
+    this.announce('waiting', { reason: 'registry-unavailable' });
+  }
+
   private remaining(): readonly PartitionRange[] {
     const ranges: PartitionRange[] = [];
     for (const { source, to } of this.parts.values())
@@ -143,9 +158,16 @@ export class TopicReader implements ItemReader, SourceOwner {
     const notices = this.notices.splice(0);
     for (const notice of notices) sink.control(notice);
     const cursor = new MovingCursor(this, rangeLayout);
-    const { left, more } = this.sources.take(budget, (record, { partition, position: next }) => {
+    const { topic, tenant, raw } = this.reading;
+    const isOwn = isOfTenant(tenant);
+    const eventOf = this.events.reading(
+      !raw && this.decoder.decodes(topic.name),
+      (record) => record.offset < this.parts.get(record.partition)!.to && isOwn?.(record) !== false,
+    );
+    const { left, more } = this.sources.take(budget, eventOf, (record, event, source) => {
+      const { partition, position: next } = source;
       const { to } = this.parts.get(partition)!;
-      const found = record.offset < to ? this.reading.select(record) : undefined;
+      const found = record.offset < to ? this.reading.select(record, event) : undefined;
       if (found === undefined) return false;
       const after = cursor.at(partition, Math.min(next.offset, to), next.leaderEpoch);
       sink.event(found.event, found.position, after);

@@ -1,13 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
-
 import { type EventPredicate } from '#common/events/filter/compile-filter.js';
 
 import { BoundedScan, peekUntil, type UnreadablePart } from '#kafka/client/bounded-scan.js';
 import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { readOnce } from '#shared/schema-registry/read-once.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { offlineOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { encodeBrowseCursor } from '../domain/browse-cursor.js';
 import type { PartitionRange } from '../domain/topic-range.js';
@@ -55,12 +55,13 @@ export class BrowseEvents {
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
     private readonly start: BrowseStart,
+    private readonly decoder: RecordDecoder,
   ) {}
 
   /**
    * Returns events of all partitions in the order of their timestamps.
    * @throws TopicNotFound, TopicForbidden, PositionInvalid, CursorInvalid,
-   *   FilterInvalid, LogUnavailable
+   *   FilterInvalid, LogUnavailable, RegistryUnavailable
    */
   async execute(principal: Principal, topicName: string, query: BrowseQuery): Promise<BrowsePage> {
     const wanted = wantedBy(principal, query);
@@ -85,13 +86,14 @@ export class BrowseEvents {
     principal: Principal,
     scans: readonly Scan[],
     wanted: EventPredicate,
-    { limit, order }: BrowseQuery,
+    { limit, order, raw }: BrowseQuery,
   ): Promise<readonly FoundEvent[]> {
     const timeUp = AbortSignal.timeout(MAX_MS);
     const found: FoundEvent[] = [];
     // The next record of each scan. Only the scan whose record was taken is asked again.
     const heads: (LogRecord | undefined)[] = [];
     for (const scan of scans) heads.push(await peekUntil(scan, timeUp));
+    const view = { tenant: principal.tenant, raw };
     let bytes = 0;
     let taken: number | undefined;
     for (let scanned = 0; scanned < MAX_SCANNED && bytes < MAX_BYTES; scanned += 1) {
@@ -101,10 +103,10 @@ export class BrowseEvents {
       if (taken === undefined || timeUp.aborted) break;
       const record = heads[taken]!;
       scans[taken]!.take();
-      const event = fromRecord(record);
-      if (!wanted(event)) continue;
+      const event = await readOnce(this.decoder, record, view);
+      if (event === undefined || !wanted(event)) continue;
       found.push(foundEvent(principal, record, event));
-      bytes += record.bytes;
+      bytes += Math.max(record.bytes, event.data?.length ?? 0);
     }
     return found;
   }

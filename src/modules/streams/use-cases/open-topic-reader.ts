@@ -1,7 +1,6 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
 import { messageOf } from '#common/errors/message-of.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { holderOf } from '#shared/auth/holder.js';
@@ -38,10 +37,9 @@ export class OpenTopicReader {
       keyUid: principal.keyUid,
       topic,
       ranges,
-      select: (record) => {
-        const event = fromRecord(record);
-        return wanted(event) ? foundEvent(principal, record, event) : undefined;
-      },
+      tenant: principal.tenant,
+      raw: query.raw ?? false,
+      select: (record, event) => (wanted(event) ? foundEvent(principal, record, event) : undefined),
     });
     const follows = ranges.every(({ to }) => to === Infinity);
     this.repeat(reader, follows, async () => {

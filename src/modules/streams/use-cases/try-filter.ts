@@ -1,11 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { DEFAULT_PAGE_LIMIT } from '#common/collections/paging.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { readOnce } from '#shared/schema-registry/read-once.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { BrowseStart } from '../reading/browse-start.js';
 import { BackwardScan } from '../reading/reverse-scan.js';
 
@@ -14,6 +15,8 @@ export interface FilterTrial {
   readonly filter?: unknown;
   /** Only this tenant's events, as for a subscription of the tenant. */
   readonly tenant?: string | null;
+  /** As for a subscription with `raw`. */
+  readonly raw?: boolean | null;
   readonly limit?: number | null;
 }
 
@@ -33,11 +36,13 @@ export class TryFilter {
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
     private readonly start: BrowseStart,
+    private readonly decoder: RecordDecoder,
   ) {}
 
   /**
    * @returns the events, newest first
-   * @throws TopicNotFound, TopicForbidden, TenantForbidden, FilterInvalid, LogUnavailable
+   * @throws TopicNotFound, TopicForbidden, TenantForbidden, FilterInvalid, LogUnavailable,
+   *   RegistryUnavailable
    */
   async execute(principal: Principal, name: string, trial: FilterTrial): Promise<TriedEvent[]> {
     const tenant = tenantFor(principal, trial.tenant);
@@ -48,8 +53,8 @@ export class TryFilter {
     const tried: TriedEvent[] = [];
     for (let offsets = limit; tried.length < limit && !scan.finished; offsets *= 2) {
       for await (const record of scan.step(offsets)) {
-        const event = fromRecord(record);
-        if (tenant !== null && event.tenant !== tenant) continue;
+        const event = await readOnce(this.decoder, record, { tenant, raw: trial.raw });
+        if (event === undefined) continue;
         const { partition, offset, timestamp: storedAtMs } = record;
         const { type, subject = null } = event;
         tried.push({ partition, offset, type, subject, storedAtMs, matches: passes(event) });

@@ -156,13 +156,17 @@ describe('the index of subscriptions', () => {
       'values, beside a type that all share',
       (own) => ({ all: [{ exact: { type: 'b5000' } }, { data: { exact: { customer: own } } }] }),
     ],
-  ])('does not scan 10,000 subscriptions with lists of %s', (_, filterOfValues) => {
+  ])('does not scan 10,000 subscriptions with lists of %s', (_name, filterOfValues) => {
     const index = new SubscriptionIndex<ReturnType<typeof itemOf>>();
     const items = Array.from({ length: 10_000 }, (_, n) =>
       itemOf(filterOfValues([`a${n}`, `b${n}`])),
     );
     for (const item of items) index.add(item);
-    const data = { customer: 'a5000', tags: ['x', 'a5000', 'b5000'], items: [{}, { sku: 'a5000' }] };
+    const data = {
+      customer: 'a5000',
+      tags: ['x', 'a5000', 'b5000'],
+      items: [{}, { sku: 'a5000' }],
+    };
     const candidates = index.candidates({ event: eventOf('b5000', data) });
     expect(candidates.filter((item) => item === items[5_000])).toHaveLength(1);
     expect(candidates.length).toBeLessThan(20);

@@ -1,9 +1,20 @@
 import { Link } from '@tanstack/react-router';
 import { useQuery } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { hasStatus } from '../../api/client';
-import { Empty, Facts, Id, JsonView, Loaded, Notice, TextView, Time } from '../../components';
+import {
+  Button,
+  Empty,
+  Facts,
+  Id,
+  JsonView,
+  Loaded,
+  Notice,
+  TextView,
+  Time,
+} from '../../components';
 import { useSession } from '../session/session';
+import { DecodeNote, isDecoded } from './decoding';
 import { eventQuery, type EventPosition, type StoredEvent } from './queries';
 
 const DAY_MS = 86_400_000;
@@ -16,8 +27,7 @@ type CloudEvent = Record<string, unknown>;
 export const titleOf = (type: unknown): string =>
   typeof type === 'string' ? type.slice(0, TITLE_CHARACTERS) : 'Event';
 
-/** The data of an event. */
-export function Payload({ event }: { event: CloudEvent }) {
+function Data({ event }: { event: CloudEvent }) {
   const { data, data_base64: base64, millracetombstone: isTombstone } = event;
   if (isTombstone)
     return <Empty title="This event is a tombstone.">It says that its key is deleted.</Empty>;
@@ -31,6 +41,39 @@ export function Payload({ event }: { event: CloudEvent }) {
   if (typeof data === 'string') return <TextView text={data} label="Payload" />;
   if (data === undefined) return <Empty title="This event has no payload." />;
   return <JsonView value={data} label="Payload" />;
+}
+
+/** The data of an event, after its schema or the reason why it is not decoded. */
+export function Payload({ event, encodedWith }: { event: CloudEvent; encodedWith?: string }) {
+  return (
+    <>
+      <DecodeNote event={event} encodedWith={encodedWith} />
+      <Data event={event} />
+    </>
+  );
+}
+
+function RawData({ stored: { topic, partition, offset } }: { stored: StoredEvent }) {
+  const query = useQuery(eventQuery({ topic, partition, offset }, true));
+  return (
+    <Loaded query={query} what="the raw record">
+      {({ event }) => <Data event={event} />}
+    </Loaded>
+  );
+}
+
+/** The payload of a topic's event. A decoded one can be shown raw. */
+export function StoredPayload({ stored }: { stored: StoredEvent }) {
+  const [isRaw, setRaw] = useState(false);
+  if (!isDecoded(stored.event)) return <Payload {...stored} />;
+  return (
+    <>
+      {isRaw ? <RawData stored={stored} /> : <Payload {...stored} />}
+      <div className="row">
+        <Button onClick={() => setRaw(!isRaw)}>{isRaw ? 'Show JSON' : 'Show raw bytes'}</Button>
+      </div>
+    </>
+  );
 }
 
 interface DetailsProps {

@@ -1,7 +1,7 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
 import { Id, Notice, PageHeader, Panel } from '../../components';
 import { useSession } from '../session/session';
-import { EventDetails, Payload, RepeatsLink, titleOf, useStoredEvent } from './event-content';
+import { EventDetails, StoredPayload, RepeatsLink, titleOf, useStoredEvent } from './event-content';
 import { FatePanel } from './fate-panel';
 import './events.css';
 
@@ -38,8 +38,8 @@ export function EventPage() {
       {readsTopic(topic) ? (
         <div className="event-parts">
           <Panel title="Payload">
-            {show(({ event }) => (
-              <Payload event={event} />
+            {show((found) => (
+              <StoredPayload stored={found} />
             ))}
           </Panel>
           {can('manage') ? (

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import { hasStatus } from '../../api/client';
 import { Chip, Id, Loaded, Name, Section, SidePanel, Table, type Column } from '../../components';
 import { useSession } from '../session/session';
-import { EventDetails, Payload, titleOf, useStoredEvent } from './event-content';
+import { EventDetails, StoredPayload, titleOf, useStoredEvent } from './event-content';
 import { EventName, PanelLink, placeText, readPlace, usePanel, type Place } from './event-name';
 import { isMatch, STATES, summaryOf } from './fate-words';
 import { fateQuery, type EventPosition, type SubscriptionFate } from './queries';
@@ -102,8 +102,8 @@ export function EventPanel({ position, known, subscription, actions, onClose, ch
       onClose={onClose}
     >
       <Section title="Payload">
-        {show(({ event }) => (
-          <Payload event={event} />
+        {show((found) => (
+          <StoredPayload stored={found} />
         ))}
       </Section>
       {children}

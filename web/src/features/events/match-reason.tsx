@@ -16,6 +16,14 @@ const VERBS: Record<Clause['test'], string> = {
   elemMatch: 'be an array with an element that matches',
 };
 
+const UNREAD = {
+  'not-decoded':
+    'It is encoded with a schema. Let the topic decode its records with a schema registry.',
+  raw: 'This subscription gets the raw bytes.',
+  undecodable: 'Millrace could not decode it.',
+  'not-json': 'It is not JSON.',
+};
+
 function ClauseItem({ clause: { field, test, negated, expected, found } }: { clause: Clause }) {
   const isNegative = negated !== (test === 'exists' && expected === 'false');
   return (
@@ -57,6 +65,9 @@ export function MatchReason({ row: { match, subscription } }: { row: Subscriptio
           ))}
           {filter.moreClauses > 0 && <li>and {plural(filter.moreClauses, 'more condition')}</li>}
         </ul>
+      )}
+      {filter?.unreadPayload && (
+        <p>The filter could not look into the payload. {UNREAD[filter.unreadPayload]}</p>
       )}
     </div>
   );

@@ -24,11 +24,11 @@ export type Search = { messageId: string; topic?: string; from?: string; to?: st
 /** The result of one request of a search. */
 export type SearchPage = ResponseOf<'GET', '/v1/events/{messageId}'>;
 
-/** One event. */
-export const eventQuery = (params: EventPosition) =>
+/** One event. @param raw its record stays as it is, even if the topic decodes it */
+export const eventQuery = (params: EventPosition, raw?: true) =>
   queryOptions({
-    queryKey: ['event', params],
-    queryFn: ({ signal }) => api('GET', EVENT, { params, signal }),
+    queryKey: ['event', params, raw],
+    queryFn: ({ signal }) => api('GET', EVENT, { params, query: { raw }, signal }),
   });
 
 /** A page of an event's fate. It is not cached, because the page holds on to its first result. */

@@ -16,7 +16,8 @@ const startOf = (text: string) => text.slice(0, PREVIEW_CHARACTERS).split('').jo
 /** Keeps only the start of the payload, so that a list of large events stays small. */
 export function rowOf(stored: EventPage['data'][number]) {
   const { partition, offset, storedAt, tombstone, event } = stored;
-  const payload = 'data_base64' in event ? 'Binary data' : compactJson(event['data']);
+  const bytes = stored.encodedWith ? 'Encoded with a schema' : 'Binary data';
+  const payload = 'data_base64' in event ? bytes : compactJson(event['data']);
   return {
     partition,
     offset,

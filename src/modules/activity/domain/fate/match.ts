@@ -17,11 +17,22 @@ export const matchResults = [
 ] as const;
 export type MatchResult = (typeof matchResults)[number];
 
+/**
+ * Why a filter finds no fields in a payload. The first three are payloads with a schema: the topic
+ * has no `decode`, the subscription is `raw`, or decoding has failed.
+ */
+export const unreadReasons = ['not-decoded', 'raw', 'undecodable', 'not-json'] as const;
+type UnreadReason = (typeof unreadReasons)[number];
+
 /** An event and its position. */
 export interface LocatedEvent {
   readonly position: EventPosition;
   /** Null: the log no longer has it. */
   readonly event: CloudEvent | null;
+  /** The event before decoding. Undefined: its topic does not decode. */
+  readonly rawEvent?: CloudEvent | undefined;
+  /** Whether its record has bytes that name a schema. */
+  readonly isEncoded?: boolean;
   /** Of its record. After a restore, it shows that a low offset is new. Undefined: unknown. */
   readonly leaderEpoch?: number | undefined;
 }
@@ -36,6 +47,8 @@ export interface Match {
     readonly isCurrent: boolean;
     readonly clauses: readonly (Omit<Clause, 'found'> & Partial<Clause>)[];
     readonly moreClauses: number;
+    /** Set if a condition on the payload decides, but could not look into it. */
+    readonly unreadPayload?: UnreadReason | undefined;
   } | null;
 }
 
@@ -48,11 +61,22 @@ function matcherOf(subscription: SubscriptionState): SubscriptionMatcher {
   return matcher;
 }
 
+const eventFor = ({ raw }: SubscriptionState, { event, rawEvent }: LocatedEvent) =>
+  raw ? (rawEvent ?? event) : event;
+
+function whyUnread(
+  { raw }: SubscriptionState,
+  { isEncoded, rawEvent }: LocatedEvent,
+): UnreadReason {
+  if (!isEncoded) return 'not-json';
+  if (rawEvent === undefined) return 'not-decoded';
+  return raw ? 'raw' : 'undecodable';
+}
+
 /** Matches an event as delivery does. An event `before-start` would match after a seek. */
-export function matchResultOf(
-  subscription: SubscriptionState,
-  { position, event, leaderEpoch = -1 }: LocatedEvent,
-): MatchResult {
+export function matchResultOf(subscription: SubscriptionState, located: LocatedEvent): MatchResult {
+  const { position, leaderEpoch = -1 } = located;
+  const event = eventFor(subscription, located);
   const { topicId, partition, offset } = position;
   const { tenant } = subscription;
   if (event === null) return 'unknown';
@@ -68,7 +92,8 @@ export function explainMatch(
   located: LocatedEvent,
   showsValues: boolean,
 ): Match {
-  const { position, event, leaderEpoch } = located;
+  const { position, leaderEpoch } = located;
+  const event = eventFor(subscription, located);
   const result = matchResultOf(subscription, located);
   const match = { result, startOffset: startOffsetOf(subscription, position), filter: null };
   const revision = matcherOf(subscription).revisionFor(position.topicId, {
@@ -76,12 +101,14 @@ export function explainMatch(
     leaderEpoch,
   });
   if (event === null || result === 'other-tenant' || revision?.filter == null) return match;
-  const { clauses, moreClauses } = explainFilter(revision.filter, event, MAX_CLAUSES);
+  const { clauses, moreClauses, testsData } = explainFilter(revision.filter, event, MAX_CLAUSES);
+  const isUnread = testsData && (event.data ? event.data.kind !== 'json' : located.isEncoded);
   const filter = {
     revision: revision.number,
     isCurrent: revision === subscription.filters.at(-1),
     clauses: showsValues ? clauses : clauses.map((clause) => ({ ...clause, found: undefined })),
     moreClauses,
+    unreadPayload: isUnread ? whyUnread(subscription, located) : undefined,
   };
   return { ...match, filter };
 }

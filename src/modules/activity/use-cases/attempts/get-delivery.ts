@@ -34,7 +34,8 @@ export class GetDelivery {
 
   /**
    * Only an attempt proves that the webhook may have the event, so there is no delivery without one.
-   * @throws SubscriptionForbidden, SubscriptionNotFound, DeliveryNotFound, LogUnavailable
+   * @throws SubscriptionForbidden, SubscriptionNotFound, DeliveryNotFound, LogUnavailable,
+   *   RegistryUnavailable
    */
   async execute(principal: Principal, id: string, chosen: ChosenEvent): Promise<Delivery> {
     const subscription = await this.subscriptions.require(principal, id);
@@ -44,7 +45,7 @@ export class GetDelivery {
     const all = (await this.attempts.ofEvent(position, [uid])).get(uid) ?? [];
     const newest = all.at(-1);
     if (newest === undefined) throw new DeliveryNotFound(id);
-    const stored = await this.events.find(position);
+    const stored = await this.events.find(position, subscription);
     const event = stored && isEventOf(subscription, newest.messageId, stored) ? stored : null;
     const names = event ? namesOf(event, messageId(topic, event)) : newest;
     return {

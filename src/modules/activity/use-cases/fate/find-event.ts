@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import type { Page } from '#common/collections/paging.js';
+import type { CloudEvent } from '#common/events/cloud-event.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { keyFieldsOf } from '#common/events/event-key.js';
 import { messageId } from '#common/events/message-id.js';
@@ -11,6 +12,8 @@ import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-lo
 import type { ChosenEvent, EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import { seesTenant } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { readOnce } from '#shared/schema-registry/read-once.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import {
   beforeTopic,
   decodeSearch,
@@ -55,9 +58,10 @@ export class FindEvent {
     @Inject(EVENT_LOG) private readonly log: EventLog,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly topics: ReadableTopics,
+    private readonly decoder: RecordDecoder,
   ) {}
 
-  /** @throws TopicForbidden, TopicNotFound, RequestInvalid, CursorInvalid */
+  /** @throws TopicForbidden, TopicNotFound, RequestInvalid, CursorInvalid, RegistryUnavailable */
   async execute(principal: Principal, id: string, query: FindQuery): Promise<FindResult> {
     const topics =
       query.topic === undefined
@@ -66,13 +70,22 @@ export class FindEvent {
     const name = [id, query.topic, query.from, query.to].join();
     const start =
       query.cursor === undefined ? this.startOf(query) : decodeSearch(name, query.cursor);
-    const pick = (record: LogRecord) => this.copyOf(principal, id, record);
+    const pick = (record: LogRecord) => {
+      // Decoding changes neither the tenant nor the message id, so only the copies need it.
+      const event = fromRecord(record);
+      const isCopy =
+        seesTenant(principal, event.tenant ?? null) && messageId(record.topic, event) === id;
+      return isCopy ? record : undefined;
+    };
     const task = { topics, pick, limit: query.limit, toEnd: query.to === undefined };
     const search = new LogSearch(this.log, task, start);
     await search.run();
     const { found, position, skipped } = search;
+    const data: FoundCopy[] = [];
+    for (const record of found)
+      data.push(copyOf(id, record, (await readOnce(this.decoder, record, principal))!));
     return {
-      data: found,
+      data,
       nextCursor: isComplete(position) ? null : encodeSearch(name, position),
       searched: {
         from: timeOf(position.from),
@@ -91,14 +104,11 @@ export class FindEvent {
     if (from >= to) throw new RequestInvalid('`from` must be before `to`, whose default is now.');
     return beforeTopic({ from, to, backTo: to });
   }
+}
 
-  private copyOf(principal: Principal, wanted: string, record: LogRecord): FoundCopy | undefined {
-    const { topic, partition, offset, timestamp } = record;
-    const event = fromRecord(record);
-    const { id: eventId, source, type, tenant = null } = event;
-    if (!seesTenant(principal, tenant) || messageId(topic, event) !== wanted) return undefined;
-    const storedAt = recordTime(timestamp) ?? null;
-    const summary = { messageId: wanted, eventId, source, type, ...keyFieldsOf(event) };
-    return { ...summary, topic, partition, offset, storedAt };
-  }
+function copyOf(id: string, record: LogRecord, event: CloudEvent): FoundCopy {
+  const { topic, partition, offset, timestamp } = record;
+  const { id: eventId, source, type } = event;
+  const summary = { messageId: id, eventId, source, type, ...keyFieldsOf(event) };
+  return { ...summary, topic, partition, offset, storedAt: recordTime(timestamp) ?? null };
 }

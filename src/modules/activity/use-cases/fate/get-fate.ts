@@ -45,7 +45,7 @@ export class GetFate {
 
   /**
    * @throws TopicForbidden, TopicNotFound, EventNotFound, CursorInvalid, LogUnavailable,
-   *   DatabaseUnavailable
+   *   DatabaseUnavailable, RegistryUnavailable
    */
   async execute(
     principal: Principal,

@@ -1,0 +1,28 @@
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
+import type { RecordDecoder } from './record-decoder.js';
+
+/** Who reads a record, and how. A subscription is one. */
+export interface RecordView {
+  /** Null: it sees the events of all tenants. */
+  readonly tenant: string | null;
+  /** Whether the record stays as it is, even if its topic decodes it. */
+  readonly raw?: boolean | null;
+}
+
+/**
+ * A record's event for a request, which cannot wait for the registry to return.
+ * @returns undefined for the record of another tenant, which is never decoded
+ * @throws RegistryUnavailable
+ */
+export async function readOnce(
+  decoder: RecordDecoder,
+  record: ReadRecord,
+  { tenant, raw }: RecordView,
+): Promise<CloudEvent | undefined> {
+  const plain = fromRecord(record);
+  if (tenant !== null && plain.tenant !== tenant) return undefined;
+  if (raw || !decoder.decodes(record.topic)) return plain;
+  await decoder.resolve([record]);
+  return decoder.eventOf(record);
+}
