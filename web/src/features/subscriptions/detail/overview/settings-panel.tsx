@@ -24,7 +24,6 @@ const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) =>
   'Trace context': !webhook.batch && ((webhook.traceHeaders ?? !tenant) ? 'Sent' : 'Held back'),
   // Their values may be credentials.
   Headers: Object.keys(webhook.headers).join(', ') || null,
-  Decoding: more.raw && 'None: raw bytes',
   'OAuth 2.0': webhook.oauth2 && <code>{webhook.oauth2.tokenUrl}</code>,
   'Client certificate':
     webhook.clientCertificate &&
@@ -87,6 +86,7 @@ export function SettingsPanel() {
           ...(webhook && webhookFacts(webhook, tenant)),
           ...(queue && queueFacts(queue)),
           ...(batch && batchFacts(batch)),
+          Decoding: more.raw && 'None: raw bytes',
           'Kafka headers': more.recordHeaders.join(', ') || null,
           Start: startOf(more.start),
           Created: <Time value={more.createdAt} />,
