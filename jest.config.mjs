@@ -76,7 +76,7 @@ export const suites = {
   // The second part of `npm run test:all`. A file of these keeps about a third of a core busy.
   waiting: ['modules', 'conformance'],
   guardedKafka: ['e2e-grouped', 'split'],
-  kafka: ['conformance', 'clients'],
+  kafka: ['conformance', 'clients', 'sign-in'],
   ownKafka: ['clients', 'generators', 'three-nodes'],
 };
 
@@ -131,6 +131,7 @@ export default {
       ...without('generated-clients'),
     }),
     project('generators', ['test/clients/generated-clients.test.ts']),
+    project('sign-in', ['test/kafka/sign-in/*.test.ts'], withServers),
     project('three-nodes', ['test/kafka/*.test.ts'], withServers),
   ],
 };

@@ -283,6 +283,10 @@ tests:
         values: '1x20'
       - series: 'millrace_tenant_deletion_wait_seconds'
         values: '600+60x20'
+      - series: 'millrace_kafka_sign_in_failing'
+        values: '1x20'
+      - series: 'millrace_kafka_credential_expiry_timestamp_seconds{credential="certificate"}'
+        values: '86400x20'
       - series: 'millrace_log_unreadable_ranges'
         values: '1x20'
       - series: 'millrace_outbox_oldest_age_seconds'
@@ -298,6 +302,8 @@ tests:
           - { value: 1, labels: '{alertname="MillraceKafkaDegraded"}' }
           - { value: 1, labels: '{alertname="MillracePublishingFails"}' }
           - { value: 1, labels: '{alertname="MillraceEventsUnreadable"}' }
+          - { value: 1, labels: '{alertname="MillraceKafkaSignInFails"}' }
+          - { value: 1, labels: '{alertname="MillraceKafkaCertificateExpires"}' }
           - { value: 1, labels: '{alertname="MillraceKeysExpireSoon"}' }
           - { value: 1, labels: '{alertname="MillraceTenantDeletionStuck"}' }
           - { value: 1, labels: '{alertname="MillraceOutboxStuck"}' }

@@ -344,6 +344,31 @@ groups:
             A disk has damaged them, or a program wrote them in an unknown format. The log names the
             topic, the offsets and the cause. Check the broker's disk, and publish the events again.
 
+      - alert: MillraceKafkaSignInFails
+        expr: millrace_kafka_sign_in_failing > 0
+        for: 1m
+        keep_firing_for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has trouble with its credentials for Kafka.'
+          description: >-
+            Its open connections work until their sessions end. The check `kafka-sign-in` of /readyz
+            has the reason. Repair the token endpoint, the client's secret or the certificate's files.
+
+      - alert: MillraceKafkaCertificateExpires
+        expr: |
+          min by (namespace, job)
+            (millrace_kafka_credential_expiry_timestamp_seconds{credential="certificate"})
+            - time() < 7 * 86400
+        for: 10m
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The client certificate for Kafka expires in {{ $value | humanizeDuration }}.'
+          description: >-
+            Replace the files of KAFKA_SSL_CERT_FILE and KAFKA_SSL_KEY_FILE. Millrace needs no
+            restart. Shorten this rule's week if your certificates are renewed later than that.
+
   - name: millrace-ways-in
     rules:
       - alert: MillraceDeduplicationUnavailable

@@ -143,7 +143,7 @@ export async function startPlatform(
     if (toSpawn === 0) onSpawned();
   };
   const { dataDir } = requested.storage;
-  const { ssl, sasl, prefix } = requested.kafka;
+  const { ssl, tlsFiles, sasl, prefix } = requested.kafka;
   try {
     await makeDataDir(dataDir, log);
     const chosen = await withReserve(requested);
@@ -157,7 +157,7 @@ export async function startPlatform(
       ...chosen,
       keys: { ...chosen.keys, ...keys },
       database: { ...chosen.database, url },
-      kafka: { brokers, ssl, sasl, prefix },
+      kafka: { brokers, ssl, tlsFiles, sasl, prefix },
     };
     // The Kafka client loads only now, so that it does not delay the servers.
     const { claimDatabase } = await import('./database/claim-database.js');
@@ -181,7 +181,8 @@ export async function startPlatform(
       overrides: {
         keys,
         database: { url, poolSizes },
-        kafka: { brokers },
+        // The same objects, so that the application shares the platform's token.
+        kafka: settings.kafka,
         storage: chosen.storage,
       },
       adminKeyCreated,

@@ -133,6 +133,28 @@ describe("the Helm chart's files", () => {
     expect(dataDir).not.toBe(ofImage);
   });
 
+  it("gives a service account to Millrace's pods, and not to nginx", () => {
+    const accountsIn = (resources: readonly Resource[]) =>
+      new Set(
+        podsOf(resources).map(
+          ({ spec }) => `${spec.containers[0].name} ${spec.serviceAccountName}`,
+        ),
+      );
+    const resources = render(DOCUMENTED);
+    expect(ofKind(resources, 'ServiceAccount')).toMatchObject([
+      {
+        metadata: {
+          name: 'millrace',
+          annotations: { 'eks.amazonaws.com/role-arn': expect.any(String) },
+        },
+      },
+    ]);
+    expect(accountsIn(resources)).toEqual(new Set(['millrace millrace', 'nginx undefined']));
+    const existing = render({ ...REQUIRED, serviceAccount: { name: 'mine' } });
+    expect(ofKind(existing, 'ServiceAccount')).toEqual([]);
+    expect(accountsIn(existing)).toEqual(new Set(['millrace mine']));
+  });
+
   it('leaves time to drain, and probes only paths that need no key', () => {
     const { drainLimitSeconds, probes } = readProjectFacts(root);
     const least = read('values.schema.json').properties.terminationGracePeriodSeconds.minimum;
@@ -185,6 +207,8 @@ describe("the Helm chart's files", () => {
     [{ settings: { KAFKA_BROKERS: 'k', DATABASE_URL: 'u' } }, 'DATABASE_URL comes from a Secret'],
     [{ settings: { KAFKA_BROKERS: 'k', SCHEMA_REGISTRY_TOKEN: 't' } }, 'comes from a Secret'],
     [{ settings: { KAFKA_BROKERS: 'k', KAFKA_SASL_PASSWORD: 'p' } }, 'comes from a Secret'],
+    [{ settings: { KAFKA_BROKERS: 'k', KAFKA_OAUTH_CLIENT_SECRET: 's' } }, 'comes from a Secret'],
+    [{ serviceAccount: { annotations: { a: 'b' } } }, 'need `serviceAccount.create: true`'],
   ])('refuses %j', (values, reason) => {
     expect(() => render({ ...REQUIRED, ...values })).toThrow(reason);
   });

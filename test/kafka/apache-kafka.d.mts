@@ -1,5 +1,11 @@
 /** What TypeScript tests use of apache-kafka.mjs. */
-export function startApacheKafka(): Promise<{
+export function startApacheKafka(
+  heap?: readonly string[],
+  defaults?: readonly string[],
+  parent?: string,
+  hasSignIn?: boolean,
+): Promise<{
+  readonly signIn?: SignInAccess;
   readonly address: string;
   readonly directory: string;
   restart(meanwhile: () => Promise<void>): Promise<void>;
@@ -8,3 +14,11 @@ export function startApacheKafka(): Promise<{
 
 export const version: string;
 export const saslUser: { readonly name: string; readonly password: string };
+
+/** The listeners of sign-in/listeners.mjs, and the folder with the keys that they accept. */
+export interface SignInAccess {
+  readonly ssl: string;
+  readonly saslSsl: string;
+  readonly folder: string;
+  readonly sessionMs: number;
+}

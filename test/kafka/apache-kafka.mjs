@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Kafka, logLevel } from 'kafkajs';
 import { mavenJars } from './cached-tools.mjs';
+import { prepareSignIn } from './sign-in/listeners.mjs';
 
 const run = promisify(execFile);
 /** Of Apache Kafka. */
@@ -62,20 +63,27 @@ export const GUARDED = [
 ];
 const SCRAM = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
-/** The properties of a single node. Later lines, the `defaults`, replace earlier ones. */
+const addressesOf = (listeners) =>
+  listeners.map(({ name, address }) => `,${name}://${address}`).join('');
+
+/**
+ * The properties of a single node. Later lines, the `defaults`, replace earlier ones. It has `more`
+ * listeners, each named after its protocol.
+ */
 export const properties = ({
   directory,
   port,
   sasl,
   controller,
   defaults,
+  more = [],
 }) => `process.roles=broker,controller
 node.id=1
 controller.quorum.bootstrap.servers=127.0.0.1:${controller}
-listeners=PLAINTEXT://127.0.0.1:${port},SASL_PLAINTEXT://127.0.0.1:${sasl},CONTROLLER://127.0.0.1:${controller}
-advertised.listeners=PLAINTEXT://127.0.0.1:${port},SASL_PLAINTEXT://127.0.0.1:${sasl}
+listeners=PLAINTEXT://127.0.0.1:${port},SASL_PLAINTEXT://127.0.0.1:${sasl},CONTROLLER://127.0.0.1:${controller}${addressesOf(more)}
+advertised.listeners=PLAINTEXT://127.0.0.1:${port},SASL_PLAINTEXT://127.0.0.1:${sasl}${addressesOf(more)}
 controller.listener.names=CONTROLLER
-listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT${more.map(({ name }) => `,${name}:${name}`).join('')}
 sasl.enabled.mechanisms=PLAIN,${SCRAM.join()}
 ${loginModules()}
 log.dirs=${directory}/data
@@ -178,11 +186,13 @@ async function prepare(directory, settings) {
  * @param heap options of its JVM; small by default, as nothing is measured
  * @param defaults properties of the broker that differ from its own, as `name=value`
  * @param parent the folder in which it keeps its data
+ * @param hasSignIn whether it also has the listeners of sign-in/listeners.mjs
  */
 export async function startApacheKafka(
   heap = ['-Xms512m', '-Xmx1g'],
   defaults = [],
   parent = tmpdir(),
+  hasSignIn = false,
 ) {
   const directory = await mkdtemp(join(parent, 'millrace-apache-kafka-'));
   let end = async () => {};
@@ -191,8 +201,14 @@ export async function startApacheKafka(
     await rm(directory, { recursive: true, force: true });
   };
   try {
-    const [port, sasl, controller] = await freePorts(3);
-    const kafka = await prepare(directory, { port, sasl, controller, defaults });
+    const [port, sasl, controller, ...secure] = await freePorts(5);
+    const signIn = hasSignIn ? await prepareSignIn(directory, secure) : undefined;
+    const settings = { port, sasl, controller, more: signIn?.listeners };
+    const lines = [...(signIn?.properties ?? []), ...defaults];
+    const kafka = [
+      ...(signIn?.jvm ?? []),
+      ...(await prepare(directory, { ...settings, defaults: lines })),
+    ];
     const since = performance.now();
     const start = async () => {
       const child = spawn('java', [...heap, '-XX:+UseG1GC', ...kafka], { stdio: 'ignore' });
@@ -211,6 +227,7 @@ export async function startApacheKafka(
       address: `127.0.0.1:${port}`,
       /** Of its SASL_PLAINTEXT listener. */
       saslAddress: `127.0.0.1:${sasl}`,
+      signIn: signIn?.access,
       version,
       pid,
       directory,

@@ -95,11 +95,12 @@ async function runTests(projects, { binding, missing }, env, more = []) {
 }
 
 async function runOnApacheKafka(clients) {
-  const kafka = await startApacheKafka(JVM, [], await memoryFolder());
+  const kafka = await startApacheKafka(JVM, [], await memoryFolder(), true);
   try {
     console.log(`On Apache Kafka ${kafka.version}`);
     return await runTests(suites.kafka, clients, {
       MILLRACE_TEST_KAFKA: kafka.address,
+      MILLRACE_TEST_KAFKA_SIGN_IN: JSON.stringify(kafka.signIn),
       KAFKA_CONFORMANCE_BROKERS: kafka.address,
       KAFKA_CONFORMANCE_SASL_BROKERS: kafka.saslAddress,
     });

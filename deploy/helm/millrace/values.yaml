@@ -92,7 +92,15 @@ keda:
   # Such as { deployment: invoice-workers, queue: invoices, maxReplicas: 20, messagesPerWorker: 100 }
   workers: []
 
-# For Millrace's pods: a private certificate authority, or the directory of MILLRACE_FILES_DIR.
+# For Millrace's pods. Without a name and `create`, they have the namespace's default account.
+serviceAccount:
+  create: false
+  # With `create`, the default is the name of the Service.
+  name: ''
+  # Need `create`. Such as eks.amazonaws.com/role-arn, for Amazon MSK and S3.
+  annotations: {}
+
+# For Millrace's pods: certificates, or the directory of MILLRACE_FILES_DIR.
 volumes: []
 volumeMounts: []
 

@@ -1,23 +1,12 @@
 import { resolve } from 'node:path';
 import { registerAs } from '@nestjs/config';
+import { loadSignIn, type SignInSettings } from './kafka-sign-in.js';
 import { SettingInvalid } from './start-refused.js';
 import { required, Variables, type Environment } from './variables.js';
 
-/** Supported SASL mechanisms. */
-export const saslMechanisms = ['plain', 'scram-sha-256', 'scram-sha-512'] as const;
-
-/** Credentials for Kafka. */
-export interface SaslCredentials {
-  readonly mechanism: (typeof saslMechanisms)[number];
-  readonly username: string;
-  readonly password: string;
-}
-
 /** How to reach Kafka. */
-export interface KafkaSettings {
+export interface KafkaSettings extends SignInSettings {
   readonly brokers: readonly string[];
-  readonly ssl: boolean;
-  readonly sasl?: SaslCredentials;
   /** Prefix of internal topics and groups (`millrace.`): two installations can share a cluster. */
   readonly prefix: string;
 }
@@ -89,18 +78,6 @@ function loadExternalListener(variables: Variables): ExternalListener | undefine
   return { ...address, advertised, usersFile: resolve(usersFile) };
 }
 
-function loadSasl(variables: Variables): SaslCredentials | undefined {
-  const mechanism = variables.oneOf('KAFKA_SASL_MECHANISM', saslMechanisms);
-  const username = variables.optional('KAFKA_SASL_USERNAME');
-  const password = variables.optional('KAFKA_SASL_PASSWORD');
-  if (mechanism === undefined && username === undefined && password === undefined) return undefined;
-  const missing = 'is missing. Set KAFKA_SASL_MECHANISM, _USERNAME and _PASSWORD together';
-  if (mechanism === undefined) throw new SettingInvalid('KAFKA_SASL_MECHANISM', missing);
-  if (username === undefined) throw new SettingInvalid('KAFKA_SASL_USERNAME', missing);
-  if (password === undefined) throw new SettingInvalid('KAFKA_SASL_PASSWORD', missing);
-  return { mechanism, username, password };
-}
-
 function loadPrefix(variables: Variables): string {
   const prefix = variables.text('MILLRACE_KAFKA_PREFIX', 'millrace.');
   if (prefixPattern.test(prefix)) return prefix;
@@ -117,14 +94,7 @@ function loadPrefix(variables: Variables): string {
 export function requestedKafka(env: Environment): RequestedKafka {
   const variables = new Variables(env);
   const brokers = variables.list('KAFKA_BROKERS')?.map(brokerAddress);
-  const ssl = variables.flag('KAFKA_SSL');
-  const sasl = loadSasl(variables);
-  if (brokers === undefined && (ssl || sasl !== undefined)) {
-    throw new SettingInvalid(
-      ssl ? 'KAFKA_SSL' : 'KAFKA_SASL_MECHANISM',
-      'needs KAFKA_BROKERS, which is not set',
-    );
-  }
+  const signIn = loadSignIn(variables, brokers);
   const embeddedPort = variables.port('MILLRACE_KAFKA_PORT', 9092);
   const externalListener = loadExternalListener(variables);
   if (externalListener?.port === embeddedPort)
@@ -134,8 +104,7 @@ export function requestedKafka(env: Environment): RequestedKafka {
     );
   return {
     brokers,
-    ssl,
-    sasl,
+    ...signIn,
     prefix: loadPrefix(variables),
     embeddedPort,
     externalListener,
@@ -146,7 +115,7 @@ export function requestedKafka(env: Environment): RequestedKafka {
 export const kafkaConfig = registerAs(
   'kafka',
   (env: Environment = process.env, overrides: Partial<KafkaSettings> = {}): KafkaSettings => {
-    const { brokers, ssl, sasl, prefix } = { ...requestedKafka(env), ...overrides };
-    return { brokers: required('KAFKA_BROKERS', brokers), ssl, sasl, prefix };
+    const { brokers, ssl, tlsFiles, sasl, prefix } = { ...requestedKafka(env), ...overrides };
+    return { brokers: required('KAFKA_BROKERS', brokers), ssl, tlsFiles, sasl, prefix };
   },
 );

@@ -15,6 +15,7 @@ import { HealthRegistry } from '#common/health/health-registry.js';
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
 import { EVENT_LOG, MESSAGE_LOG, type EventLog } from './event-log.js';
 import { KafkaEventLog } from './kafka-event-log.js';
+import { SignInWatch } from './network/sign-in-watch.js';
 import { UnreadableRanges } from './read/unreadable-ranges.js';
 
 /** Registers the log's gauges. */
@@ -94,6 +95,7 @@ class LogLifecycle implements OnApplicationBootstrap, OnApplicationShutdown {
         new KafkaEventLog({ ...kafka, readsUncommitted: true }, undefined, unreadable),
     },
     LogLifecycle,
+    SignInWatch,
   ],
   exports: [EVENT_LOG, MESSAGE_LOG],
 })

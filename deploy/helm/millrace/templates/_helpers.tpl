@@ -110,7 +110,7 @@ spec:
 {{- if hasKey $fixed $name }}{{ fail (printf "The chart sets %s itself. Remove it." $name) }}{{ end }}
 {{- end }}
 {{- range $name, $value := .settings }}
-{{- if or (hasKey $.secrets $name) (regexMatch "_(PASSWORD|TOKEN|KEYS?)$" $name | and (not (contains "_ABANDON_" $name))) }}
+{{- if or (hasKey $.secrets $name) (regexMatch "_(PASSWORD|SECRET|TOKEN|KEYS?)$" $name | and (not (contains "_ABANDON_" $name))) }}
 {{- fail (printf "%s comes from a Secret. Remove it from `settings`, and name the Secret in `secrets`." $name) }}
 {{- end }}
 {{- end }}

@@ -2,11 +2,26 @@
 {{- range $module, $own := .Values.modules }}
 {{- if and $own (not $split) }}{{ fail (printf "`modules.%s` needs `layout: split`." $module) }}{{ end }}
 {{- end }}
+{{- $account := .Values.serviceAccount | default dict }}
+{{- $accountName := $account.name }}
+{{- if $account.create }}
+{{- $accountName = $accountName | default (include "millrace.name" .) }}
+---
+apiVersion: v1
+kind: ServiceAccount
+{{ include "millrace.metadata" (dict "root" . "component" "all" "name" $accountName) }}
+  annotations: {{- $account.annotations | default dict | toYaml | nindent 4 }}
+{{- else if $account.annotations }}
+{{- fail "`serviceAccount.annotations` need `serviceAccount.create: true`." }}
+{{- end }}
 {{- range $component, $own := $split | ternary .Values.modules (dict "all" dict) }}
 {{- $values := mergeOverwrite (pick $.Values "replicas" "resources" "settings" "secrets" | deepCopy) $own }}
 {{- $part := dict "root" $ "component" $component }}
 ---
 {{ include "millrace.deployment" (dict "root" $ "component" $component "replicas" $values.replicas) }}
+      {{- with $accountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       containers:
         - name: millrace
           image: {{ printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.AppVersion) | quote }}

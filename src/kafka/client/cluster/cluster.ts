@@ -1,4 +1,4 @@
-import { apiVersionsV3, metadataV12, type API, type ConnectionOptions } from '@platformatic/kafka';
+import { apiVersionsV3, metadataV12, type API } from '@platformatic/kafka';
 
 import { errorName, ErrorCode } from '@millrace/kafka-protocol/error-codes.js';
 import type { Decoded, Encodable, Fields } from '@millrace/kafka-protocol/grammar/field.js';
@@ -12,8 +12,9 @@ import {
 } from '../network/broker-connection.js';
 import {
   CLIENT_ID,
-  connectionOptions,
+  credentialsOf,
   type ClusterOptions,
+  type Credentials,
 } from '../network/connection-options.js';
 
 const DEFAULT_PORT = 9092;
@@ -88,7 +89,7 @@ const FETCH_KEY = 1;
 
 /** The brokers of a cluster, and a connection to each per purpose. */
 export class Cluster {
-  private readonly options: ConnectionOptions;
+  private readonly credentials: Credentials;
   private readonly seeds: readonly BrokerAddress[];
   private readonly reachedAt: (advertised: BrokerAddress) => BrokerAddress;
   private readonly brokers = new Map<number, BrokerAddress>();
@@ -101,7 +102,7 @@ export class Cluster {
   constructor(options: ClusterOptions) {
     this.isolation =
       options.readsUncommitted === true ? Isolation.READ_UNCOMMITTED : Isolation.READ_COMMITTED;
-    this.options = connectionOptions(options);
+    this.credentials = credentialsOf(options);
     this.seeds = options.brokers.map(parseAddress);
     this.reachedAt = options.reachedAt ?? ((advertised) => advertised);
   }
@@ -113,7 +114,7 @@ export class Cluster {
 
   /** Returns a new connection, which the caller must close. @throws LogUnavailable */
   open(broker: number): BrokerConnection {
-    return new BrokerConnection(this.addressOf(broker), CLIENT_ID, this.options);
+    return new BrokerConnection(this.addressOf(broker), this.credentials);
   }
 
   /** Stores the address that a broker advertises. */
@@ -220,7 +221,7 @@ export class Cluster {
     const name = `${purpose} ${address.host}:${address.port}`;
     const known = this.connections.get(name);
     if (known !== undefined) return known;
-    const connection = new BrokerConnection(address, CLIENT_ID, this.options);
+    const connection = new BrokerConnection(address, this.credentials);
     // A request that fails because of `close` tries the next broker.
     if (this.closed) connection.close();
     this.connections.set(name, connection);

@@ -1,22 +1,13 @@
-import {
-  Connection,
-  Writer,
-  type API,
-  type Callback,
-  type ConnectionOptions,
-  type Reader,
-} from '@platformatic/kafka';
+import { Writer, type API, type Reader } from '@platformatic/kafka';
 
 import { encodingOf, type ApiGrammar } from '@millrace/kafka-protocol/grammar/api-grammar.js';
 import type { Decoded, Encodable, Fields } from '@millrace/kafka-protocol/grammar/field.js';
 import { decode, encode } from '@millrace/kafka-protocol/grammar/struct.js';
 import { LogUnavailable } from '../log.errors.js';
+import type { BrokerAddress, Credentials } from './connection-options.js';
+import { Session, type Request } from './session.js';
 
-/** The address of a broker. */
-export interface BrokerAddress {
-  readonly host: string;
-  readonly port: number;
-}
+export type { BrokerAddress };
 
 /** An API and the version to use. */
 export type ApiVersion<Req extends Fields, Res extends Fields> = readonly [
@@ -24,44 +15,28 @@ export type ApiVersion<Req extends Fields, Res extends Fields> = readonly [
   version: number,
 ];
 
-/** The driver rejects responses with error codes. The response is a property of the error. */
-const answerInside = (error: Error): unknown =>
-  'response' in error && error.response !== undefined && error.response !== null
-    ? error.response
-    : undefined;
-
-/** The message of the innermost error, or the broker's message if there is one. */
-function reasonOf(error: unknown): string {
-  const { cause, errors, serverErrorMessage, message } = error as {
-    readonly cause?: unknown;
-    readonly errors?: readonly unknown[];
-    readonly serverErrorMessage?: string;
-    readonly message?: string;
-  };
-  const inner = cause ?? errors?.[0];
-  return inner instanceof Error
-    ? reasonOf(inner)
-    : (serverErrorMessage ?? message ?? String(error));
+/** A request that is not sent yet. */
+interface Waiting {
+  readonly timeoutMs: number;
+  readonly sendIn: (session: Session) => void;
+  readonly reject: (error: unknown) => void;
 }
-
-const unavailable = (what: string, cause?: unknown): LogUnavailable =>
-  new LogUnavailable(what, {}, { cause });
 
 /**
  * A TCP connection to a broker. It connects at the first request, and reconnects after a loss. If
  * the connection breaks or a response is late, the request fails with LogUnavailable, and Kafka may
  * or may not have executed it. A timeout closes the connection, so a late response cannot be taken
- * for another one.
+ * for another one. Requests keep their order, also while it signs in again (ADR 198).
  */
 export class BrokerConnection {
-  private current: Connection | undefined;
-  private opening: Promise<Connection> | undefined;
+  private session: Session | undefined;
+  private readonly waiting: Waiting[] = [];
+  private isPreparing = false;
   private closed = false;
 
   constructor(
     readonly address: BrokerAddress,
-    private readonly clientId: string,
-    private readonly options: ConnectionOptions,
+    private readonly credentials: Credentials,
   ) {}
 
   /** Sends a request with our own encoding. @throws LogUnavailable */
@@ -100,66 +75,58 @@ export class BrokerConnection {
   /** Closes the connection. Active requests fail. Idempotent. */
   close(): void {
     this.closed = true;
-    if (this.current !== undefined) this.drop(this.current);
+    this.session?.destroy();
+    this.dispatch();
   }
 
-  private async run<Answer>(
-    request: (connection: Connection, done: Callback<Answer>) => void,
-    timeoutMs: number,
-  ): Promise<Answer> {
-    const connection = await this.open(timeoutMs);
+  private run<Answer>(request: Request<Answer>, timeoutMs: number): Promise<Answer> {
     return new Promise<Answer>((resolve, reject) => {
-      const timer = setTimeout(() => {
-        this.drop(connection);
-        reject(unavailable(`Kafka did not respond within ${timeoutMs} ms.`));
-      }, timeoutMs);
-      request(connection, (error, answer) => {
-        clearTimeout(timer);
-        if (error === null || error === undefined) return resolve(answer as Answer);
-        const inside = answerInside(error);
-        if (inside !== undefined) return resolve(inside as Answer);
-        this.drop(connection);
-        reject(unavailable('The connection to Kafka was lost.', error));
-      });
+      const sendIn = (session: Session): void => {
+        void session
+          .exchange(request, timeoutMs)
+          .then(resolve, reject)
+          .finally(() => this.dispatch());
+      };
+      this.waiting.push({ timeoutMs, sendIn, reject });
+      this.dispatch();
     });
   }
 
-  private async open(timeoutMs: number): Promise<Connection> {
-    if (this.current?.isConnected() === true) return this.current;
-    this.opening ??= this.connect(timeoutMs).finally(() => {
-      this.opening = undefined;
-    });
-    return this.opening;
+  /** Sends the waiting requests, as far as the session takes them. */
+  private dispatch(): void {
+    if (this.closed) this.fail(new LogUnavailable('The connection to Kafka is closed.'));
+    while (!this.isPreparing) {
+      const { session } = this;
+      const next = this.waiting[0];
+      if (next === undefined || session?.mustHold(next.timeoutMs)) return;
+      if (session?.isReady) this.waiting.shift()?.sendIn(session);
+      else void this.prepare(next.timeoutMs);
+    }
   }
 
-  private async connect(timeoutMs: number): Promise<Connection> {
-    if (this.closed) throw unavailable('The connection to Kafka is closed.');
-    const { host, port } = this.address;
-    const connectTimeout = Math.min(timeoutMs, this.options.connectTimeout ?? timeoutMs);
-    const connection = new Connection(this.clientId, { ...this.options, connectTimeout });
-    // Each request gets the error through its callback. Without a listener, Node would throw it.
-    connection.on('error', () => this.drop(connection));
-    connection.on('close', () => this.forget(connection));
+  /** Renews the session or opens another. If that fails, all waiting requests fail. */
+  private async prepare(timeoutMs: number): Promise<void> {
+    this.isPreparing = true;
     try {
-      await connection.connect(host, port);
+      let { session } = this;
+      if (!session?.isOpen || !(await session.renew(timeoutMs))) {
+        session?.destroy();
+        if (this.closed) return;
+        session = await Session.open(this.address, this.credentials, timeoutMs);
+        this.session = session;
+      }
+      // Without a check: a very short session is due again at once, and nothing would ever be sent.
+      if (this.closed) session.destroy();
+      else this.waiting.shift()?.sendIn(session);
     } catch (error) {
-      this.drop(connection);
-      throw unavailable(`Kafka cannot be reached at ${host}:${port}: ${reasonOf(error)}`, error);
+      this.fail(error);
+    } finally {
+      this.isPreparing = false;
+      this.dispatch();
     }
-    if (this.closed) {
-      this.drop(connection);
-      throw unavailable('The connection to Kafka is closed.');
-    }
-    this.current = connection;
-    return connection;
   }
 
-  private drop(connection: Connection): void {
-    this.forget(connection);
-    connection.socket?.destroy();
-  }
-
-  private forget(connection: Connection): void {
-    if (this.current === connection) this.current = undefined;
+  private fail(error: unknown): void {
+    for (const { reject } of this.waiting.splice(0)) reject(error);
   }
 }

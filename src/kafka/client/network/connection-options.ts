@@ -1,37 +1,59 @@
-import type { ConnectionOptions, SASLMechanismValue } from '@platformatic/kafka';
+import type { ConnectionOptions } from 'node:tls';
 
-import type { BrokerAddress } from './broker-connection.js';
+import type { SignInSettings } from '#common/config/kafka-sign-in.js';
+import { Sasl } from './sasl.js';
+import { TlsFiles } from './tls-files.js';
+
+/** The address of a broker. */
+export interface BrokerAddress {
+  readonly host: string;
+  readonly port: number;
+}
 
 /** Addresses and credentials for both Kafka clients, in the form of settings' `kafka`. */
-export interface ClusterOptions {
+export interface ClusterOptions extends SignInSettings {
   readonly brokers: readonly string[];
-  readonly ssl: boolean;
-  readonly sasl?: {
-    readonly mechanism: 'plain' | 'scram-sha-256' | 'scram-sha-512';
-    readonly username: string;
-    readonly password: string;
-  };
   /** Also reads records of open and aborted transactions. */
   readonly readsUncommitted?: boolean;
   /** Replaces the address that a broker advertises; for tunnels and tests. */
   readonly reachedAt?: (advertised: BrokerAddress) => BrokerAddress;
 }
 
-const CONNECT_TIMEOUT_MS = 3_000;
-const MAX_IN_FLIGHT = 1_000;
-/** Longer than the timeout of any request. */
-const DRIVER_REQUEST_TIMEOUT_MS = 120_000;
+/** What a connection of either client needs to be let in. */
+export interface Credentials {
+  /** Returns the options for a new connection. Undefined: no TLS. */
+  readonly tls?: () => ConnectionOptions;
+  readonly files?: TlsFiles;
+  readonly sasl?: Sasl;
+}
 
-/** The options of all connections. The outbox's kafkajs takes its TLS and its timeout from here. */
-export const connectionOptions = ({ ssl, sasl }: ClusterOptions): ConnectionOptions => ({
-  connectTimeout: CONNECT_TIMEOUT_MS,
-  requestTimeout: DRIVER_REQUEST_TIMEOUT_MS,
-  maxInflights: MAX_IN_FLIGHT,
-  ...(ssl && { tls: {}, tlsServerName: true }),
-  ...(sasl && {
-    sasl: { ...sasl, mechanism: sasl.mechanism.toUpperCase() as SASLMechanismValue },
-  }),
-});
+/** For TCP and TLS, and once more for SASL. */
+export const CONNECT_TIMEOUT_MS = 3_000;
 
 /** Kafka's name for this program: of its connections, and of its members in groups. */
 export const CLIENT_ID = 'millrace';
+
+function oncePer<Settings extends object, T>(make: (settings: Settings) => T) {
+  const made = new WeakMap<Settings, T>();
+  return (settings: Settings): T => {
+    const one = made.get(settings) ?? make(settings);
+    made.set(settings, one);
+    return one;
+  };
+}
+
+const filesOf = oncePer((paths: TlsFiles['settings']) => new TlsFiles(paths));
+const saslOf = oncePer((settings: Sasl['settings']) => new Sasl(settings));
+
+/**
+ * All clients with the same settings, by identity, share one token and one reading of the files.
+ * @throws SettingInvalid if a file is unusable at its first reading
+ */
+export function credentialsOf({ ssl, tlsFiles, sasl }: SignInSettings): Credentials {
+  const files = tlsFiles && filesOf(tlsFiles);
+  return {
+    tls: ssl ? () => ({ secureContext: files?.current().context }) : undefined,
+    files,
+    sasl: sasl && saslOf(sasl),
+  };
+}

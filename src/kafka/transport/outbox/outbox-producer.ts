@@ -70,6 +70,7 @@ export class OutboxProducer {
    */
   async send(messages: readonly OutgoingMessage[]): Promise<void> {
     clearTimeout(this.idleTimer);
+    if (this.connection?.isDue) await this.close();
     const connection = (this.connection ??= new ProducerConnection(this.cluster, this.seed()));
     const sent = Array.from(
       groupBy(messages, ({ topic }) => topic),

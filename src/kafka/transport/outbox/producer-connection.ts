@@ -1,16 +1,18 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { ClientKafka } from '@nestjs/microservices';
-import type { ICustomPartitioner, ISocketFactory, SASLOptions } from 'kafkajs';
+import type { ICustomPartitioner, ISocketFactory } from 'kafkajs';
 import { lastValueFrom } from 'rxjs';
 
 import type { BrokerAddress } from '#kafka/client/network/broker-connection.js';
 import {
   CLIENT_ID,
-  connectionOptions,
+  CONNECT_TIMEOUT_MS,
+  credentialsOf,
   type ClusterOptions,
 } from '#kafka/client/network/connection-options.js';
 import { partitionFor } from '#kafka/client/publish/batcher.js';
+import { kafkajsSasl } from './kafkajs-sasl.js';
 import type { OutgoingMessage } from './outgoing-messages.js';
 import { suppressKafkajsTimerWarning } from './timer-warning.js';
 
@@ -36,18 +38,20 @@ const byKey: ICustomPartitioner =
 export class ProducerConnection {
   private readonly client: ClientKafka;
   private readonly sockets = new Set<Socket>();
+  private readonly replaceAtMs: number;
   private hasEnded = false;
 
   /** @param seed the broker to ask for the partitions' leaders */
   constructor(cluster: ClusterOptions, seed: BrokerAddress) {
     suppressKafkajsTimerWarning();
-    const { tls, connectTimeout } = connectionOptions(cluster);
+    const { tls, sasl } = credentialsOf(cluster);
+    this.replaceAtMs = sasl?.expectedRenewalMs() ?? Infinity;
     // kafkajs ends a seed's host at the first colon, which breaks an IPv6 address.
     const seedName = seed.host.replaceAll(':', '_');
     const socketFactory: ISocketFactory = ({ host, port, onConnect }) => {
       const isSeed = host === seedName && port === seed.port;
       const address = isSeed ? seed : (cluster.reachedAt?.({ host, port }) ?? { host, port });
-      return this.open(address, tls, onConnect);
+      return this.open(address, tls?.(), onConnect);
     };
     this.client = new ClientKafka({
       producerOnlyMode: true,
@@ -55,10 +59,12 @@ export class ProducerConnection {
       client: {
         clientId: CLIENT_ID,
         brokers: [`${seedName}:${seed.port}`],
-        // A copy, because kafkajs stores a function with the password in this object.
-        sasl: cluster.sasl && ({ ...cluster.sasl } as SASLOptions),
+        sasl: sasl && kafkajsSasl(sasl),
+        // With its default, kafkajs signs in before each request in a session's last 10 s, and
+        // Kafka refuses two sign-ins in a second.
+        reauthenticationThreshold: 0,
         socketFactory,
-        connectionTimeout: connectTimeout,
+        connectionTimeout: CONNECT_TIMEOUT_MS,
         retry: { retries: 0 },
         logLevel: LOG_NOTHING,
       },
@@ -70,6 +76,14 @@ export class ProducerConnection {
       },
       send: { acks: ALL_REPLICAS, timeout: REPLICATED_WITHIN_MS },
     });
+  }
+
+  /**
+   * Whether half of its session is over. kafkajs would sign in again amid other requests, and fail
+   * if the principal has changed, so the caller opens a new connection.
+   */
+  get isDue(): boolean {
+    return performance.now() >= this.replaceAtMs;
   }
 
   /** Resolves when Kafka has stored the messages. @throws Error of kafkajs */

@@ -1,3 +1,4 @@
+import { asPlainText } from '#common/errors/hide-secrets.js';
 import { TextDecoder } from 'node:util';
 
 import type { AttemptFault, RejectedEvents } from '#kafka/contracts/delivery-shapes.js';
@@ -29,11 +30,6 @@ export type AttemptResult =
 
 /** Bytes of a failed response that are kept for display. */
 export const responseShownBytes = 1_024;
-
-/** Makes a receiver's text safe to store and show: valid Unicode without control characters. */
-export const asPlainText = (text: string): string =>
-  // oxlint-disable-next-line no-control-regex -- these are what is replaced
-  text.replace(/[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\p{Surrogate}]/gu, '\ufffd');
 
 /** A header's value as safe text, limited in length. */
 const showHeader = (value: string): string => asPlainText(value.slice(0, responseShownBytes));

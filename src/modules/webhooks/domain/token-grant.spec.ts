@@ -1,4 +1,5 @@
-import { readTokenResponse, tokenRequestOf } from './token-grant.js';
+import { tokenRequestOf } from '#common/oauth2/client-credentials.js';
+import { readTokenResponse } from './token-grant.js';
 
 const client = {
   tokenUrl: 'https://example.com/token',

@@ -2,18 +2,13 @@ import { setMaxListeners } from 'node:events';
 import { Client, errors, type buildConnector, type Dispatcher } from 'undici';
 
 import { unlessAborted, waitAtMost } from '#common/async/wait.js';
+import { AccessTokens, type AccessToken } from '#common/oauth2/access-tokens.js';
+import { tokenRequestOf, type TokenGrant } from '#common/oauth2/client-credentials.js';
 import type { Clock } from '#common/time/clock.js';
 import { withoutInjectedTracing } from '#common/tracing/injected-sdk.js';
 import type { OAuth2Client } from '#kafka/contracts/webhook-credentials.js';
 import type { AttemptResult } from '../domain/response.js';
-import {
-  readTokenResponse,
-  tokenFailure,
-  tokenRequestOf,
-  type TokenFailure,
-  type TokenGrant,
-} from '../domain/token-grant.js';
-import { AccessTokens, type AccessToken } from './access-tokens.js';
+import { readTokenResponse, tokenFailure, type TokenFailure } from '../domain/token-grant.js';
 import { connectionFailure } from './connection-failure.js';
 import { responseBodyBytes, responseHeaderBytes } from './send-limits.js';
 import { defaultHeaders, type WebhookTarget } from './webhook-target.js';
@@ -46,7 +41,7 @@ const withToken = (
 /** Makes the attempts of webhooks that need an OAuth 2.0 access token. */
 export class OAuth2Attempts {
   /** By identity: a token belongs to one version of one subscription, and ends with it. */
-  private readonly tokens = new WeakMap<OAuth2Client, AccessTokens>();
+  private readonly tokens = new WeakMap<OAuth2Client, AccessTokens<TokenFailure>>();
   private readonly requesting = new Set<Client>();
 
   /** @param connectorOf opens guarded connections, with the certificate if one is given */
@@ -91,7 +86,10 @@ export class OAuth2Attempts {
     await Promise.all([...this.requesting].map((http) => http.destroy()));
   }
 
-  private tokensOf({ tls, timeoutMs }: WebhookTarget, client: OAuth2Client): AccessTokens {
+  private tokensOf(
+    { tls, timeoutMs }: WebhookTarget,
+    client: OAuth2Client,
+  ): AccessTokens<TokenFailure> {
     let tokens = this.tokens.get(client);
     if (tokens === undefined) {
       const used = client.useClientCertificate ? tls : undefined;
@@ -137,7 +135,7 @@ function post(http: Client, path: string, client: OAuth2Client): Promise<Dispatc
 }
 
 async function waitForToken(
-  tokens: AccessTokens,
+  tokens: AccessTokens<TokenFailure>,
   timeoutMs: number,
   signal: AbortSignal | undefined,
 ): Promise<AccessToken | TokenFailure> {

@@ -1,10 +1,10 @@
 import { createHash, type KeyObject } from 'node:crypto';
 
+import { formsOf } from '#common/oauth2/client-credentials.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { ClientCertificate, OAuth2Client } from '#kafka/contracts/webhook-credentials.js';
 import type { WebhookPayload } from '#kafka/contracts/webhook-settings.js';
 import { confidentialTexts } from '../domain/hidden-values.js';
-import { formsOf } from '../domain/token-grant.js';
 
 /** The sender's name in requests (RFC 9110, section 10.1.5), with the version from package.json. */
 const userAgent = 'Millrace/0.1.0';

@@ -1,6 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { tokenFailure } from '../domain/token-grant.js';
 import { AccessTokens, type AccessToken } from './access-tokens.js';
 
 /** Tokens that last 100 s, and are named after the number of their request. */
@@ -8,12 +7,10 @@ function issuer() {
   const state = { seconds: 0, requests: 0, isDown: false };
   const request = async () => {
     state.requests += 1;
-    return state.isDown
-      ? tokenFailure('Down.')
-      : { value: `${state.requests}`, lifetimeMs: 100_000 };
+    return state.isDown ? { error: 'Down.' } : { value: `${state.requests}`, lifetimeMs: 100_000 };
   };
   const clock = { now: () => new Date(0), monotonicMs: () => state.seconds * 1_000 };
-  const tokens = new AccessTokens(request, clock);
+  const tokens = new AccessTokens<{ error: string }>(request, clock);
   const at = async (seconds: number): Promise<string> => {
     state.seconds = seconds;
     const token = await tokens.current();

@@ -1,10 +1,14 @@
 import type { Clock } from '#common/time/clock.js';
-import { formsOf, type TokenFailure, type TokenGrant } from '../domain/token-grant.js';
+import { formsOf, type TokenGrant } from './client-credentials.js';
 
-/** After this share of its lifetime, the next token is requested while attempts go on. */
-const RENEW_AT = 0.75;
-/** After this share, a token could expire on its way to the receiver. */
-const USE_UNTIL = 0.9;
+/** Shares of a token's lifetime. */
+export interface TokenTimes {
+  /** From here on, the next token is requested while this one is still used. */
+  readonly renewAt: number;
+  /** From here on, the token could expire on its way to the receiver. */
+  readonly useUntil: number;
+}
+
 /** The result of a token request, also a failure, stands for this long. */
 const REQUEST_PAUSE_MS = 1_000;
 /** A receiver that refuses every token causes one token request in this time. */
@@ -19,22 +23,25 @@ export interface AccessToken {
   readonly useUntilMs: number;
 }
 
-/** The token of one webhook. All attempts share it, and at most one token request runs. */
-export class AccessTokens {
+const isGrant = (result: object): result is TokenGrant => !('error' in result);
+
+/** The token of one client. All callers share it, and at most one token request runs. */
+export class AccessTokens<Failure extends { readonly error: unknown }> {
   private token: AccessToken | undefined;
-  private latestRequest: Promise<AccessToken | TokenFailure> | undefined;
+  private latestRequest: Promise<AccessToken | Failure> | undefined;
   /** Infinity while a request runs. */
   private nextRequestMs = -Infinity;
   private nextDiscardMs = -Infinity;
 
   /** @param request asks the token endpoint; it ends in bounded time and never rejects */
   constructor(
-    private readonly request: () => Promise<TokenGrant | TokenFailure>,
+    private readonly request: () => Promise<TokenGrant | Failure>,
     private readonly clock: Clock,
+    private readonly times: TokenTimes = { renewAt: 0.75, useUntil: 0.9 },
   ) {}
 
   /** The cached token, or the result of a request. A failed renewal leaves a valid token in use. */
-  current(): AccessToken | Promise<AccessToken | TokenFailure> {
+  current(): AccessToken | Promise<AccessToken | Failure> {
     const { token } = this;
     const now = this.clock.monotonicMs();
     if (token !== undefined && now < token.renewAtMs) return token;
@@ -52,17 +59,17 @@ export class AccessTokens {
     if (this.nextRequestMs !== Infinity) this.latestRequest = undefined;
   }
 
-  private async renew(): Promise<AccessToken | TokenFailure> {
+  private async renew(): Promise<AccessToken | Failure> {
     const startedMs = this.clock.monotonicMs();
     this.nextRequestMs = Infinity;
     const grant = await this.request();
     this.nextRequestMs = this.clock.monotonicMs() + REQUEST_PAUSE_MS;
-    if ('error' in grant) return grant;
+    if (!isGrant(grant)) return grant;
     this.token = {
       value: grant.value,
       confidential: formsOf(grant.value),
-      renewAtMs: startedMs + grant.lifetimeMs * RENEW_AT,
-      useUntilMs: startedMs + grant.lifetimeMs * USE_UNTIL,
+      renewAtMs: startedMs + grant.lifetimeMs * this.times.renewAt,
+      useUntilMs: startedMs + grant.lifetimeMs * this.times.useUntil,
     };
     return this.token;
   }
