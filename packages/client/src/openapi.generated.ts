@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 8738364c6933e46898c62f3308b8b6e7380f8e915548129186c8fe598f47a663
+ * Source: 40494237158e7e476fbebb2722463e6c1e90264681604c21e14d43de5b8a6e45
  */
 export interface paths {
     "/livez": {
@@ -3301,6 +3301,8 @@ export interface components {
             topic: string;
             /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
             allTenants?: boolean | null;
+            /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
+            raw?: boolean | null;
             /** @description A CloudEvents filter expression. Default: all events. */
             filter?: {
                 [key: string]: unknown;
@@ -4829,6 +4831,8 @@ export interface components {
             topic: string;
             /** @description Confirms that it gets the events of all tenants. A topic with `requireTenant` needs this or `tenant`. */
             allTenants?: boolean | null;
+            /** @description Gets the bytes of each record, even if the topic has `decode`. The filter then sees those bytes too. */
+            raw?: boolean | null;
             /** @description A CloudEvents filter expression. Default: all events. */
             filter?: {
                 [key: string]: unknown;
@@ -4904,13 +4908,15 @@ export interface components {
                 /** @description Not for a tenant's key. */
                 offsets?: number;
             };
+            /** @description Only for an export that decodes: the events in its files that stayed bytes. */
+            undecodable?: number;
             /** @description An estimate from the average pace. */
             remainingSeconds: number | null;
             /** @description Null: workers do the job. */
             files: components["schemas"]["FilesView"] | null;
             /** @description The folder of an export. */
             folderUrl: string | null;
-            /** @description The reason why an export waits. */
+            /** @description The reason why an export waits, or a job waits for the schema registry. */
             error: {
                 code: string;
                 message: string;
@@ -4969,6 +4975,8 @@ export interface components {
             name: string;
             url: string;
             events: number;
+            /** @description How many of them could not be decoded. */
+            undecodable?: number;
             sizeBytes: number;
         };
         ExportFilePageView: {

@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { batchRequests } from '#kafka/contracts/batches.contracts.js';
 import { batchHealthReported } from '#kafka/contracts/health.contracts.js';
+import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
 import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { batchTables } from './persistence/batch-tables.js';
@@ -29,7 +30,7 @@ import { MarkFolders } from './use-cases/mark-folders.js';
       adapter: BatchAdapter,
       tables: batchTables,
       migrations: [CreateBatches1798228800015, CreateTenantFence1798243440000],
-      imports: [PipelineModule, JobsModule],
+      imports: [PipelineModule, JobsModule, SchemaRegistryModule],
       controllers: [BatchesHandlers],
       providers: [
         ...[FileStore, RequestStore].map((each) => storeOf(each, 'batches')),

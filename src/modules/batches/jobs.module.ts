@@ -1,5 +1,6 @@
 import { Module } from '@nestjs/common';
 
+import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { JobsController } from './http/jobs.controller.js';
 import { JobWorkersController } from './http/workers.controller.js';
@@ -22,7 +23,7 @@ import { WorkOnSlice } from './use-cases/jobs/work-on-slice.js';
 
 /** Batch jobs: a fixed range of a topic, cut into slices for workers or for an export. */
 @Module({
-  imports: [PipelineModule],
+  imports: [PipelineModule, SchemaRegistryModule],
   controllers: [JobsController, JobWorkersController, JobsHandlers, TenantDeletionHandlers],
   providers: [
     ControlJob,

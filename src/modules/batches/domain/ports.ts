@@ -7,6 +7,8 @@ import type { FileEncoding, FilesSettings } from '#kafka/contracts/batch-setting
 export interface FileEvent {
   readonly record: LogRecord;
   readonly event: CloudEvent;
+  /** Undefined: the reader does not decode. */
+  readonly decoding?: 'done' | 'failed' | undefined;
 }
 
 /** A finished file in the spool. */

@@ -26,6 +26,8 @@ export interface Seal extends FileEncoding {
   readonly end: EpochPosition;
   readonly filters: readonly FilterRevision[];
   readonly recordHeaders: readonly string[];
+  /** Whether its records were decoded. That decides what the filters see. */
+  readonly decodes?: boolean;
   /** Oldest first. The destination has one of them, or none yet. */
   readonly contents: readonly FileContent[];
 }

@@ -5,7 +5,12 @@ import { bodyOf, OptionalField, OptionalObject, OptionalText } from '#common/htt
 import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { filesViewSchema } from '#kafka/contracts/batch-settings.js';
-import { allTenantsSchema, filterSchema, startSchema } from '#kafka/contracts/event-shapes.js';
+import {
+  allTenantsSchema,
+  filterSchema,
+  rawSchema,
+  startSchema,
+} from '#kafka/contracts/event-shapes.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { showFiles } from '#shared/file-settings/domain/files-definition.js';
@@ -29,6 +34,7 @@ const limit = (name: keyof typeof jobLimits, description: string) =>
 const jobFields = {
   topic: s.string({ maxLength: MAX_NAME }),
   allTenants: allTenantsSchema,
+  raw: rawSchema,
   filter: s.optional(s.nullable(filterSchema)),
   from: s.optional(s.annotated(startSchema, { default: 'earliest', description: 'Inclusive.' })),
   to: s.optional(s.annotated(startSchema, { default: 'latest', description: 'Exclusive.' })),
@@ -101,12 +107,15 @@ export const jobSchema = s.named('JobView', {
     { count: s.integer(), offsets: s.optional(s.integer("Not for a tenant's key.")) },
     'Ranges that were gone when the job read them. Slices list them.',
   ),
+  undecodable: s.optional(
+    s.integer('Only for an export that decodes: the events in its files that stayed bytes.'),
+  ),
   remainingSeconds: s.nullable(s.number('An estimate from the average pace.')),
   files: s.nullable(filesViewSchema, 'Null: workers do the job.'),
   folderUrl: s.nullable(s.string('The folder of an export.')),
   error: s.nullable(
     s.object({ code: s.string(), message: s.string(), since: s.time() }),
-    'The reason why an export waits.',
+    'The reason why an export waits, or a job waits for the schema registry.',
   ),
   createdAt: s.time(),
   endedAt: s.nullable(s.time('The job is deleted 30 days later.')),
@@ -126,6 +135,8 @@ export const jobView = (
     ...job.definition,
     name: job.definition.name ?? null,
     allTenants: job.definition.allTenants ?? false,
+    raw: job.definition.raw ?? false,
+    undecodable: job.definition.decodes && job.definition.files ? job.undecodable : undefined,
     files: job.definition.files && showFiles(job.definition.files),
     folderUrl,
     error: job.error && { ...job.error, since: job.errorSince!.toISOString() },
@@ -139,6 +150,7 @@ export const exportFileSchema = s.named('ExportFileView', {
   name: s.string("Relative to the job's `folderUrl`."),
   url: s.string(),
   events: s.integer(),
+  undecodable: s.optional(s.integer('How many of them could not be decoded.')),
   sizeBytes: s.integer(),
 });
 export type ExportFileView = s.Infer<typeof exportFileSchema>;

@@ -32,6 +32,7 @@ export function JobDialog({ onClose }: Closable) {
   const [topic, setTopic] = useState('');
   const [tenant, setTenant] = useState('');
   const [allTenants, setAllTenants] = useState(false);
+  const [raw, setRaw] = useState(false);
   const [from, setFrom] = useState('');
   const [to, setTo] = useState('');
   const [output, setOutput] = useState('parquet');
@@ -43,6 +44,7 @@ export function JobDialog({ onClose }: Closable) {
         name: name || undefined,
         topic,
         ...(allTenants ? { allTenants } : { tenant: tenant || undefined }),
+        raw: raw || undefined,
         from: positionOf(from),
         to: positionOf(to),
         files: format && { format, url },
@@ -68,6 +70,7 @@ export function JobDialog({ onClose }: Closable) {
       )}
       <DateTimeField label="From" hint="Empty: the oldest event." value={from} onChange={setFrom} />
       <DateTimeField label="Until" hint="Empty: the newest event." value={to} onChange={setTo} />
+      <Checkbox label="Raw bytes, even if the topic decodes them" checked={raw} onChange={setRaw} />
       <SelectField label="Output" options={OUTPUTS} value={output} onChange={setOutput} />
       {format && (
         <TextField

@@ -112,6 +112,8 @@ function Details(job: Job) {
               Topic: <TopicLink topic={job.topic} />,
               Tenant: job.tenant,
               Filter: job.filter && <code>{JSON.stringify(job.filter)}</code>,
+              Records: job.raw ? 'Raw bytes' : undefined,
+              'Not decoded': job.undecodable || undefined,
               Folder: job.folderUrl && <Id value={job.folderUrl} label="Copy the folder's URL" />,
               Format: files && `${files.format}, ${files.compression}`,
               Created: <Time value={job.createdAt} />,

@@ -25,6 +25,10 @@ export interface JobDefinition extends Readonly<Record<keyof typeof jobLimits, n
   readonly tenant: string | null;
   /** Set only if true. */
   readonly allTenants?: boolean;
+  /** Set only if true. */
+  readonly raw?: boolean;
+  /** Follows from `raw` and the topic at the creation, so all slices see the same kind of events. */
+  readonly decodes?: boolean;
   readonly filter: FilterExpression | null;
   readonly from: StartPosition;
   readonly to: StartPosition;
@@ -32,7 +36,7 @@ export interface JobDefinition extends Readonly<Record<keyof typeof jobLimits, n
   readonly files: FilesSettings | null;
 }
 
-/** The reason why an export does not advance. */
+/** The reason why a job does not advance. */
 export interface JobError {
   readonly code: string;
   readonly message: string;
@@ -57,6 +61,8 @@ export interface JobProgress extends Job {
   readonly slices: Readonly<Record<'total' | 'pending' | 'leased' | 'done' | 'failed', number>>;
   readonly offsets: Readonly<Record<'total' | 'done' | 'failed', number>>;
   readonly gaps: Readonly<Record<'count' | 'offsets', number>>;
+  /** Events in an export's files that could not be decoded. */
+  readonly undecodable: number;
   /** The time that the job has run since its first claim; null: there was none. */
   readonly workedSeconds: number | null;
 }

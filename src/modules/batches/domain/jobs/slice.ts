@@ -77,6 +77,8 @@ export interface ExportFile {
   readonly from: number;
   readonly to: number;
   readonly events: number;
+  /** How many of them could not be decoded. Older files lack it. */
+  readonly undecodable?: number;
   readonly bytes: number;
 }
 
@@ -160,6 +162,9 @@ export const released = (slice: Slice): Slice => ({
   status: 'pending',
   attempts: Math.max(0, slice.attempts - 1),
 });
+
+/** Keeps a slice whose worker has to wait for Millrace. Its claim does not count as an attempt. */
+export const excused = (slice: Slice): Slice => ({ ...slice, attempts: 0 });
 
 /** Adds gaps. Each offset counts once, however often it is found missing. */
 export function withGaps(slice: Slice, found: readonly Gap[]): Slice {

@@ -12,7 +12,7 @@ const ROWS_PER_QUERY = 500;
 /** Postgres's JSON operators reject a document with a NUL, which a filter may contain. */
 const ENDPOINT = `substring(definition::text FROM '"s3":."endpoint":([^,]*)')`;
 
-/** Stores the files and the errors of exports. */
+/** Stores the files of exports, and the errors of all jobs. */
 @Injectable()
 export class ExportStore {
   constructor(@InjectDataSource('batches') private readonly dataSource: DataSource) {}
@@ -66,7 +66,7 @@ export class ExportStore {
     return markSoleKey(this.dataSource.manager, fingerprint);
   }
 
-  /** Stores an error. The export waits as long as it has been failing, from 1 to 30 seconds. */
+  /** Stores an error. An export waits as long as it has been failing, from 1 to 30 seconds. */
   async postpone({ uid }: Job, error: JobError): Promise<void> {
     await this.dataSource.query(
       `UPDATE jobs SET error = $2, error_since = coalesce(error_since, now()),
@@ -76,7 +76,7 @@ export class ExportStore {
     );
   }
 
-  /** Clears the error of an export that has advanced, and lists its new file if there is one. */
+  /** Clears the error of a job that has advanced, and lists its new file if there is one. */
   async noteProgress(manager: EntityManager, { uid }: Job, file?: ExportFile): Promise<void> {
     await manager.query(
       `UPDATE jobs SET error = NULL, error_since = NULL WHERE uid = $1 AND error IS NOT NULL`,

@@ -36,7 +36,9 @@ const PROGRESS_COLUMNS = `${JOB_COLUMNS},
    FROM job_slices WHERE job_uid = uid) AS offsets,
   (SELECT json_build_object('count', count(*), 'offsets', coalesce(sum(gap.to - gap.from), 0))
    FROM job_slices, jsonb_to_recordset(gaps) AS gap ("from" bigint, "to" bigint)
-   WHERE job_uid = uid AND gaps <> '[]') AS gaps`;
+   WHERE job_uid = uid AND gaps <> '[]') AS gaps,
+  (SELECT coalesce(sum((file ->> 'undecodable')::bigint), 0)::float8
+   FROM job_files WHERE job_uid = uid) AS undecodable`;
 
 async function deleteJobs(manager: EntityManager, condition: string, value: unknown) {
   const [deleted] = await manager.query<[Job[]]>(

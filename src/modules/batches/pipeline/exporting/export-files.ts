@@ -17,11 +17,13 @@ import {
 import { ExportStore } from '../../persistence/jobs/export.store.js';
 import { SliceStore } from '../../persistence/jobs/slice.store.js';
 import { JobLog, type JobPart } from '../reading/job-log.js';
+import { countUndecodable } from '../reading/select-events.js';
 
 /** The content of a draft: all events of the job up to `to` (exclusive), except those in gaps. */
 export interface Collected {
   to: number;
   events: number;
+  undecodable: number;
   readonly gaps: Gap[];
 }
 
@@ -38,11 +40,12 @@ export async function collect(
   draft: Draft,
   cuts?: Cuts,
 ): Promise<Collected> {
-  const collected: Collected = { to: 0, events: 0, gaps: [] };
+  const collected: Collected = { to: 0, events: 0, undecodable: 0, gaps: [] };
   for await (const { events, gap, nextOffset } of parts) {
     const offered = events.slice(0, cuts?.admit(events));
     const taken = offered.length === 0 ? 0 : await draft.append(offered);
     collected.events += taken;
+    collected.undecodable += countUndecodable(events.slice(0, taken));
     collected.to = events[taken]?.record.offset ?? nextOffset;
     if (gap !== undefined) collected.gaps.push(gap);
     if (taken < events.length || cuts?.isCrowded() === true) break;
@@ -83,7 +86,7 @@ export class ExportFiles {
   /**
    * Writes the next file of a leased slice.
    * @returns the slice after the commit
-   * @throws the errors of SliceStore.change, the log, the spool and the destination
+   * @throws the errors of SliceStore.change, the log, the registry, the spool and the destination
    */
   async writeNext(work: Export, slice: Slice): Promise<Slice> {
     const { job, files, signal } = work;
@@ -120,7 +123,7 @@ export class ExportFiles {
     const createdAt = job.createdAt.getTime();
     const parts = this.log.read(job, { ...slice, from }, signal);
     const period = new FilePeriod(files.partitionBy, createdAt);
-    const { to, events, gaps } = await collect(parts, draft, {
+    const { to, events, undecodable, gaps } = await collect(parts, draft, {
       admit: (offered) => period.admit(offered, createdAt),
       isCrowded,
     });
@@ -128,7 +131,7 @@ export class ExportFiles {
     const folder = folderOf(files.partitionBy, period.hour);
     const local = await draft.finish();
     const name = folder.path + fileNameOf({ partition, from, to }, job.uid.slice(-8), files.format);
-    const sealed = { name, partition, from, to, events, bytes: local.bytes };
+    const sealed = { name, partition, from, to, events, undecodable, bytes: local.bytes };
     await this.slices.change(job, slice, (held) => ({ ...withGaps(held, gaps), sealed }));
     await destination.write(name, local, signal);
     return { to, gaps: [], file: sealed };
@@ -142,13 +145,13 @@ export class ExportFiles {
     sealed: ExportFile,
   ): Promise<Step> {
     const parts = this.log.read(job, { ...sealed, leaderEpoch }, signal);
-    const { to, events, gaps } = await collect(parts, draft);
+    const { to, events, undecodable, gaps } = await collect(parts, draft);
     const local = await draft.finish();
     const bytes = (await destination.write(sealed.name, local, signal)) ?? local.bytes;
     // The original file also has the events that the log has lost since the seal.
     const isOriginal = bytes === sealed.bytes && bytes !== local.bytes;
     return isOriginal
       ? { to, gaps: [], file: sealed }
-      : { to, gaps, file: { ...sealed, events, bytes } };
+      : { to, gaps, file: { ...sealed, events, undecodable, bytes } };
   }
 }

@@ -6,14 +6,13 @@
 import { ByteRange } from '#common/events/byte-range.js';
 import { knownAttributes, type CloudEvent } from '#common/events/cloud-event.js';
 import type { KafkaHeader } from '#common/events/codec/kafka-binding.js';
-import { keyRange } from '#common/events/codec/record-bytes.js';
 import { writeAttributeText, writeMessageId } from '#common/events/codec/write-event.js';
 import { headersNamed } from '#common/events/record-headers.js';
 import { millisecondsOf } from '#common/events/record-time.js';
 import type { JsonWriter } from '#common/json/json-writer.js';
 import type { FileEvent } from '../../domain/ports.js';
 import { LENGTH_BYTES, NULL } from './cells.js';
-import { hasTextPayload, isKeyText, isText, payloadOf } from './row-values.js';
+import { hasTextPayload, isKeyText, isText, keyOf, payloadOf } from './row-values.js';
 
 /** Begins a cell, which is null unless `end` follows. @returns the argument for `end` */
 function begin(out: JsonWriter): number {
@@ -89,7 +88,7 @@ export function writeBinaryRow(
   recordHeaders: readonly string[],
 ): void {
   const { record, event } = fileEvent;
-  const key = keyRange(record);
+  const key = keyOf(fileEvent);
   const rowStart = begin(out);
   const idStart = begin(out);
   writeMessageId(out, record.topic, event);

@@ -2,14 +2,13 @@
 import { ByteRange } from '#common/events/byte-range.js';
 import { knownAttributes, type CloudEvent } from '#common/events/cloud-event.js';
 import type { KafkaHeader } from '#common/events/codec/kafka-binding.js';
-import { keyRange } from '#common/events/codec/record-bytes.js';
 import { writeAttribute, writeMessageId } from '#common/events/codec/write-event.js';
 import { headersNamed } from '#common/events/record-headers.js';
 import { recordTime } from '#common/events/record-time.js';
 import { Fragment, type JsonWriter } from '#common/json/json-writer.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { FileEvent } from '../../domain/ports.js';
-import { hasTextPayload, isKeyText, isText, payloadOf } from './row-values.js';
+import { hasTextPayload, isKeyText, isText, keyOf, payloadOf } from './row-values.js';
 
 const QUOTE = 0x22;
 const COMMA = 0x2c;
@@ -98,7 +97,7 @@ export function writeJsonRow(
   recordHeaders: readonly string[],
 ): void {
   const { record, event } = fileEvent;
-  const key = keyRange(record);
+  const key = keyOf(fileEvent);
   out.fragment(ROW_START);
   writeMessageId(out, record.topic, event);
   out.byte(QUOTE);

@@ -1,6 +1,7 @@
 /** The rules that decide between the text column and the binary column of a pair. */
 import { ByteRange } from '#common/events/byte-range.js';
-import { isTextKey } from '#common/events/event-key.js';
+import { keyRange } from '#common/events/codec/record-bytes.js';
+import { isTextKey, keyBytesOf } from '#common/events/event-key.js';
 import type { FileEvent } from '../../domain/ports.js';
 
 /** JSON needs up to six characters for a byte of text, and readers limit the length of a string. */
@@ -10,6 +11,12 @@ const EMPTY = ByteRange.of(Buffer.alloc(0));
 /** Whether the value of a header goes to the text column. */
 export const isText = (bytes: ByteRange | undefined): boolean =>
   bytes !== undefined && bytes.length <= MAX_TEXT_BYTES && bytes.isUtf8();
+
+/** The record's key. The decoded one is the event's. */
+export const keyOf = ({ record, event, decoding }: FileEvent): ByteRange | undefined =>
+  decoding === undefined || record.key === null
+    ? keyRange(record)
+    : ByteRange.of(keyBytesOf(event)!);
 
 /** Whether a key goes to the text column. The Java long 42 is valid UTF-8, but 200 is not. */
 export const isKeyText = (key: ByteRange | undefined): boolean =>

@@ -1,14 +1,16 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { positionOf, writeEnvelope } from '#common/events/event-envelope.js';
 import { JsonWriter } from '#common/json/json-writer.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { Gap } from '#kafka/client/position.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import { matcherOf, type Job } from '../../domain/jobs/job.js';
 import type { PartitionRange } from '../../domain/jobs/slice.js';
 import type { FileEvent } from '../../domain/ports.js';
 import { readRange, type RangePart } from './read-range.js';
+import { resolveRecords, selectEvents, type Resolved } from './select-events.js';
 
 /** A part of a range, with the events that belong to the job. */
 export interface JobPart extends RangePart {
@@ -18,9 +20,16 @@ export interface JobPart extends RangePart {
 /** The log as a job sees it. */
 @Injectable()
 export class JobLog {
-  constructor(@Inject(EVENT_LOG) private readonly log: EventLog) {}
+  constructor(
+    @Inject(EVENT_LOG) private readonly log: EventLog,
+    private readonly decoder: RecordDecoder,
+  ) {}
 
-  /** Reads a range of the job's topic. @throws LogUnavailable, or the reason of `signal` */
+  /**
+   * Reads a range of the job's topic.
+   * @throws RegistryUnavailable after the events whose schemas are known
+   * @throws LogUnavailable, or the reason of `signal`
+   */
   async *read(
     { definition, topicId }: Job,
     range: PartitionRange,
@@ -28,9 +37,19 @@ export class JobLog {
   ): AsyncGenerator<JobPart> {
     const matches = matcherOf(definition);
     const { topic } = definition;
+    const decoder = definition.decodes ? this.decoder : undefined;
     for await (const part of readRange(this.log, { ...range, topic, topicId }, signal)) {
-      const all = part.records.map((record) => ({ record, event: fromRecord(record) }));
-      yield { ...part, events: all.filter(({ event }) => matches(event)) };
+      const { records, outage }: Resolved =
+        decoder === undefined ? part : await resolveRecords(decoder, part.records, signal);
+      for (const piece of selectEvents(records, decoder, matches)) {
+        const last = piece.records.at(-1)!;
+        yield {
+          ...piece,
+          nextOffset: last === part.records.at(-1) ? part.nextOffset : last.offset + 1,
+        };
+      }
+      if (outage !== undefined) throw outage;
+      if (records.length === 0) yield { ...part, events: [] };
     }
   }
 }
@@ -48,7 +67,24 @@ export interface EventPage {
   readonly nextOffset: number;
 }
 
-/** Fills a page with at most `limit` events. @param from the offset at which `parts` start */
+/** Ends where the registry fails, unless that is at the start. */
+async function* untilOutage(parts: AsyncIterable<JobPart>): AsyncGenerator<JobPart> {
+  let hasAdvanced = false;
+  try {
+    for await (const part of parts) {
+      hasAdvanced = true;
+      yield part;
+    }
+  } catch (error) {
+    if (!hasAdvanced || !(error instanceof RegistryUnavailable)) throw error;
+  }
+}
+
+/**
+ * Fills a page with at most `limit` events.
+ * @param from the offset at which `parts` start
+ * @throws RegistryUnavailable if the first record must wait, LogUnavailable
+ */
 export async function readPage(
   parts: AsyncIterable<JobPart>,
   from: number,
@@ -58,7 +94,7 @@ export async function readPage(
   const gaps: Gap[] = [];
   const scanned = { records: 0, bytes: 0 };
   let [nextOffset, count] = [from, 0];
-  for await (const part of parts) {
+  for await (const part of untilOutage(parts)) {
     for (const { record, event } of part.events) {
       const before = out.length;
       out.ascii(count === 0 ? '{' : ',{');

@@ -2,6 +2,7 @@ import type { LogRecord, LogSlice } from '#kafka/client/event-log.js';
 import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { FilePeriod } from '../../domain/file-period.js';
+import type { FileEvent } from '../../domain/ports.js';
 import type { EpochPosition, Progress } from '../../domain/progress.js';
 import { atRiskInMs } from '../../domain/retention-risk.js';
 import { spoolHolderOf } from '../../domain/store-holder.js';
@@ -22,6 +23,12 @@ interface OpenBatch extends Batch {
   laterBytes: number;
   /** On the monotonic clock; -Infinity: it is due at once. */
   waitsSince: number;
+}
+
+/** A slice that ends after its first records. @param records at least one */
+function startOf(slice: LogSlice, records: readonly LogRecord[]): LogSlice {
+  const { offset, leaderEpoch } = records.at(-1)!;
+  return { ...slice, records, nextOffset: offset + 1, leaderEpoch };
 }
 
 /** Cuts the events of a partition into batches, and writes those that are full or past. */
@@ -76,26 +83,24 @@ export class BatchBuilder {
     return progress.openedAt === null ? { openedAt: batch.openedAt, hour } : undefined;
   }
 
-  /** Adds the slice that starts at `position`. @throws like `close` */
-  async add(slice: LogSlice): Promise<void> {
-    const { records, nextOffset, leaderEpoch, currentEpoch } = slice;
-    const { subscription, clock } = this.owned.services;
-    const { maxEvents } = subscription.settings;
-    let left = matchingEvents(records, this.matcher);
-    while (left.length > 0) {
-      const batch = (this.batch ??= this.open(left[0]!.record));
-      const fitting = left.slice(0, maxEvents - batch.offsets.count);
-      const admitted = batch.period.admit(fitting, clock.now().getTime());
-      const taken = admitted === 0 ? 0 : await batch.draft.append(fitting.slice(0, admitted));
-      const last = left[taken - 1]?.record;
-      if (last !== undefined) this.moveTo(last.offset + 1, last.leaderEpoch);
-      batch.offsets.add(left.slice(0, taken));
-      left = left.slice(taken);
-      if (left.length > 0 || batch.offsets.count === maxEvents) await this.close();
-    }
+  /**
+   * Adds the slice that starts at `position`.
+   * @returns false if its rest, from the new `position` on, must wait for the registry
+   * @throws like `close`
+   */
+  async add(whole: LogSlice): Promise<boolean> {
+    const { decodes, decoder } = this.owned.services;
+    const records = decodes ? await this.owned.resolve(whole.records) : whole.records;
+    const isWhole = records.length === whole.records.length;
+    if (!isWhole && records.length === 0) return false;
+    const slice = isWhole ? whole : startOf(whole, records);
+    for (const { events } of matchingEvents(records, decodes ? decoder : undefined, this.matcher))
+      await this.append(events);
     this.countBytes(slice);
+    const { nextOffset, leaderEpoch, currentEpoch } = slice;
     if (nextOffset > this.read.offset)
       this.moveTo(nextOffset, leaderEpoch < 0 ? (currentEpoch ?? -1) : leaderEpoch);
+    return isWhole;
   }
 
   /** Writes the open batch, if there is one. @throws the errors of `writeBatch` */
@@ -109,6 +114,23 @@ export class BatchBuilder {
     const { batch } = this;
     this.batch = undefined;
     await batch?.draft.discard();
+  }
+
+  private async append(events: readonly FileEvent[]): Promise<void> {
+    const { subscription, clock } = this.owned.services;
+    const { maxEvents } = subscription.settings;
+    let left = events;
+    while (left.length > 0) {
+      const batch = (this.batch ??= this.open(left[0]!.record));
+      const fitting = left.slice(0, maxEvents - batch.offsets.count);
+      const admitted = batch.period.admit(fitting, clock.now().getTime());
+      const taken = admitted === 0 ? 0 : await batch.draft.append(fitting.slice(0, admitted));
+      const last = left[taken - 1]?.record;
+      if (last !== undefined) this.moveTo(last.offset + 1, last.leaderEpoch);
+      batch.offsets.add(left.slice(0, taken));
+      left = left.slice(taken);
+      if (left.length > 0 || batch.offsets.count === maxEvents) await this.close();
+    }
   }
 
   private countBytes({ records, nextOffset, endOffset }: LogSlice): void {

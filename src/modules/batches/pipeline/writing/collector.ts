@@ -82,14 +82,17 @@ export class Collector implements LoopOwner {
 
   async ready(signal: AbortSignal): Promise<boolean> {
     const { rangeFrom } = this.owned.progress;
+    let isHeld: boolean;
     try {
-      await this.addSlice();
+      isHeld = !(await this.addSlice());
+      if (isHeld) this.atEnd = false;
       await this.timers.run();
       if (this.atEnd || this.owned.progress.rangeFrom !== rangeFrom) await this.onProgress();
     } catch (error) {
       this.failure = { error };
       return false;
     }
+    if (isHeld) await this.awaitRegistry(signal);
     await (this.atEnd
       ? sleep(this.owned.services.times.lingerMs, signal)
       : this.awaitPermit(signal));
@@ -117,10 +120,17 @@ export class Collector implements LoopOwner {
     return Math.min(Math.max(0, Math.ceil(this.timers.dueInMs)), LONGEST_WAIT_MS);
   }
 
-  private async addSlice(): Promise<void> {
+  private async addSlice(): Promise<boolean> {
     const { slice } = this;
     this.slice = undefined;
-    if (slice !== undefined) await this.builder.add(slice);
+    return slice === undefined || this.builder.add(slice);
+  }
+
+  /** Reads the rest of the slice again later. Meanwhile the open batch closes by its timer. */
+  private async awaitRegistry(signal: AbortSignal): Promise<void> {
+    this.permit?.release();
+    await this.loop.release();
+    await sleep(this.owned.services.times.registryRetryMs, signal);
   }
 
   private async awaitPermit(signal: AbortSignal): Promise<void> {

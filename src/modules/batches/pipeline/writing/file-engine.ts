@@ -23,8 +23,11 @@ class SubscriptionWriters {
   ) {}
 
   /** Whether these writers follow this definition. States are published again now and then. */
-  follow(subscription: BatchSubscription): boolean {
-    return isDeepStrictEqual(subscription, this.services.subscription);
+  follow(subscription: BatchSubscription, decodes: boolean): boolean {
+    return (
+      decodes === this.services.decodes &&
+      isDeepStrictEqual(subscription, this.services.subscription)
+    );
   }
 
   get(partition: number): PartitionWriter | undefined {
@@ -55,11 +58,13 @@ const NEXT_WARNING_AFTER_MS = 60_000;
 /** Dependencies of the engine. */
 export interface FileEngineOptions extends Omit<
   WriterServices,
-  'subscription' | 'destination' | 'semaphore' | 'isMember'
+  'subscription' | 'decodes' | 'destination' | 'semaphore' | 'isMember'
 > {
   readonly groupId: string;
   readonly eventLog: EventLog;
   readonly destinations: Destinations;
+  /** Whether a topic decodes now. After a change, `put` its subscriptions again. */
+  topicDecodes(topic: string): boolean;
 }
 
 interface Assigned extends TopicPartition {
@@ -101,7 +106,8 @@ export class FileEngine implements PartitionGroupListener {
   /** Follows a new definition from the stored progress on; undefined: it was deleted. */
   put(uid: string, subscription: BatchSubscription | undefined): void {
     const former = this.subscriptions.get(uid);
-    if (subscription !== undefined && former?.follow(subscription)) return;
+    if (subscription !== undefined && former?.follow(subscription, this.decodes(subscription)))
+      return;
     const stopped = former?.stopAll();
     this.subscriptions.delete(uid);
     if (subscription !== undefined && subscription.status !== 'broken') {
@@ -159,12 +165,17 @@ export class FileEngine implements PartitionGroupListener {
     return all.filter(({ services }) => services.subscription.topic === topic);
   }
 
+  private decodes({ raw, topic }: BatchSubscription): boolean {
+    return raw !== true && this.options.topicDecodes(topic);
+  }
+
   private servicesOf(subscription: BatchSubscription): WriterServices {
     const { destinations, clock } = this.options;
     let warnedAt = -Infinity;
     return {
       ...this.options,
       subscription,
+      decodes: this.decodes(subscription),
       destination: destinations.open(subscription, subscription.settings.files),
       semaphore: new Semaphore(READERS_PER_SUBSCRIPTION),
       isMember: () => isSurelyMember(this.group, clock.monotonicMs()),

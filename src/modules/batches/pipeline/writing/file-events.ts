@@ -1,10 +1,15 @@
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { OffsetRange } from '#shared/attempt-log/attempt-ranges.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { FileEvent } from '../../domain/ports.js';
+import {
+  countUndecodable,
+  selectEvents,
+  type Decoder,
+  type Piece,
+} from '../reading/select-events.js';
 import type { OwnedPartition } from './owned-partition.js';
 
 /** For the latency, events of so short a time count as published together, at first. */
@@ -22,6 +27,8 @@ interface Run {
 /** The offsets and times of the events in a file. Its range also has events that do not match. */
 export class FileOffsets {
   count = 0;
+  /** How many of them could not be decoded. */
+  undecodable = 0;
   /** The start and the end of each range of consecutive offsets. */
   private readonly bounds: number[] = [];
   private runs: Run[] = [];
@@ -31,6 +38,7 @@ export class FileOffsets {
     const { bounds } = this;
     let run = this.runs.at(-1);
     this.count += events.length;
+    this.undecodable += countUndecodable(events);
     for (const { record } of events) {
       if (bounds.at(-1) === record.offset) bounds[bounds.length - 1] = record.offset + 1;
       else bounds.push(record.offset, record.offset + 1);
@@ -93,16 +101,12 @@ export function startFileAttempt(
   };
 }
 
-/** The events among the records that a subscription gets. */
-export function matchingEvents(
+/** The events among the records that a subscription gets. See `selectEvents`. */
+export const matchingEvents = (
   records: readonly LogRecord[],
+  decoder: Decoder | undefined,
   matcher: SubscriptionMatcher,
-): readonly FileEvent[] {
-  const events: FileEvent[] = [];
-  for (const record of records) {
-    const { topicId, partition, offset, leaderEpoch } = record;
-    const each = { record, event: fromRecord(record), partition, offset, leaderEpoch };
-    if (matcher.matches(topicId, each)) events.push(each);
-  }
-  return events;
-}
+): Iterable<Piece> =>
+  selectEvents(records, decoder, (event, { topicId, partition, offset, leaderEpoch }) =>
+    matcher.matches(topicId, { event, partition, offset, leaderEpoch }),
+  );

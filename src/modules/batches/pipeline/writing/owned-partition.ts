@@ -1,7 +1,9 @@
+import type { LogRecord } from '#kafka/client/event-log.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
 import type { Progress } from '../../domain/progress.js';
 import type { Retention } from '../../domain/retention-risk.js';
+import { resolveRecords } from '../reading/select-events.js';
 import type { Change, Claim, WriterServices } from './writer-ports.js';
 
 /** A later claim, a seek or a gap has moved the position. The writer must claim it again. */
@@ -11,6 +13,7 @@ export class Fenced extends Error {}
 export class OwnedPartition {
   private stored: Progress;
   private unsure = false;
+  private waitsForRegistry = false;
 
   /**
    * @param stopped ends reading and sealing
@@ -58,6 +61,21 @@ export class OwnedPartition {
     const end = ends.get(partition);
     if (end === undefined) throw new LogUnavailable(`${topic}/${partition} has no leader.`);
     return end;
+  }
+
+  /**
+   * Finds the schemas of records. The subscription's health shows if that fails.
+   * @returns the records before the first one that must wait for the registry
+   * @throws the reason of `stopped`
+   */
+  async resolve(all: readonly LogRecord[]): Promise<readonly LogRecord[]> {
+    const { decoder, decodingReports, subscription } = this.services;
+    this.stopped.throwIfAborted();
+    const { records, outage } = await resolveRecords(decoder, all, this.stopped);
+    if (outage !== undefined) decodingReports.waits(subscription.uid);
+    else if (this.waitsForRegistry) decodingReports.goesOn(subscription.uid);
+    this.waitsForRegistry = outage !== undefined;
+    return records;
   }
 
   /** @throws Fenced, DatabaseUnavailable */

@@ -30,6 +30,49 @@ describe('a partition writer', () => {
     );
   });
 
+  describe('that decodes', () => {
+    const startDecoding = (...settings: ConstructorParameters<typeof WriterSimulation>) => {
+      simulation = new WriterSimulation(...settings);
+      simulation.decodes = true;
+      simulation.startWriter();
+      return simulation;
+    };
+
+    it('writes the events before the first unknown schema, and waits there', async () => {
+      const { log, registry } = startDecoding({ maxSeconds: 0.01 });
+      registry.cached.add('x');
+      registry.isAway = true;
+      log.append('x_yxx');
+      await until(() => simulation.files.length > 0 && registry.failures > 3);
+      expect(simulation.contents).toEqual([['ax0']]);
+      expect(floorOf(simulation.progress)).toBeLessThanOrEqual(2);
+      expect(simulation.health).not.toHaveProperty('error');
+      registry.isAway = false;
+      await simulation.flush();
+      expect(simulation.contents.flat()).toEqual(['ax0', 'ay1', 'ax2', 'ax3']);
+      expect(registry.failures).toBe(0);
+    });
+
+    it.each<Step>(['after seal', 'after write'])(
+      'reads a range as it was sealed, after a crash %s, an outage and a change to raw',
+      async (step) => {
+        const { log, registry } = startDecoding({ maxEvents: 5 });
+        log.append('xxuxya');
+        await crashAt(step);
+        registry.cached.delete('y');
+        registry.isAway = true;
+        simulation.decodes = false;
+        simulation.startWriter();
+        await until(() => registry.failures > 3);
+        expect(simulation.files).toEqual([]);
+        registry.isAway = false;
+        await simulation.flush();
+        expect(simulation.contents).toEqual([['ax0', 'ax1', 'au2', 'ax3', 'ay4'], ['a5']]);
+        expect([simulation.objects.size, registry.undecodableEvents]).toEqual([2, 1]);
+      },
+    );
+  });
+
   it('closes a batch while the topic still has its events', async () => {
     start();
     simulation.retentionSeconds = 0.03;

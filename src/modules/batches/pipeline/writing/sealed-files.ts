@@ -1,6 +1,7 @@
 /** The steps that put each event in exactly one file: seal, write, commit (ADR 88). */
 import { randomBytes } from 'node:crypto';
 
+import { sleep } from '#common/async/wait.js';
 import type { Gap } from '#kafka/client/position.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { FilePeriod } from '../../domain/file-period.js';
@@ -49,6 +50,7 @@ export async function writeBatch(
     compression,
     filters: filters.map((each) => ({ ...each, from: { [partition]: each.from[partition] ?? 0 } })),
     recordHeaders,
+    decodes: owned.services.decodes,
     contents: [{ events: batch.offsets.count, bytes: file.bytes, gaps: [] }],
   };
   await owned.advance({
@@ -94,19 +96,24 @@ export async function writeAgain(owned: OwnedPartition, sealed: Seal): Promise<v
 }
 
 async function readAgain(
-  { services, partition, stopped }: OwnedPartition,
-  { readFrom: from, end, filters }: Seal,
+  owned: OwnedPartition,
+  { readFrom: from, end, filters, decodes }: Seal,
   draft: Draft,
 ): Promise<{ readonly offsets: FileOffsets; readonly gaps: readonly Gap[] }> {
-  const { subscription, eventLog } = services;
+  const { services, partition, stopped } = owned;
+  const { subscription, eventLog, times } = services;
+  const decoder = decodes ? services.decoder : undefined;
   const matcher = new SubscriptionMatcher({ ...subscription, filters });
   const range = { ...end, topic: subscription.topic, partition, from, to: end.offset };
   const gaps: Gap[] = [];
   const offsets = new FileOffsets();
   for await (const { records, gap } of readRange(eventLog, range, stopped)) {
     if (gap !== undefined) gaps.push(gap);
-    const events = matchingEvents(records, matcher);
-    offsets.add(events.slice(0, await draft.append(events)));
+    if (decodes)
+      while ((await owned.resolve(records)).length < records.length)
+        await sleep(times.registryRetryMs, stopped);
+    for (const { events } of matchingEvents(records, decoder, matcher))
+      offsets.add(events.slice(0, await draft.append(events)));
   }
   return { offsets, gaps };
 }
@@ -117,7 +124,7 @@ async function writeAndCommit(
   local: LocalFile,
   offsets: FileOffsets,
 ): Promise<void> {
-  const { destination, subscription, clock } = owned.services;
+  const { destination, subscription, clock, decodingReports } = owned.services;
   const { folder, from: fromOffset, end } = seal;
   const name = folder.path + seal.name;
   const url = destination.urlOf(name);
@@ -133,4 +140,5 @@ async function writeAndCommit(
   const file = { url, ...range, events, sizeBytes: size ?? bytes, folder };
   await owned.save({ seal: null }, { file, gaps });
   offsets.countIn(owned.services.countsOf(subscription.topic), clock.now().getTime());
+  if (offsets.undecodable > 0) decodingReports.undecodable(subscription.uid, offsets.undecodable);
 }

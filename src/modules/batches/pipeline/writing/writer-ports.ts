@@ -7,10 +7,12 @@ import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
 import type { AttemptRecorder } from '#shared/attempt-log/ports.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import type { Folder } from '../../domain/layout.js';
 import type { Destination, Spool } from '../../domain/ports.js';
 import type { Progress } from '../../domain/progress.js';
 import type { Retention } from '../../domain/retention-risk.js';
+import type { Decoder } from '../reading/select-events.js';
 
 export type BatchSubscription = SubscriptionOf<'batch'>;
 
@@ -51,6 +53,8 @@ export interface WriterTimes {
   readonly saveMs: number;
   /** The first pause after a failure. It doubles, up to 64 times as much. */
   readonly backOffMs: number;
+  /** The pause before a writer asks a registry again that has failed. */
+  readonly registryRetryMs: number;
   /** How long a stopping writer may go on with a sealed file. */
   readonly handOverMs: number;
 }
@@ -58,6 +62,10 @@ export interface WriterTimes {
 /** Dependencies that the writers of one subscription share. */
 export interface WriterServices {
   readonly subscription: BatchSubscription;
+  /** Whether new files get decoded events. A change stops the writers, so no file has both kinds. */
+  readonly decodes: boolean;
+  readonly decoder: Decoder;
+  readonly decodingReports: Pick<DecodingReports, 'waits' | 'goesOn' | 'undecodable'>;
   readonly destination: Destination;
   /** Limits the partitions that read a backlog at once, which bounds memory and CPU. */
   readonly semaphore: Semaphore;

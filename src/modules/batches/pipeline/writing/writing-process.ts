@@ -18,6 +18,8 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { Reporter } from '#shared/attempt-log/reporter.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { DESTINATIONS, SPOOL, type Destinations, type Spool } from '../../domain/ports.js';
@@ -28,7 +30,13 @@ import { MarkFolders } from '../../use-cases/mark-folders.js';
 import { FileEngine } from './file-engine.js';
 import type { WriterTimes } from './writer-ports.js';
 
-const times: WriterTimes = { lingerMs: 50, saveMs: 5_000, backOffMs: 200, handOverMs: 5_000 };
+const times: WriterTimes = {
+  lingerMs: 50,
+  saveMs: 5_000,
+  backOffMs: 200,
+  registryRetryMs: 2_000,
+  handOverMs: 5_000,
+};
 const POLL_EVERY_MS = 1_000;
 const MIRROR_EVERY_MS = 5_000;
 const MARK_EVERY_MS = 5_000;
@@ -49,7 +57,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     this.task('Shortening the lists of files', SWEEP_EVERY_MS, () => this.files.sweep()),
   ];
   private readonly engine: FileEngine;
-  private stopListening = (): void => undefined;
+  private listeners: readonly (() => void)[] = [];
 
   constructor(
     @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
@@ -61,6 +69,8 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     store: PostgresProgressStore,
     { recorder }: Reporter,
     metrics: DeliveryMetrics,
+    decodingReports: DecodingReports,
+    private readonly decoder: RecordDecoder,
     private readonly directory: SubscriptionDirectory<'batch'>,
     private readonly requests: RequestStore,
     private readonly files: FileStore,
@@ -77,6 +87,9 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
       store,
       recorder,
       times,
+      decoder,
+      decodingReports,
+      topicDecodes: (topic) => decoder.decodes(topic),
       countsOf: (topic) => metrics.of(topic),
       retentionOf: (topicUid) => topics.get(topicUid),
       awaitChanges: () => directory.caughtUp(),
@@ -97,7 +110,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
   async onModuleDestroy(): Promise<void> {
     this.ended.abort();
     for (const task of this.tasks) void task.stop();
-    this.stopListening();
+    for (const stopListening of this.listeners) stopListening();
     await this.engine.stop();
   }
 
@@ -110,8 +123,14 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     const { engine, directory } = this;
     await this.tables.complete();
     if (this.ended.signal.aborted) return;
-    for (const subscription of directory.values()) engine.put(subscription.uid, subscription);
-    this.stopListening = directory.onChange((uid, subscription) => engine.put(uid, subscription));
+    const putAll = (): void => {
+      for (const subscription of directory.values()) engine.put(subscription.uid, subscription);
+    };
+    putAll();
+    this.listeners = [
+      directory.onChange((uid, subscription) => engine.put(uid, subscription)),
+      this.decoder.onChange(putAll),
+    ];
     for (const task of this.tasks) task.start({ now: true });
   }
 

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { newUid } from '#common/entities/ids.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
-import { lacksTenant, requireAudience } from '#common/events/tenant-rule.js';
+import { requireAudience } from '#common/events/tenant-rule.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
@@ -25,7 +25,9 @@ import { JobStore } from '../../persistence/jobs/job.store.js';
 import { ExportRunner } from '../../pipeline/exporting/export-runner.js';
 
 /** A request for a job; null and undefined: the default. */
-export interface JobInput extends InputOf<Omit<JobDefinition, 'from' | 'to' | 'files'>> {
+export interface JobInput extends InputOf<
+  Omit<JobDefinition, 'from' | 'to' | 'files' | 'decodes'>
+> {
   readonly id?: string | null;
   readonly topic: string;
   readonly from?: unknown;
@@ -39,9 +41,9 @@ export interface Creation {
   readonly created: boolean;
 }
 
-/** A definition as it is stored, without the credentials, whose encryption differs each time. */
+/** A definition as it was requested, without the credentials, whose encryption differs each time. */
 const comparable = ({ files, ...rest }: JobDefinition): unknown =>
-  JSON.parse(JSON.stringify({ ...rest, files: files && showFiles(files) }));
+  JSON.parse(JSON.stringify({ ...rest, decodes: undefined, files: files && showFiles(files) }));
 
 /** A tenant chooses no id. Its names give ids of its own, so its requests are safe to repeat too. */
 function idOfName({ tenant }: Principal, name: string | null | undefined): string | undefined {
@@ -92,8 +94,8 @@ export class CreateJob {
     id: string,
     definition: JobDefinition,
   ): Promise<boolean> {
-    // The topic may just have got `requireTenant`, through another process.
-    if (lacksTenant(definition)) await this.table.caughtUp();
+    // The topic may just have got `requireTenant` or `decode`, through another process.
+    await this.table.caughtUp();
     const topic = await this.topics.lookup(definition.topic);
     if (topic === undefined) throw new TopicNotFound(definition.topic);
     requireAudience(definition, topic);
@@ -103,7 +105,12 @@ export class CreateJob {
     const audit = auditEntry(principal, 'job.created', subject, {
       isExport: definition.files !== null,
     });
-    return this.jobs.insert({ uid, id, topicId, definition }, slices, audit);
+    const decodes = topic.decode === 'registry' && definition.raw !== true;
+    return this.jobs.insert(
+      { uid, id, topicId, definition: { ...definition, decodes } },
+      slices,
+      audit,
+    );
   }
 
   /** Converts `from` and `to` to offsets. */
@@ -137,6 +144,7 @@ export class CreateJob {
       topic: input.topic,
       tenant: tenantFor(principal, input.tenant),
       allTenants: input.allTenants || undefined,
+      raw: input.raw || undefined,
       filter: input.filter ?? null,
       from: parseStart(input.from ?? 'earliest', 'from'),
       to: parseStart(input.to ?? 'latest', 'to'),

@@ -1,17 +1,20 @@
 import { Injectable } from '@nestjs/common';
 
 import type { Principal } from '#shared/auth/principal.js';
+import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import { JobIsExport } from '../../domain/jobs/job.errors.js';
 import type { Job } from '../../domain/jobs/job.js';
 import {
   advanced,
   completed,
+  excused,
   failed,
   parseLease,
   requireWithin,
   withGaps,
   type Slice,
 } from '../../domain/jobs/slice.js';
+import { ExportStore } from '../../persistence/jobs/export.store.js';
 import { JobStore } from '../../persistence/jobs/job.store.js';
 import { SliceStore, type Claim } from '../../persistence/jobs/slice.store.js';
 import { JobLog, readPage, type EventPage } from '../../pipeline/reading/job-log.js';
@@ -27,6 +30,7 @@ export class WorkOnSlice {
   constructor(
     private readonly jobs: JobStore,
     private readonly slices: SliceStore,
+    private readonly exports: ExportStore,
     private readonly log: JobLog,
   ) {}
 
@@ -37,7 +41,7 @@ export class WorkOnSlice {
 
   /**
    * Reads a page, by default from the saved progress. It stores gaps before the worker can pass them.
-   * @throws OffsetOutsideSlice, LogUnavailable
+   * @throws OffsetOutsideSlice, LogUnavailable, RegistryUnavailable
    */
   async read(
     principal: Principal,
@@ -47,9 +51,16 @@ export class WorkOnSlice {
     const job = await this.requireJob(principal, id);
     const slice = await this.slices.held(job, parseLease(query.lease));
     const from = requireWithin(slice, query.from ?? slice.nextOffset);
-    const page = await readPage(this.log.read(job, { ...slice, from }), from, query.limit);
-    if (page.gaps.length > 0)
-      await this.slices.change(job, slice, (held) => withGaps(held, page.gaps));
+    const page = await readPage(this.log.read(job, { ...slice, from }), from, query.limit).catch(
+      async (error: unknown) => {
+        if (error instanceof RegistryUnavailable) await this.noteOutage(job, slice, error);
+        throw error;
+      },
+    );
+    if (page.gaps.length > 0 || job.error !== null)
+      await this.slices.change(job, slice, (held) => withGaps(held, page.gaps), {
+        also: (manager) => this.exports.noteProgress(manager, job),
+      });
     return { ...page, done: page.nextOffset === slice.to };
   }
 
@@ -84,6 +95,12 @@ export class WorkOnSlice {
     const job = await this.requireJob(principal, id);
     const rule = (slice: Slice): Slice => failed(slice, error ?? 'The worker gave no reason.');
     return this.slices.change(job, parseLease(lease), rule, { repeats: 'failed' });
+  }
+
+  /** The job shows the outage, and the lease goes on. Otherwise a long one would fail the slice. */
+  private async noteOutage(job: Job, slice: Slice, { code, message }: RegistryUnavailable) {
+    await this.slices.change(job, slice, excused);
+    await this.exports.postpone(job, { code, message });
   }
 
   private async requireJob(principal: Principal, id: string): Promise<Job> {

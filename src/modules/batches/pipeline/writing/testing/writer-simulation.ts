@@ -10,6 +10,7 @@ import { movedTo, type Progress } from '../../../domain/progress.js';
 import { PartitionWriter } from '../partition-writer.js';
 import type { BatchSubscription, Change, Claim } from '../writer-ports.js';
 import { MemoryLog } from './memory-log.js';
+import { MemoryRegistry } from './memory-registry.js';
 
 /** A moment before or after a call that leaves the process. */
 export type Step =
@@ -65,6 +66,9 @@ export class WriterSimulation {
   readonly attempts = new AttemptTally(false);
   readonly counts = new DeliveryCounts();
   readonly log = new MemoryLog();
+  readonly registry = new MemoryRegistry();
+  /** For the next writer. */
+  decodes = false;
   /** The labels in each object of the destination, by name. */
   readonly objects = new Map<string, readonly string[]>();
   readonly files: NonNullable<Change['file']>[] = [];
@@ -96,6 +100,9 @@ export class WriterSimulation {
   startWriter(): void {
     const services = {
       subscription: this.subscription,
+      decodes: this.decodes,
+      decoder: this.registry,
+      decodingReports: this.registry,
       destination: this.destination,
       semaphore: new Semaphore(1),
       store: { claim: () => this.call('claim', () => this.claim()) },
@@ -103,7 +110,7 @@ export class WriterSimulation {
       eventLog: this.log,
       recorder: this.attempts,
       clock: { now: () => new Date(this.now), monotonicMs: () => performance.now() },
-      times: { lingerMs: 0, saveMs: 2, backOffMs: 0, handOverMs: 0 },
+      times: { lingerMs: 0, saveMs: 2, backOffMs: 0, registryRetryMs: 1, handOverMs: 0 },
       countsOf: () => this.counts,
       retentionOf: () => this,
       isMember: (): boolean => this.writers.at(-1) === writer,
@@ -177,7 +184,7 @@ export class WriterSimulation {
       append: (events) =>
         this.call('append', () => {
           const taken = events.slice(0, (options.limit?.maxBytes ?? Infinity) - labels.length);
-          labels.push(...taken.map(({ record }) => String(record.key)));
+          labels.push(...taken.map(({ event }) => event.partitionkey!));
           return taken.length;
         }),
       finish: async () => ({ path: JSON.stringify(labels), bytes: labels.length, sha256: '' }),

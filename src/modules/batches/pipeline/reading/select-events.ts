@@ -1,0 +1,69 @@
+/** Turns records into the events of files and jobs, with or without a schema registry. */
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import { fromRecord } from '#common/events/codec/kafka-binding.js';
+import type { LogRecord } from '#kafka/client/event-log.js';
+import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
+import type { FileEvent } from '../../domain/ports.js';
+
+/** The decoder, as batches use it. */
+export type Decoder = Pick<RecordDecoder, 'resolve' | 'resolveCached' | 'eventOf' | 'errorOf'>;
+
+/** The first records of a list, whose schemas are known. */
+export interface Resolved {
+  readonly records: readonly LogRecord[];
+  /** Set if the other records must wait for the registry. */
+  readonly outage?: RegistryUnavailable;
+}
+
+/** Finds the schemas of records, up to the first one that is out of reach. @throws the reason of `signal` */
+export async function resolveRecords(
+  decoder: Decoder,
+  records: readonly LogRecord[],
+  signal?: AbortSignal,
+): Promise<Resolved> {
+  try {
+    await decoder.resolve(records, signal);
+    return { records };
+  } catch (error) {
+    if (!(error instanceof RegistryUnavailable)) throw error;
+    const count = decoder.resolveCached(records);
+    return count < 0 ? { records } : { records: records.slice(0, count), outage: error };
+  }
+}
+
+/** JSON can be a hundred times as large as its record, so it is made in pieces of about this size. */
+const PIECE_BYTES = 1024 * 1024;
+
+/** Neighbouring records, and the selected events among them. */
+export interface Piece {
+  readonly records: readonly LogRecord[];
+  readonly events: readonly FileEvent[];
+}
+
+/**
+ * Selects events. The pieces cover the records in order, and none is empty.
+ * @param decoder has resolved the records; undefined: they stay bytes
+ */
+export function* selectEvents(
+  records: readonly LogRecord[],
+  decoder: Decoder | undefined,
+  isWanted: (event: CloudEvent, record: LogRecord) => boolean,
+): Generator<Piece> {
+  for (let start = 0, end = 0; start < records.length; start = end) {
+    const events: FileEvent[] = [];
+    for (let bytes = 0; end < records.length && bytes < PIECE_BYTES; end += 1) {
+      const record = records[end]!;
+      const event = decoder === undefined ? fromRecord(record) : decoder.eventOf(record);
+      if (!isWanted(event, record)) continue;
+      const decoding = decoder && (decoder.errorOf(record) === undefined ? 'done' : 'failed');
+      if (decoding) bytes += (event.data?.length ?? 0) + (event.partitionkey?.length ?? 0);
+      events.push({ record, event, decoding });
+    }
+    yield { records: records.slice(start, end), events };
+  }
+}
+
+/** The number of events of which a part stayed bytes, although it has the id of a schema. */
+export const countUndecodable = (events: readonly FileEvent[]): number =>
+  events.reduce((count, { decoding }) => count + Number(decoding === 'failed'), 0);
