@@ -136,11 +136,16 @@ function readTag(io: Transcoder): number {
   throw new RecordDoesNotFit('A field has an invalid number.');
 }
 
+function lengthAt(io: Transcoder): number {
+  const length = io.varint();
+  return typeof length === 'number' ? length : Infinity;
+}
+
 /** Passes the value after a tag. @returns the end of its content */
 function pass(io: Transcoder, tag: number, groups = 0): number {
   const wireType = tag & 7;
   if (wireType === VARINT) io.varint();
-  else if (wireType === LENGTH) io.skip(Number(io.varint()));
+  else if (wireType === LENGTH) io.skip(lengthAt(io));
   else if (wireType === FIXED64 || wireType === FIXED32) io.skip(wireType === FIXED64 ? 8 : 4);
   else if (wireType !== GROUP) throw new RecordDoesNotFit('A field has an invalid wire type.');
   else if (groups === LIMITS.groupDepth)
@@ -192,7 +197,7 @@ export function scan(
     for (seek(io, spans[at]!); io.at < io.end;) {
       const tag = readTag(io);
       const wireType = tag & 7;
-      const start = wireType === LENGTH ? io.skip(Number(io.varint())) : io.at;
+      const start = wireType === LENGTH ? io.skip(lengthAt(io)) : io.at;
       const end = wireType === LENGTH ? io.at : pass(io, tag);
       const field = message.byNumber.get(tag >>> 3);
       if (field === undefined) continue;

@@ -2,7 +2,7 @@
 import { RecordDoesNotFit } from './decoding.errors.js';
 import { LIMITS } from './limits.js';
 
-/** An integer of up to 64 bits. A number is always exact; it is faster than a bigint. */
+/** An integer of up to 64 bits. It is a number, which is faster, only below 2^53. */
 export type Long = number | bigint;
 
 const SECONDS_PER_DAY = 86_400;
@@ -59,20 +59,24 @@ export function calendarText(year: number, month: number, day: number): string {
 
 /** The Gregorian calendar repeats after 400 years. */
 const DAYS_PER_CYCLE = 146_097;
+/** Most times in a topic lie on the same day as the one before. */
+let lastDate = { days: 0, text: '1970-01-01' };
 
 /** The date that lies some days after 1970-01-01. It may lie beyond the range of `Date`. */
 export function dateText(days: number): string {
+  if (days === lastDate.days) return lastDate.text;
   const cycles = Math.floor(days / DAYS_PER_CYCLE);
   const date = new Date((days - cycles * DAYS_PER_CYCLE) * SECONDS_PER_DAY * 1000);
   const year = date.getUTCFullYear() + 400 * cycles;
-  return calendarText(year, date.getUTCMonth() + 1, date.getUTCDate());
+  lastDate = { days, text: calendarText(year, date.getUTCMonth() + 1, date.getUTCDate()) };
+  return lastDate.text;
 }
 
 /** The quotient, rounded down, and the remainder. */
 function divide(count: Long, unit: number): [Long, number] {
   if (typeof count === 'number') {
-    const rest = ((count % unit) + unit) % unit;
-    return [(count - rest) / unit, rest];
+    const quotient = Math.floor(count / unit);
+    return [quotient, count - quotient * unit];
   }
   const rest = (Number(count % BigInt(unit)) + unit) % unit;
   return [(count - BigInt(rest)) / BigInt(unit), rest];
