@@ -13,9 +13,10 @@ import { fateOf, reachesFate } from '../support/fate.js';
 import { labels } from '../support/labelled-receiver.js';
 import { scrape } from '../support/metrics.js';
 import { notificationsAbout, notificationsTopicOf } from '../support/notifications.js';
+import { produce } from '../support/produce.js';
 import { S3StandIn } from '../support/s3-stand-in.js';
 import { untilPasses } from '../support/until-passes.js';
-import { useMillrace } from '../support/use-millrace.js';
+import { registry, useMillrace } from '../support/use-millrace.js';
 import { consumers, type Consumer } from './support/consumers.js';
 import { finished } from './support/operations.js';
 import { QueueWorker } from './support/queue-worker.js';
@@ -183,6 +184,22 @@ describe('the attempt log', () => {
 
   // Side by side, because each one waits for a report.
   // oxlint-disable-next-line jest/expect-expect -- each part has its own assertions
+  it('shows the payload of a delivery decoded, unless its webhook is raw', async () => {
+    const topic = await millrace().createTopic({ partitions: 1, decode: 'registry' });
+    const hooks = await Promise.all([subscribe(topic), subscribe(topic, {}, { raw: true })]);
+    for (const { receiver } of hooks) receiver.respond(() => ({ status: 200 }));
+    const data = { id: 'order-4711', total: 30 };
+    const value = registry().avro().frame(data);
+    await produce(millrace().installation.kafka.brokers, topic, [{ value }]);
+    await untilPasses(async () =>
+      expect(
+        await Promise.all(
+          hooks.map(({ path }) => millrace().must('GET', `${path}/deliveries/0/0`)),
+        ),
+      ).toMatchObject([{ event: { data } }, { event: { data_base64: value.toString('base64') } }]),
+    );
+  });
+
   it('shows requests, probes, batches, leases and files', async () => {
     const parts = [ofWebhook, ofDelivery, ofProbe, ofBatchedWebhook, ofQueue, ofFile];
     await Promise.all(
