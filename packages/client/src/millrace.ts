@@ -37,7 +37,17 @@ export type PortalLinkOptions = components['schemas']['PortalLinkBody'] & {
 
 const PUBLISH = ['signal', 'idempotencyKey'] as const;
 const READ = ['signal', 'onGap'] as const;
-const TAIL = [...READ, 'from', 'to', 'filter', 'key', 'keyBase64', 'partition', 'onRange'] as const;
+const TAIL = [
+  ...READ,
+  'from',
+  'to',
+  'filter',
+  'key',
+  'keyBase64',
+  'partition',
+  'raw',
+  'onRange',
+] as const;
 
 /** A client of one Millrace. Create one and share it; it needs no closing. */
 export class Millrace {
