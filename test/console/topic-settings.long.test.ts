@@ -1,5 +1,9 @@
 import type { Page } from 'playwright-core';
 
+import { startInstallation } from '../support/installation.js';
+import { produce } from '../support/produce.js';
+import { framed, RegistryStandIn } from '../support/registry-stand-in.js';
+import { untilMatches } from '../support/until-passes.js';
 import {
   choose,
   chooseAction,
@@ -11,7 +15,12 @@ import {
 } from './support/index.js';
 import { press, rowsOf } from './support/subscription-page.js';
 
-const harness = useConsole();
+let registry: RegistryStandIn;
+const harness = useConsole(async () => {
+  registry = await RegistryStandIn.start();
+  return startInstallation('together', { env: registry.env });
+});
+afterAll(() => registry.close());
 
 const field = (page: Page, name: string) => page.getByLabel(name, { exact: true });
 const dialog = (page: Page, name: string) => page.getByRole('dialog', { name, exact: true });
@@ -115,5 +124,31 @@ describe("a topic's event types", () => {
     await chooseAction(page, 'Delete');
     await press(page, 'Delete the event type');
     await expectText(page, 'This topic describes no event types yet.');
+  });
+});
+
+describe('a record with a schema', () => {
+  it('names its schema, and shows its JSON, its bytes, or why it is not decoded', async () => {
+    const { millrace } = harness;
+    const value = registry.avro().frame({ id: 'order-4711', total: 30 });
+    await millrace.createStream(topic, { filter: { data: { gte: { total: 20 } } } });
+    const records = [{ value }, { value: framed(999_999, 'x') }];
+    await produce(millrace.installation.kafka.brokers, topic, records);
+    const page = await harness.open(`/topics/${topic}/events/0/0`);
+    await expectText(page, 'seems to be encoded with the schema urn:schema-registry:id:');
+    await page.goto(harness.url(`/topics/${topic}/events/0/0?match=filtered`));
+    await expectText(page, 'The filter could not look into the payload.');
+
+    await millrace.must('PUT', `/v1/topics/${topic}`, { json: { decode: 'registry' } });
+    await untilMatches(() => millrace.must('GET', `/v1/topics/${topic}/events/0/0`), {
+      event: { data: { total: 30 } },
+    });
+    await page.goto(harness.url(`/topics/${topic}/events/0/0`));
+    await expectText(page, 'Decoded with the schema urn:schema-registry:id:');
+    await expectGoodLooks(page, 'event-decoded');
+    await press(page, 'Show raw bytes');
+    await expectText(page, value.toString('base64'));
+    await page.goto(harness.url(`/topics/${topic}/events/0/1`));
+    await expectText(page, 'The schema registry does not know its schema.');
   });
 });

@@ -182,8 +182,6 @@ describe('the attempt log', () => {
     }).finally(() => s3.stop());
   }
 
-  // Side by side, because each one waits for a report.
-  // oxlint-disable-next-line jest/expect-expect -- each part has its own assertions
   it('shows the payload of a delivery decoded, unless its webhook is raw', async () => {
     const topic = await millrace().createTopic({ partitions: 1, decode: 'registry' });
     const hooks = await Promise.all([subscribe(topic), subscribe(topic, {}, { raw: true })]);
@@ -200,6 +198,8 @@ describe('the attempt log', () => {
     );
   });
 
+  // Side by side, because each one waits for a report.
+  // oxlint-disable-next-line jest/expect-expect -- each part has its own assertions
   it('shows requests, probes, batches, leases and files', async () => {
     const parts = [ofWebhook, ofDelivery, ofProbe, ofBatchedWebhook, ofQueue, ofFile];
     await Promise.all(
