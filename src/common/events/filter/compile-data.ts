@@ -89,8 +89,11 @@ const someElement =
     if (!Array.isArray(value)) return false;
     let [index, exactElements]: [number, unknown[] | undefined] = [0, undefined];
     const exactElement = () => (exactElements ??= exactly() as unknown[])[index];
-    const passes = (test: Test) => test(value[index], data, exactElement);
-    for (; index < value.length; index += 1) if (tests.every(passes)) return true;
+    for (; index < value.length; index += 1) {
+      let passed = 0;
+      while (passed < tests.length && tests[passed]!(value[index], data, exactElement)) passed += 1;
+      if (passed === tests.length) return true;
+    }
     return false;
   };
 
@@ -116,6 +119,7 @@ function valueTest(condition: DataCondition): Test {
 function fieldTest(condition: DataCondition): Test {
   const { path } = condition;
   const test = valueTest(condition);
+  if (path.length === 0) return test;
   return (root, data, exactly) => test(valueAt(root, path), data, () => valueAt(exactly(), path));
 }
 

@@ -216,10 +216,13 @@ describe('filters', () => {
       }));
     const inner = (levels: number): object =>
       levels === 0 ? { exists: { a: true } } : { elemMatch: { a: inner(levels - 1) } };
+    const negated = (times: number, filter: object): object =>
+      times === 0 ? filter : { not: negated(times - 1, filter) };
     for (const [filterOf, limit] of [
       [values, filterLimits.conditions],
       [inArrays, filterLimits.elementConditions],
-      [(levels: number) => ({ data: inner(levels) }), filterLimits.depth],
+      [(levels: number) => ({ data: inner(levels) }), filterLimits.elementConditions],
+      [(levels: number) => negated(levels - 2, { data: inner(2) }), filterLimits.depth],
     ] as const) {
       expect(() => compileFilter(filterOf(limit))).not.toThrow();
       expect(() => compileFilter(filterOf(limit + 1))).toThrow(`at most ${limit} `);

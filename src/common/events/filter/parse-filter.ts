@@ -19,7 +19,7 @@ import { FilterDialectUnknown, FilterInvalid, FilterTooLarge } from './filter.er
 export const filterLimits = {
   depth: 16,
   conditions: 512,
-  elementConditions: 32,
+  elementConditions: 8,
   textLength: 2048,
 } as const;
 
