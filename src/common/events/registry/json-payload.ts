@@ -24,7 +24,8 @@ export function decodeJson(payload: Buffer): Buffer {
       copied = at = spaceEnd(payload, at, end);
     }
   }
-  if (copied === 0) return payload;
+  // A copy, because the payload would keep Kafka's whole response in memory.
+  if (copied === 0) return Buffer.from(payload);
   json.raw(payload, copied, end);
   return json.take();
 }
