@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 40494237158e7e476fbebb2722463e6c1e90264681604c21e14d43de5b8a6e45
+ * Source: 27a3914b6cf56405bacb53e2f059cb16f8a06cf7bd5d0d94b53c8228344c0a5e
  */
 export interface paths {
     "/livez": {
@@ -2533,10 +2533,10 @@ export interface components {
             /** @description Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic. */
             portal?: boolean;
             /**
-             * @description `registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `none` in a new topic.
+             * @description `registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `registry-values`: the same, but binary keys stay as they are. `none` in a new topic.
              * @enum {string}
              */
-            decode?: "none" | "registry";
+            decode?: "none" | "registry" | "registry-values";
             /**
              * @description Maximum size of an event's key, headers and data together.
              * @default 1000000
@@ -3664,7 +3664,7 @@ export interface components {
             requireTenant: boolean;
             portal: boolean;
             /** @enum {string} */
-            decode: "none" | "registry";
+            decode: "none" | "registry" | "registry-values";
             maxEventBytes: number;
             /** @description 0: repeated events are stored again. */
             deduplicationSeconds: number;
@@ -4773,7 +4773,7 @@ export interface components {
             requireTenant?: boolean;
             portal?: boolean;
             /** @enum {string} */
-            decode?: "none" | "registry";
+            decode?: "none" | "registry" | "registry-values";
             /** @description Of key, headers and data together. */
             maxEventBytes: number;
             /** @description How long a repeated event is dropped; 0: never. */

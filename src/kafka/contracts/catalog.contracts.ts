@@ -9,9 +9,13 @@ export const TOPIC_NAME = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/;
 /** The longest time for which Millrace drops the repeats of an event: seven days. */
 export const MAX_DEDUPLICATION_SECONDS = 604_800;
 
-/** `registry`: Millrace decodes keys and values with the schemas of a schema registry. */
-export const decodeModes = ['none', 'registry'] as const;
+/** Millrace decodes keys and values with a schema registry (`registry`), or only the values. */
+export const decodeModes = ['none', 'registry', 'registry-values'] as const;
 export type DecodeMode = (typeof decodeModes)[number];
+
+/** Whether a topic, or a request about one, asks for the schema registry. */
+export const usesRegistry = ({ decode }: { readonly decode?: DecodeMode | null }): boolean =>
+  (decode ?? 'none') !== 'none';
 
 /** A topic of the catalog. */
 export const topicStateSchema = s.object({
@@ -132,7 +136,7 @@ export const topicInputSchema = s.closed({
   decode: s.optional(
     s.choice(
       decodeModes,
-      '`registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `none` in a new topic.',
+      '`registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `registry-values`: the same, but binary keys stay as they are. `none` in a new topic.',
     ),
   ),
   maxEventBytes: range(

@@ -91,6 +91,21 @@ describe('a decoded record', () => {
     expect(await read({ key: encode(key), headers: [idHeader('key', id)] })).toMatchObject({ key });
   });
 
+  it('keeps a key that looks like a frame, if its topic decodes only values', async () => {
+    const { decoder, topics } = setUp();
+    const state = { uid: 'a', name: place.topic, decode: 'registry-values' } as TopicState;
+    topics.apply({ uid: 'a', version: 1, state });
+    const value = registry.avro().frame(order);
+    const record = recordOf({ key: value, value });
+    await decoder.resolve([record]);
+    const event = decoder.eventOf(record);
+    expect([decoder.decodes(place.topic), keyFieldsOf(event), event.data?.value]).toEqual([
+      true,
+      { key: null, keyBase64: value.toString('base64') },
+      order,
+    ]);
+  });
+
   it('is marked for a key that fails, unless that may be a Java long', async () => {
     const value = registry.avro().frame(order);
     const [long, other] = [framed(9_999, 'abc'), framed(9_999, 'abcd')];

@@ -3,7 +3,7 @@ import { indexOf, storedAt } from '#common/events/codec/event-view.js';
 import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
 import { frameOf, type SchemaId } from '#common/events/registry/frame.js';
 import { isOpaque } from '#common/events/registry/opaque.js';
-import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { usesRegistry, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { decodedEvent, type DecodeError, type RecordSchemas } from './decoded-event.js';
 import { keyOf, type Schema, type SchemaCache } from './schema-cache.js';
@@ -36,11 +36,14 @@ export type OnDecoded = (topic: string, error: DecodeError | undefined) => void;
 const PARTS = ['key', 'value'] as const;
 const noIds = { key: undefined, value: undefined };
 
-function idsOf(record: ReadRecord): Record<keyof RecordSchemas, SchemaId | undefined> {
+function idsOf(
+  record: ReadRecord,
+  hasPlainKey: boolean,
+): Record<keyof RecordSchemas, SchemaId | undefined> {
   const { headers } = record;
   if (isOpaque(headers)) return noIds;
   return {
-    key: frameOf('key', record.key, headers)?.schema,
+    key: hasPlainKey ? undefined : frameOf('key', record.key, headers)?.schema,
     value: frameOf('value', record.value, headers)?.schema,
   };
 }
@@ -62,6 +65,8 @@ export class RecordDecoder {
   private readonly decoding = new Set<string>();
   /** They go on decoding, because their readers may end later, and must not get bytes meanwhile. */
   private readonly deleted = new Set<string>();
+  /** Their keys have no schema, even if they begin like a frame. */
+  private readonly plainKeys = new Set<string>();
   private readonly listeners = new Set<(topic: string) => void>();
   private readonly resolved = new WeakMap<ReadRecord, Resolution>();
 
@@ -74,18 +79,22 @@ export class RecordDecoder {
       // For a moment, a deleted topic and its successor may have the same name.
       const named = [...topics.values()].filter((topic) => topic.name === name);
       const decoded = this.decodes(name);
-      const decodes = named.some(({ decode }) => decode === 'registry');
+      const decodes = named.some(usesRegistry);
+      if (named.some(({ decode }) => decode === 'registry-values')) this.plainKeys.add(name);
+      else if (named.length > 0) this.plainKeys.delete(name);
       if (decodes) this.decoding.add(name);
       else if (this.decoding.delete(name)) cache.forget(name);
       if (named.length > 0) this.deleted.delete(name);
       else if (decoded) this.deleted.add(name);
       if (decoded !== this.decodes(name)) for (const listener of this.listeners) listener(name);
     };
-    for (const { name, decode } of topics.values())
-      if (decode === 'registry') this.decoding.add(name);
+    for (const topic of topics.values()) {
+      if (usesRegistry(topic)) this.decoding.add(topic.name);
+      if (topic.decode === 'registry-values') this.plainKeys.add(topic.name);
+    }
     topics.onChange((_, state, previous) => {
-      const { name, decode } = (state ?? previous)!;
-      if (decode === 'registry' || this.decodes(name)) follow(name);
+      const topic = (state ?? previous)!;
+      if (usesRegistry(topic) || this.decodes(topic.name)) follow(topic.name);
     });
   }
 
@@ -94,7 +103,7 @@ export class RecordDecoder {
     return this.decoding;
   }
 
-  /** Whether a topic, by its name, has `"decode": "registry"` now. */
+  /** Whether a topic, by its name, uses the registry now. */
   decodes(topic: string): boolean {
     return this.decoding.has(topic) || this.deleted.has(topic);
   }
@@ -166,7 +175,7 @@ export class RecordDecoder {
 
   private resolveFromCache(record: ReadRecord): boolean {
     if (this.resolved.has(record)) return true;
-    const ids = idsOf(record);
+    const ids = idsOf(record, this.plainKeys.has(record.topic));
     const key = ids.key && this.cache.get(ids.key, record);
     const value = ids.value && this.cache.get(ids.value, record);
     if ((ids.key && !key) || (ids.value && !value)) return false;
@@ -175,7 +184,7 @@ export class RecordDecoder {
   }
 
   private addQuestions(questions: Map<string, Question>, record: ReadRecord): void {
-    const ids = idsOf(record);
+    const ids = idsOf(record, this.plainKeys.has(record.topic));
     const resolution = resolutionOf();
     for (const part of PARTS) {
       const id = ids[part];

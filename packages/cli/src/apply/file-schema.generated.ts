@@ -91,7 +91,8 @@ export const fileSchema: object = {
             "type": "string",
             "enum": [
               "none",
-              "registry"
+              "registry",
+              "registry-values"
             ]
           },
           "maxEventBytes": {

@@ -46,6 +46,7 @@ export function addTopics(program: Command, session: () => Session): void {
     .addOption(
       new Option('--decode <mode>', 'registry: turn Avro and Protobuf into JSON').choices([
         'registry',
+        'registry-values',
         'none',
       ]),
     )
@@ -119,7 +120,7 @@ async function create(
     deduplication?: number;
     requireTenant?: boolean;
     portal?: boolean;
-    decode?: 'registry' | 'none';
+    decode?: 'registry' | 'registry-values' | 'none';
     settings?: object;
   },
 ) {

@@ -111,7 +111,7 @@ export interface components {
                     readonly requireTenant: boolean;
                     readonly portal: boolean;
                     /** @enum {string} */
-                    readonly decode: "none" | "registry";
+                    readonly decode: "none" | "registry" | "registry-values";
                     readonly maxEventBytes: number;
                     /** @description 0: repeated events are stored again. */
                     readonly deduplicationSeconds: number;
@@ -163,7 +163,7 @@ export interface components {
                         readonly requireTenant: boolean;
                         readonly portal: boolean;
                         /** @enum {string} */
-                        readonly decode: "none" | "registry";
+                        readonly decode: "none" | "registry" | "registry-values";
                         readonly maxEventBytes: number;
                         /** @description 0: repeated events are stored again. */
                         readonly deduplicationSeconds: number;
@@ -201,10 +201,10 @@ export interface components {
                         /** @description Let customers manage their tenant's webhooks on this topic, and read its event types, in the portal. Off in a new topic. */
                         readonly portal?: boolean;
                         /**
-                         * @description `registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `none` in a new topic.
+                         * @description `registry`: decode Avro, Protobuf and JSON Schema to JSON, with the registry of `SCHEMA_REGISTRY_URL`. `registry-values`: the same, but binary keys stay as they are. `none` in a new topic.
                          * @enum {string}
                          */
-                        readonly decode?: "none" | "registry";
+                        readonly decode?: "none" | "registry" | "registry-values";
                         /**
                          * @description Maximum size of an event's key, headers and data together.
                          * @default 1000000

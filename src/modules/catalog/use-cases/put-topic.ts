@@ -5,7 +5,7 @@ import { kafkaConfig } from '#common/config/kafka.config.js';
 import { registryConfig } from '#common/config/registry.config.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
-import type { TopicInput } from '#kafka/contracts/catalog.contracts.js';
+import { usesRegistry, type TopicInput } from '#kafka/contracts/catalog.contracts.js';
 import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RegistryNotConfigured } from '#shared/schema-registry/registry.errors.js';
@@ -61,7 +61,7 @@ export class PutTopic {
     requireTopicName(name, this.kafka.prefix);
     requireTopic(principal, name);
     if (principal.tenant !== null) throw new CatalogReadOnly();
-    if (input.decode === 'registry' && this.registry.connection === undefined)
+    if (usesRegistry(input) && this.registry.connection === undefined)
       throw new RegistryNotConfigured();
     if (adopt && (await this.kafkaTopics.facts(name)) === undefined) throw new TopicNotFound(name);
     const found = await this.topics.find(name);

@@ -13,7 +13,7 @@ export function TopicBadges({ topic }: { topic: Marks }) {
       {!topic.managed && <Badge title="Millrace does not change it in Kafka.">Adopted</Badge>}
       {topic.requireTenant && <Badge>Tenant required</Badge>}
       {topic.portal && <Badge tone="info">In the portal</Badge>}
-      {topic.decode === 'registry' && <Badge title="With the schema registry.">Decoded</Badge>}
+      {topic.decode !== 'none' && <Badge title="With the schema registry.">Decoded</Badge>}
     </>
   );
 }

@@ -6,7 +6,7 @@ import { newUid } from '#common/entities/ids.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import { requireAudience } from '#common/events/tenant-rule.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
-import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import { topicsState, usesRegistry, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
@@ -105,7 +105,7 @@ export class CreateJob {
     const audit = auditEntry(principal, 'job.created', subject, {
       isExport: definition.files !== null,
     });
-    const decodes = topic.decode === 'registry' && definition.raw !== true;
+    const decodes = usesRegistry(topic) && definition.raw !== true;
     return this.jobs.insert(
       { uid, id, topicId, definition: { ...definition, decodes } },
       slices,

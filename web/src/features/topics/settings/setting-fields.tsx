@@ -31,7 +31,7 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
     disabled: readOnly,
   });
   const amount = (name: AmountName) => ({ ...field(name), units: UNITS[name] });
-  const flag = (name: 'requireTenant' | 'portal' | 'decodes') => {
+  const flag = (name: 'requireTenant' | 'portal' | 'decodes' | 'keepsKeys') => {
     const { value, ...control } = field(name);
     return { ...control, checked: value };
   };
@@ -68,6 +68,13 @@ export function SettingFields({ topic, draft, onEdit, readOnly }: Props) {
           hint="Turns Avro and Protobuf into JSON, also for the subscriptions that exist. It needs SCHEMA_REGISTRY_URL."
           {...flag('decodes')}
         />
+        {draft.decodes && (
+          <Checkbox
+            label="Leave keys as they are"
+            hint="For binary keys without a schema, such as Java longs or UUIDs."
+            {...flag('keepsKeys')}
+          />
+        )}
       </Group>
       <Group title="Storage">
         {!topic.managed && (

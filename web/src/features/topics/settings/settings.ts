@@ -32,7 +32,7 @@ const CHECKINGS = ['off', 'check', 'enforce', 'require'];
 /** The settings that can change. */
 export type Settings = Record<AmountName | 'partitions', number> &
   Record<(typeof STEPS)[number] | 'requireTenant' | 'portal', boolean> & {
-    decode: 'none' | 'registry';
+    decode: 'none' | 'registry' | 'registry-values';
   };
 
 /** The settings as the form holds them. */
@@ -42,6 +42,7 @@ export interface Draft extends Record<AmountName, Amount> {
   requireTenant: boolean;
   portal: boolean;
   decodes: boolean;
+  keepsKeys: boolean;
 }
 
 /** The largest unit that states the value exactly. */
@@ -71,19 +72,21 @@ export const draftOf = (topic: Settings): Draft => ({
   checking: CHECKINGS[STEPS.findLastIndex((step) => topic[step]) + 1]!,
   requireTenant: topic.requireTenant,
   portal: topic.portal,
-  decodes: topic.decode === 'registry',
+  decodes: topic.decode !== 'none',
+  keepsKeys: topic.decode === 'registry-values',
 });
 
 /** The settings in which a draft differs from the topic. */
 export function changesOf(topic: Settings, draft: Draft): Partial<Settings> {
   const level = CHECKINGS.indexOf(draft.checking);
+  const registry = draft.keepsKeys ? 'registry-values' : 'registry';
   const wanted = {
     ...mapAmounts((name) => valueOf(draft[name], UNITS[name])),
     ...Object.fromEntries(STEPS.map((step, index) => [step, index < level])),
     partitions: Number(draft.partitions),
     requireTenant: draft.requireTenant,
     portal: draft.portal,
-    decode: draft.decodes ? 'registry' : 'none',
+    decode: draft.decodes ? registry : 'none',
   };
   return Object.fromEntries(
     Object.entries(wanted).filter(([name, value]) => value !== topic[name as keyof Settings]),
