@@ -11,7 +11,7 @@ const SCRIPTS = join(import.meta.dirname, '../../scripts');
 /** None of the machine's own settings, and any free port. */
 function environment(dataDir: string, more: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
   const own = Object.entries(process.env).filter(
-    ([name]) => !/^(?:MILLRACE_|KAFKA_|DATABASE_URL$|NODE_OPTIONS$)/.test(name),
+    ([name]) => !/^(?:MILLRACE_|KAFKA_|SCHEMA_REGISTRY_|DATABASE_URL$|NODE_OPTIONS$)/.test(name),
   );
   return {
     ...Object.fromEntries(own),

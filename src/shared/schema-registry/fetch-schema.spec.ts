@@ -18,7 +18,8 @@ const fetchId = (id: number, more?: Partial<RegistryConnectionSettings>, ms?: nu
   fetchBy({ kind: 'id', id: String(id) }, more, ms);
 const to = (...subjects: string[]) =>
   subjects.map((subject) => ({ name: subject, subject, version: 1 }));
-const unusable = (reason: string) => ({
+const unusable = (reason: string, isFinal = true) => ({
+  size: isFinal ? 0 : undefined,
   error: 'unusable-schema',
   reason: expect.stringContaining(reason),
 });
@@ -58,7 +59,7 @@ describe('a schema of the registry', () => {
     registry.registerSubject('b', { schema: 'b', references: to('a') });
     const fetchWith = (more: object) => fetchId(registry.register({ schema: 's', ...more }));
     expect(await fetchWith({ references: to('a') })).toEqual(unusable('refers to itself'));
-    expect(await fetchWith({ references: to('c') })).toEqual(unusable('c does not exist'));
+    expect(await fetchWith({ references: to('c') })).toEqual(unusable('c does not exist', false));
     expect(await fetchWith({ schemaType: 'XML' })).toEqual(unusable('not Avro'));
   });
 

@@ -16,6 +16,8 @@ export interface NoSchema {
   readonly error: 'unknown-schema' | 'unusable-schema';
   /** For the log. */
   readonly reason: string;
+  /** Set if the answer can never change. It is then cached like a schema of this size. */
+  readonly size?: number;
 }
 
 /** A complete schema. */
@@ -33,7 +35,14 @@ interface Document {
 }
 
 /** Ends the reading of a schema. It does not leave this file. */
-class Unusable extends Error {}
+class Unusable extends Error {
+  constructor(
+    message: string,
+    readonly isFinal = true,
+  ) {
+    super(message);
+  }
+}
 
 const strange = (): RegistryUnavailable =>
   new RegistryUnavailable('answers with something that is no schema. Check SCHEMA_REGISTRY_URL.');
@@ -89,7 +98,8 @@ class SchemaReading {
     const isSeen = this.schemas.has(url);
     const schema = isSeen ? this.schemas.get(url) : await this.read(url);
     if (schema !== undefined) return schema;
-    throw new Unusable(`Its reference ${name} ${isSeen ? 'refers to itself' : 'does not exist'}.`);
+    const fault = isSeen ? 'refers to itself' : 'does not exist';
+    throw new Unusable(`Its reference ${name.slice(0, 200)} ${fault}.`, isSeen);
   }
 
   private async fromConfluent(url: string): Promise<Document | undefined> {
@@ -146,7 +156,7 @@ export async function fetchSchema(
     if (schema !== undefined) return { schema, size: reading.size };
     return { error: 'unknown-schema', reason: 'The registry does not have it.' };
   } catch (error) {
-    if (error instanceof Unusable) return { error: 'unusable-schema', reason: error.message };
-    throw error;
+    if (!(error instanceof Unusable)) throw error;
+    return { error: 'unusable-schema', reason: error.message, ...(error.isFinal && { size: 0 }) };
   }
 }

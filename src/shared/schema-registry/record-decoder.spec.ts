@@ -161,6 +161,13 @@ describe('the decoder', () => {
     await expect(setUp({}, null).decoder.resolve(records)).rejects.toThrow('not configured');
   });
 
+  it('compiles an unusable schema once', async () => {
+    const value = framed(registry.register({ schema: '{"type":"x"}' }), 'a');
+    const { decoder } = setUp();
+    await decoder.resolve([recordOf({ value })]);
+    expect(decoder.resolveCached([recordOf({ value, offset: place.offset + 1 })])).toBe(-1);
+  });
+
   it('decodes a record once, also after its schema has left the cache', async () => {
     const { decoder, counted } = setUp({ schemas: 1 });
     const records = [1, 2, 3].map(() => recordOf({ value: registry.avro().frame(order) }));

@@ -71,7 +71,7 @@ const partitionOf = ({ topicId, partition }: Place): string => `${topicId}/${par
  */
 export class SchemaCache {
   /** In the order of their arrival. */
-  private readonly schemas = new Map<string, Extract<Schema, { size: number }>>();
+  private readonly schemas = new Map<string, Schema>();
   private totalSize = 0;
   private readonly misses = new Map<string, Miss>();
   private readonly requests = new Map<string, Promise<void>>();
@@ -83,7 +83,7 @@ export class SchemaCache {
     private readonly limits = CACHE_LIMITS,
   ) {}
 
-  /** The number of compiled schemas. */
+  /** The number of schemas, usable or not. */
   get size(): number {
     return this.schemas.size;
   }
@@ -177,8 +177,8 @@ export class SchemaCache {
     // In advance, so that a caller who gives up pays too.
     misses.spend(1, askedAt);
     const onAnswer = (answer: Schema | RegistryUnavailable): void => {
-      if (!('decode' in answer)) return this.keepMiss(key, answer, askedAt);
-      misses.spend(-1, performance.now());
+      if (!('size' in answer)) return this.keepMiss(key, answer, askedAt);
+      if ('decode' in answer) misses.spend(-1, performance.now());
       this.keep(key, answer);
     };
     const request = this.load(id)
@@ -191,16 +191,16 @@ export class SchemaCache {
     return request;
   }
 
-  private keep(key: string, schema: Extract<Schema, { size: number }>): void {
+  private keep(key: string, schema: Schema): void {
+    const { size: added = 0 } = schema;
     this.misses.delete(key);
-    for (const [oldest, { size }] of this.schemas) {
-      if (this.size < this.limits.schemas && this.totalSize + schema.size <= this.limits.size)
-        break;
+    for (const [oldest, { size = 0 }] of this.schemas) {
+      if (this.size < this.limits.schemas && this.totalSize + added <= this.limits.size) break;
       this.schemas.delete(oldest);
       this.totalSize -= size;
     }
     this.schemas.set(key, schema);
-    this.totalSize += schema.size;
+    this.totalSize += added;
   }
 
   private keepMiss(key: string, outcome: Miss['outcome'], askedAt: number): void {

@@ -89,7 +89,7 @@ export class SchemaRegistry implements OnApplicationBootstrap, OnApplicationShut
       return { decode: await compileRegistered(fetched.schema), size: fetched.size };
     } catch (error) {
       if (!(error instanceof SchemaUnusable)) throw error;
-      return { error: 'unusable-schema', reason: error.message };
+      return { error: 'unusable-schema', reason: error.message, size: 0 };
     }
   }
 

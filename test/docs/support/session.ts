@@ -8,7 +8,8 @@ import { eventually } from '../../support/eventually.js';
 import { ROOT } from './blocks.js';
 
 const LINKED = ['docs', 'examples', 'node_modules', 'packages', 'scripts', 'tarballs'];
-const OWN_SETTING = /^(?:MILLRACE_|KAFKA_|DATABASE_URL$|NODE_OPTIONS$|NODE_ENV$|npm_.*prefix$)/;
+const OWN_SETTING =
+  /^(?:MILLRACE_|KAFKA_|SCHEMA_REGISTRY_|DATABASE_URL$|NODE_OPTIONS$|NODE_ENV$|npm_.*prefix$)/;
 
 /** Only a hang takes this long. A busy machine needs minutes for an install or a build. */
 const HANG_SECONDS = 480;

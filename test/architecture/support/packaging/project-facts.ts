@@ -69,7 +69,9 @@ export function readProjectFacts(root: string): ProjectFacts {
     manifests,
     oldestNode: [major, minor],
     variables: new Set(
-      config.flatMap(({ text }) => matches(text, /'((?:MILLRACE_|KAFKA_|DATABASE_)[A-Z_]+)'/g)),
+      config.flatMap(({ text }) =>
+        matches(text, /'((?:MILLRACE_|KAFKA_|DATABASE_|SCHEMA_REGISTRY_)[A-Z_]+)'/g),
+      ),
     ),
     probes: new Set(
       matches(read('src/common/health/health.controller.ts'), /@Get\('(\w+)'\)/g).map(

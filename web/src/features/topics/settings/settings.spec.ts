@@ -34,6 +34,7 @@ describe("the form of a topic's settings", () => {
       checking: 'enforce',
     });
     const retentionBytes = { count: '1.1', unit: 'GB' };
+    expect(changesOf(topic, { ...draft, decodes: true })).toEqual({ decode: 'registry' });
     expect(changesOf(topic, { ...draft, retentionBytes, checking: 'check' })).toEqual({
       retentionBytes: 1_100_000_000,
       enforceSchemas: false,

@@ -34,6 +34,16 @@ describe('the request of a draft', () => {
     expect(bodyOf(newDraft('webhook', edits), stored)).toEqual(patch);
   });
 
+  it('asks for raw bytes, and stops asking', () => {
+    const patch = (text: string, raw: boolean) =>
+      bodyOf(newDraft('stream', { raw: text }), { raw } as Subscription);
+    expect([patch('true', false), patch('true', true), patch('', true)]).toEqual([
+      { raw: true },
+      {},
+      { raw: null },
+    ]);
+  });
+
   it('removes the limit of deliveries only for the word, not for an empty field', () => {
     const typed = (text: string) => newDraft('queue', { 'queue.maxDeliveries': text });
     const sent = (text: string, maxDeliveries: number | null) =>
