@@ -1,6 +1,7 @@
 import type { Consumer } from 'kafkajs';
 
 import { uniqueName } from '../support/client.js';
+import { createKafkaTopic } from '../support/create-kafka-topic.js';
 import { foreignKafka, stuckConsumer } from '../support/kafka-groups.js';
 import { untilMatches } from '../support/until-passes.js';
 import {
@@ -13,6 +14,7 @@ import {
   publishAll,
   useConsole,
 } from './support/index.js';
+import { press } from './support/subscription-page.js';
 
 const harness = useConsole();
 
@@ -71,6 +73,33 @@ describe('the page Cluster', () => {
     await expectText(page.getByRole('region', { name: 'Lag by partition' }), topic);
     await expectHostileAsText(page);
     await expectGoodLooks(page, 'cluster-group');
+  });
+
+  it("offers Kafka's other topics in the list, in the cluster and on their pages", async () => {
+    const q = uniqueName('legacy');
+    const [listed, named] = [`${q}.invoices`, `${q}.orders`];
+    const admin = foreignKafka(harness.millrace.installation.kafka.brokers).admin();
+    await admin.connect();
+    for (const each of [listed, named])
+      await createKafkaTopic(admin, { topic: each, numPartitions: 3 });
+    await admin.disconnect();
+    const page = await harness.open(`/topics?q=${q}`, { allowErrors: /status of 404/ });
+    await expectText(page.getByRole('table', { name: 'Other topics in Kafka' }), named);
+    await expectGoodLooks(page, 'topics-adoptable');
+    await press(page, `Adopt ${listed}`);
+    await expectGoodLooks(page, 'topic-adopt');
+    await press(page, 'Adopt the topic');
+    await expectText(page, '3 partitions');
+    await page.goto(page.url().replace(/\/topics\/.*/, `/cluster/topics?q=${named}`));
+    const offer = page.getByRole('link', { name: `Adopt ${named}` });
+    await offer.waitFor();
+    await expectGoodLooks(page, 'cluster-adoptable');
+    await offer.click();
+    await expectText(page, 'Kafka has this topic, but the catalog does not.');
+    await expectGoodLooks(page, 'topic-adoptable');
+    await press(page, `Adopt ${named}`);
+    await press(page, 'Adopt the topic');
+    await expectText(page, '3 partitions');
   });
 
   it("explains itself to a tenant's key, and asks nothing", async () => {

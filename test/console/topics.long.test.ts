@@ -1,10 +1,8 @@
 import type { Page } from 'playwright-core';
 
 import { uniqueName, type Published } from '../support/client.js';
-import { createKafkaTopic } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
 import { reachesFate } from '../support/fate.js';
-import { foreignKafka } from '../support/kafka-groups.js';
 import { untilMatches } from '../support/until-passes.js';
 import {
   choose,
@@ -200,31 +198,6 @@ describe('topics', () => {
     await link(page, 'Event types').click();
     await expectText(page, 'This topic describes no event types yet.');
     expect(await page.getByRole('button', { name: 'New event type' }).count()).toBe(0);
-  });
-
-  it("offers Kafka's other topics in the list, in the cluster and on their pages", async () => {
-    const name = uniqueName('legacy');
-    const [listed, named] = [`${name}.invoices`, `${name}.orders`];
-    const admin = foreignKafka(harness.millrace.installation.kafka.brokers).admin();
-    await admin.connect();
-    for (const topic of [listed, named]) await createKafkaTopic(admin, { topic, numPartitions: 3 });
-    await admin.disconnect();
-    const page = await harness.open(`/topics?q=${name}`, { allowErrors: /status of 404/ });
-    await expectText(page.getByRole('table', { name: 'Other topics in Kafka' }), named);
-    await expectGoodLooks(page, 'topics-adoptable');
-    await press(page, `Adopt ${listed}`);
-    await expectGoodLooks(page, 'topic-adopt');
-    await press(page, 'Adopt the topic');
-    await expectText(page, '3 partitions');
-    await page.goto(page.url().replace(/\/topics\/.*/, `/cluster/topics?q=${named}`));
-    await link(page, `Adopt ${named}`).waitFor();
-    await expectGoodLooks(page, 'cluster-adoptable');
-    await link(page, `Adopt ${named}`).click();
-    await expectText(page, 'Kafka has this topic, but the catalog does not.');
-    await expectGoodLooks(page, 'topic-adoptable');
-    await press(page, `Adopt ${named}`);
-    await press(page, 'Adopt the topic');
-    await expectText(page, '3 partitions');
   });
 
   it('says that a topic does not exist', async () => {

@@ -30,7 +30,8 @@ export class Stage {
 
   /** Creates a topic with these replicas for each partition, and adds it to the catalog. */
   async createTopic(replicasOfEach: number[][], minInSync = 2): Promise<string> {
-    const topic = uniqueName('orders');
+    // The documented permissions of the tests cover no name that begins so.
+    const topic = uniqueName('parcels');
     const admin = foreignKafka(this.nodes.addresses).admin();
     const replicaAssignment = replicasOfEach.map((replicas, partition) => ({
       partition,
