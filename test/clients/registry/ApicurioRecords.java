@@ -1,6 +1,6 @@
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.TextFormat;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.apicurio.registry.resolver.*;
 import io.apicurio.registry.resolver.data.Record;
 import io.apicurio.registry.serde.avro.AvroKafkaSerializer;
@@ -34,7 +34,8 @@ public class ApicurioRecords {
         HttpRequest.newBuilder(URI.create(registry + "/subjects/apicurio." + type + "/versions"))
             .header("content-type", "application/vnd.schemaregistry.v1+json")
             .POST(HttpRequest.BodyPublishers.ofString(body));
-    var response = HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
+    var response =
+        HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
     if (response.statusCode() != 200) throw new IllegalStateException(response.body());
     return JSON.readTree(response.body()).get("id").asLong();
   }
@@ -64,7 +65,8 @@ public class ApicurioRecords {
     var schemas = Path.of(System.getProperty("schemas"));
     var address = new Schema.Parser().parse(schemas.resolve("address.avsc").toFile());
     var proto = Files.readString(schemas.resolve("shop/receipt.proto"));
-    var file = FileDescriptorUtils.protoFileToFileDescriptor(proto, "receipt.proto", Optional.of("shop"));
+    var file =
+        FileDescriptorUtils.protoFileToFileDescriptor(proto, "receipt.proto", Optional.of("shop"));
     var voucher = DynamicMessage.newBuilder(file.findMessageTypeByName("Voucher"));
     TextFormat.merge("code: 'WINTER' cents: -9007199254740993", voucher);
 
@@ -76,7 +78,8 @@ public class ApicurioRecords {
     try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", args[0]), bytes, bytes)) {
       for (var inHeaders : List.of(false, true)) {
         for (var format : values.keySet()) {
-          var name = "Apicurio %s: %s, the id in %s".formatted(args[3], format, inHeaders ? "a header" : "the bytes");
+          var place = inHeaders ? "a header" : "the bytes";
+          var name = "Apicurio %s: %s, the id in %s".formatted(args[3], format, place);
           var headers = new RecordHeaders();
           headers.add("case", name.getBytes());
           var parts = new HashMap<String, byte[]>();

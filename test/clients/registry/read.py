@@ -6,9 +6,9 @@ them, as JSON text in the forms of docs/decoding-rules.md. Python's libraries do
 
 import json
 import math
-import struct
 import sys
 from base64 import b64encode
+from ctypes import c_float
 from datetime import date, time
 from decimal import Decimal
 from uuid import UUID
@@ -74,20 +74,22 @@ def from_apicurio(part, data, headers):
 
 
 def plain(message):
-    """ProtoJSON with the field names as written, zero values, and 64-bit integers as numbers."""
+    """ProtoJSON with the names as written, zero values, 64-bit integers as numbers, and dates."""
 
-    def with_numbers(descriptor, fields):
+    def converted(descriptor, fields):
         for field in descriptor.fields:
             if not isinstance(fields, dict) or field.name not in fields:
                 continue
             if field.cpp_type in (field.CPPTYPE_INT64, field.CPPTYPE_UINT64):
                 fields[field.name] = int(fields[field.name])
+            elif field.message_type and field.message_type.full_name == "google.type.Date":
+                fields[field.name] = date(**fields[field.name])
             elif field.message_type:
-                with_numbers(field.message_type, fields[field.name])
+                converted(field.message_type, fields[field.name])
         return fields
 
     options = {"preserving_proto_field_name": True, "always_print_fields_with_no_presence": True}
-    return with_numbers(message.DESCRIPTOR, MessageToDict(message, **options))
+    return converted(message.DESCRIPTOR, MessageToDict(message, **options))
 
 
 def deserialize(field, data, headers):
@@ -109,7 +111,7 @@ def deserialize(field, data, headers):
         reader = JSONDeserializer(None, schema_registry_client=registry, conf=BY_TOPIC)
     else:
         reader = AvroDeserializer(registry, conf=BY_TOPIC)
-        # It refuses short payloads, and ignores trailing bytes: findings/ has the script.
+        # It ignores trailing bytes, and needs six: findings/confluent-python-short-avro-payload.sh.
         data = data.ljust(6)
     return reader(data, context)
 
@@ -119,9 +121,7 @@ def float_json(value):
         return f'"{json.dumps(value)}"'
     # Python has only doubles. One that was a float gets the digits of that float.
     shorter = (float(f"{value:.{digits}g}") for digits in range(1, 10))
-    fits = abs(value) < 1e38
-    same = (each for each in shorter if fits and struct.unpack("f", struct.pack("f", each)) == (value,))
-    return repr(next(same, value))
+    return repr(next((each for each in shorter if c_float(each).value == value), value))
 
 
 def as_json(value):
