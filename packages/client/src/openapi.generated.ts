@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 27a3914b6cf56405bacb53e2f059cb16f8a06cf7bd5d0d94b53c8228344c0a5e
+ * Source: 742a31627b56e3b6faa6bfc6226b9e773868a18101c07ea2f36f8cfae83b659b
  */
 export interface paths {
     "/livez": {
@@ -4442,7 +4442,7 @@ export interface components {
                      * @description Why it is behind.
                      * @enum {string}
                      */
-                    reason: "start" | "full" | "halted" | "breaker" | "filter" | "seek" | "batch";
+                    reason: "start" | "full" | "halted" | "breaker" | "filter" | "seek" | "batch" | "registry";
                 } | null;
             }[];
             /** @description Partitions without a leader, which the response lacks. Absent if there are none. */
@@ -9797,7 +9797,7 @@ export interface operations {
                                  * @description Why it is behind.
                                  * @enum {string}
                                  */
-                                reason: "start" | "full" | "halted" | "breaker" | "filter" | "seek" | "batch";
+                                reason: "start" | "full" | "halted" | "breaker" | "filter" | "seek" | "batch" | "registry";
                             } | null;
                         }[];
                         pending: {

@@ -111,7 +111,16 @@ export interface RejectedEvents {
 }
 
 /** Why a subscription does not follow a partition live, but reads from `fromOffset` itself. */
-const behindReasons = ['start', 'full', 'halted', 'breaker', 'filter', 'seek', 'batch'] as const;
+const behindReasons = [
+  'start',
+  'full',
+  'halted',
+  'breaker',
+  'filter',
+  'seek',
+  'batch',
+  'registry',
+] as const;
 export type BehindReason = (typeof behindReasons)[number];
 
 /** A subscription's progress in one partition. */

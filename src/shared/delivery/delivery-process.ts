@@ -13,6 +13,8 @@ import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import {
@@ -44,6 +46,8 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
     store: PostgresCheckpointStore,
     subscriptions: SubscriptionDirectory,
     quotas: Quotas,
+    decoder: RecordDecoder,
+    decodingListener: DecodingReports,
   ) {
     const { module } = options;
     this.logger = new Logger(`Delivery ${module}`);
@@ -54,6 +58,8 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
       store,
       subscriptions,
       createSubscriber: mode.createSubscriber,
+      decoder,
+      decodingListener,
       clock,
       log: this.logger,
       limits,

@@ -1,4 +1,5 @@
 import { Module, type DynamicModule, type Provider } from '@nestjs/common';
+import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
 import {
@@ -91,6 +92,7 @@ export class DeliveryModule {
       migrations: deliveryMigrations,
       // A worker may ask any process, which passes the request on.
       sendsRequests: 'policies' in mode,
+      imports: [SchemaRegistryModule],
       controllers: [deliveryHandlers(requests), ...controllers],
       providers: [
         { provide: DELIVERY_OPTIONS, useValue: options },

@@ -13,13 +13,10 @@ import { valueRange } from '#common/events/codec/record-bytes.js';
 import { withRecordKey } from '#common/events/codec/record-key.js';
 import { EventData } from '#common/events/event-data.js';
 import { isTombstone } from '#common/events/event-key.js';
-import { RecordDoesNotFit } from '#common/events/registry/decoding.errors.js';
+import { DECODE_ERROR, RecordDoesNotFit } from '#common/events/registry/decoding.errors.js';
 import { schemaUrn } from '#common/events/registry/encoding.js';
 import { frameOf, type Frame } from '#common/events/registry/frame.js';
 import type { Schema } from './schema-cache.js';
-
-/** The extension of an event whose key or value Millrace could not decode. */
-export const DECODE_ERROR = 'millracedecodeerror';
 
 /** The values of `millracedecodeerror`. */
 export const decodeErrors = [

@@ -3,6 +3,7 @@ import '../activity.test.js';
 import '../subscriptions.test.js';
 import '../webhooks.test.js';
 import '../webhook-dead-letters.test.js';
+import '../decoded-deliveries.test.js';
 import '../batches.test.js';
 import '../sources.test.js';
 import '../scheduling.test.js';

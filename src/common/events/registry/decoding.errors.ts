@@ -17,3 +17,6 @@ export class RecordDoesNotFit extends Error {
     super(message);
   }
 }
+
+/** The extension of an event whose key or value Millrace could not decode. */
+export const DECODE_ERROR = 'millracedecodeerror';

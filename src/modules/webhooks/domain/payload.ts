@@ -1,10 +1,12 @@
 import { hash } from 'node:crypto';
 
 import type { CloudEvent } from '#common/events/cloud-event.js';
+import { storedExtensionsOf } from '#common/events/codec/event-view.js';
 import { toHttpBinary } from '#common/events/codec/http-binding.js';
 import { writeAttribute, writeData, writeEvent } from '#common/events/codec/write-event.js';
 import { KEY_BASE64, writeKey } from '#common/events/event-key.js';
 import { recordTime } from '#common/events/record-time.js';
+import { DECODE_ERROR } from '#common/events/registry/decoding.errors.js';
 import { traceHeadersOf } from '#common/events/trace-context.js';
 import { JsonWriter } from '#common/json/json-writer.js';
 import type { WebhookPayload } from '#kafka/contracts/webhook-settings.js';
@@ -50,6 +52,11 @@ function standard({ event, timestamp }: OutgoingEvent): Payload {
     else out.string(time);
   }
   writeKey(out, event);
+  // This body has no other attribute that could say why it has bytes in place of JSON.
+  if (storedExtensionsOf(event)[DECODE_ERROR] !== undefined) {
+    out.ascii(`,"${DECODE_ERROR}":`);
+    writeAttribute(out, event, DECODE_ERROR);
+  }
   writeData(out, event);
   out.ascii('}');
   const trace = traceHeadersOf(event);

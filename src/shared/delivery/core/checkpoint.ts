@@ -33,6 +33,12 @@ export type PendingState = 'retry' | 'parked' | 'redrive' | 'dead' | 'done' | 'd
 export interface KeptRecord {
   /** Approximate size in memory; undefined: the size of key and value. */
   readonly bytes?: number;
+  /** Whether its event is that of the schema registry's decoder. */
+  readonly isDecoded?: boolean;
+  /** The part of `bytes` that is JSON from a schema. A row never stores that. */
+  readonly decodedBytes?: number;
+  /** Whether it has a schema that could not decode it. */
+  readonly isUndecodable?: boolean;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
   readonly headers: readonly RecordHeader[];

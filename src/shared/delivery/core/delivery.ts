@@ -168,6 +168,11 @@ export class Delivery implements Keyed {
     return record?.bytes ?? (record?.value?.length ?? 0) + (record?.key?.length ?? 0);
   }
 
+  /** The same without its decoded form. */
+  get bytesInKafka(): number {
+    return this.bytes - (this.record?.decodedBytes ?? 0);
+  }
+
   /** Whether it starts before its due time. One that never failed may be in flight elsewhere. */
   get skipsSchedule(): boolean {
     return this.requestedRetry?.state === 'requested' && this.hasFailed;

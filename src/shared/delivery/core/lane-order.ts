@@ -97,7 +97,8 @@ export class LaneOrder {
   unload(delivery: Delivery): void {
     const { record, bytes } = delivery;
     if (delivery.state === 'blocked') this.blockedBytes -= bytes;
-    if (record !== undefined) delivery.formerRecord = { bytes, timestamp: record.timestamp };
+    if (record !== undefined)
+      delivery.formerRecord = { bytes: delivery.bytesInKafka, timestamp: record.timestamp };
     delivery.record = undefined;
   }
 

@@ -36,6 +36,8 @@ export interface LaneLimits {
   readonly settleWithinMs: number;
   /** Deliveries beyond the floor that a crash may repeat, besides those since the last checkpoint. */
   readonly maxRepeated: number;
+  /** The pause of a reader after the schema registry has failed it. */
+  readonly askRegistryAgainMs: number;
 }
 
 /** An estimate of the memory of a delivery, without its record and texts. */
@@ -51,6 +53,7 @@ export const defaultLaneLimits: LaneLimits = {
   lookAhead: 10_000,
   settleWithinMs: 1_000,
   maxRepeated: 16,
+  askRegistryAgainMs: 1_000,
 };
 
 /** Dependencies and initial state of a lane. */

@@ -13,6 +13,7 @@ export interface QueueFacts {
   /** Whether messages wait for an earlier one of their key. */
   readonly hasBlocked: boolean;
   readonly isRateLimited: boolean;
+  readonly waitsForRegistry: boolean;
   /** Set if the queue has as many rows as it may have. */
   readonly fullRows: { readonly deadLetters: number; readonly others: number } | undefined;
 }
@@ -56,6 +57,12 @@ export function holdOf(facts: QueueFacts): QueueHold | undefined {
   const { hasWaiting, hasBlocked, cannotRead } = facts;
   const limit = hasWaiting ? limitOf(facts) : undefined;
   if (limit !== undefined) return limit;
+  if (facts.waitsForRegistry) {
+    return stall(
+      'registry-unavailable',
+      'The next messages need a schema that the schema registry does not deliver. They come when it answers.',
+    );
+  }
   if (hasWaiting && facts.isRateLimited)
     return { reason: 'rate-limit', message: 'The queue keeps to its maxPerSecond.', stalls: false };
   if (!hasBlocked || (hasWaiting && !cannotRead)) return undefined;

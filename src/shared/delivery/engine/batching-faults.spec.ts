@@ -15,7 +15,7 @@ class RandomFaults {
   private readonly hanging: ((status: number) => void)[] = [];
 
   readonly steps = {
-    publish: (count: number) => this.simulation.add(count + 1),
+    publish: (count: number) => this.simulation.add(count + 1, { schema: count % 4 }),
     wait: (steps: number) => this.simulation.pass(steps * steps * 200),
     fail: (kind: number) => void (this.status = [200, 413, 500, 503][kind % 4]!),
     hang: (kind: number) => {
@@ -31,6 +31,10 @@ class RandomFaults {
         maxEvents < 2 ? undefined : { maxEvents, maxBytes: 950, maxWaitMs: 3_000 };
       return this.simulation.change();
     },
+    registry: (kind: number) => {
+      this.simulation.registry.state = kind % 2 === 1 ? 'down' : 'up';
+    },
+    decode: (kind: number) => void (this.simulation.registry.isUsed = kind % 4 > 0),
     crash: () => {
       this.crashed = true;
       this.steps.store(0);
@@ -57,7 +61,8 @@ class RandomFaults {
   }
 
   async recover(): Promise<void> {
-    for (const name of ['fail', 'hang', 'store', 'pause'] as const) await this.steps[name](0);
+    for (const name of ['fail', 'hang', 'store', 'pause', 'registry'] as const)
+      await this.steps[name](0);
     await this.steps.limit(8);
     // A good event closes a breaker that bad ones keep open.
     await this.simulation.add(12);
@@ -68,7 +73,7 @@ class RandomFaults {
 
 const name = fc.oneof(
   fc.constantFrom('publish', 'wait'),
-  fc.constantFrom('fail', 'hang', 'store', 'pause', 'limit', 'crash'),
+  fc.constantFrom('fail', 'hang', 'store', 'pause', 'limit', 'crash', 'registry', 'decode'),
 );
 
 describe('batches', () => {
@@ -87,7 +92,7 @@ describe('batches', () => {
         try {
           for (const [step, number] of list) await faults.steps[step](number);
           await faults.recover();
-          expect(faults.missing).toEqual([]);
+          expect([faults.missing, simulation.inWrongForm]).toEqual([[], []]);
           if (!faults.crashed)
             expect(simulation.accepted).toEqual([...new Set(simulation.accepted)]);
         } finally {

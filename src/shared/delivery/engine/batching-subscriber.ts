@@ -52,13 +52,13 @@ class BatchRequest {
 
   /**
    * Loads the records. Events beyond the present limits become a batch of their own.
-   * @throws LogUnavailable, or an error of the store
+   * @throws LogUnavailable, RegistryUnavailable, or an error of the store
    */
   async load(records: RecordLoader, now: number): Promise<void> {
     const rules = rulesOf(this.owned, this.target);
     const fill = new BatchFill(rules.limits);
     for (const [index, member] of this.members.entries()) {
-      if (member.state === 'in-flight' && member.record === undefined) {
+      if (member.state === 'in-flight' && !this.owned.decoding.isLoaded(member)) {
         await this.loadSome(records, this.members.slice(index, index + LOADED_AT_ONCE));
       }
       if (member.state !== 'in-flight' || fill.add(rules.sizeOf(member))) continue;
@@ -138,7 +138,7 @@ class BatchRequest {
 
   private async loadSome(records: RecordLoader, some: readonly Delivery[]): Promise<void> {
     await records.loadFromRows(this.owned, some);
-    for (const member of some.filter(({ record }) => record === undefined)) {
+    for (const member of some.filter((each) => !this.owned.decoding.isLoaded(each))) {
       try {
         await records.load(this.owned, member);
       } catch (error) {

@@ -1,5 +1,5 @@
 import { WakeUp } from '#common/async/wake-up.js';
-import type { LogSlice } from '#kafka/client/event-log.js';
+import type { LogRecord, LogSlice } from '#kafka/client/event-log.js';
 import {
   PartitionLoop,
   type LoopOwner,
@@ -10,8 +10,9 @@ import { skippedAfter } from '#kafka/client/position.js';
 import { nameOf } from '../core/checkpoint.js';
 import type { Lane } from '../core/lane.js';
 import { detachIfFew } from './detach-if-few.js';
+import { LaneDecoding, type DecodingLane } from './lane-decoding.js';
 import type { LaneOwner } from './lane-owner.js';
-import { ReadEvent } from './read-event.js';
+import type { ReadEvent } from './read-event.js';
 
 const SLICE_RECORDS = 256;
 const SLICE_BYTES = 256 * 1024;
@@ -25,7 +26,7 @@ const EMPTY_AFTER_MS = 50;
 const KEEPS_UP_MS = 500;
 
 /** A lane, as its catch-up reader uses it. */
-export interface CatchUpLane {
+export interface CatchUpLane extends DecodingLane {
   readonly lane: Lane;
   readonly owner: LaneOwner;
   readonly subscriber: {
@@ -51,8 +52,11 @@ export class CatchUp implements LoopOwner {
   private loop: PartitionLoop | undefined;
   private closed = false;
   private isPutChecked = false;
+  private readonly decoding: LaneDecoding;
 
-  constructor(private readonly owned: CatchUpLane) {}
+  constructor(private readonly owned: CatchUpLane) {
+    this.decoding = new LaneDecoding(owned, owned.owner.services.laneLimits);
+  }
 
   /** Starts reading if the lane is behind. A running reader continues. */
   begin(): void {
@@ -104,15 +108,17 @@ export class CatchUp implements LoopOwner {
     if (putEpoch !== undefined && !this.isPutChecked) await this.checkPut(putEpoch);
     while (!signal.aborted) {
       const rejoined = this.rejoined();
-      if (!rejoined && this.mayRead()) return true;
+      const mayRead = !rejoined && this.mayRead();
+      if (mayRead && !this.lacksSchema) return true;
       await this.loop?.release();
       if (rejoined || this.owned.subscriber.rests) return false;
-      await this.wakeUp.wait(LONGEST_SLEEP_MS, signal);
+      await (mayRead ? this.decoding.ask(signal) : this.wakeUp.wait(LONGEST_SLEEP_MS, signal));
     }
     return false;
   }
 
   async beforeTake({ records }: LogSlice): Promise<void> {
+    await this.decoding.prepare(this.beforeLive(records));
     if (records.length >= BULK_RECORDS) await this.owned.owner.services.bulk.turn();
   }
 
@@ -120,14 +126,14 @@ export class CatchUp implements LoopOwner {
     const { lane, owner, subscriber } = this.owned;
     const at = lane.position.nextOffset;
     const readAt = owner.services.clock.monotonicMs();
-    const taken: ReadEvent[] = [];
-    for (const record of slice.records) {
-      if (record.offset >= owner.liveOffset) break;
-      const read = owner.recentEvents?.of(record, readAt) ?? ReadEvent.of(record);
-      if (this.owned.offer(read, readAt)) taken.push(read);
-    }
-    detachIfFew(taken);
-    const next = Math.min(Math.max(slice.nextOffset, at), owner.liveOffset);
+    const { recentEvents } = owner;
+    const events = this.decoding.eventsOf(
+      this.beforeLive(slice.records),
+      recentEvents && ((record, decoder) => recentEvents.of(record, readAt, decoder)),
+    );
+    detachIfFew(events.filter((read) => this.owned.offer(read, readAt)));
+    const readUntil = slice.records[events.length]?.offset ?? slice.nextOffset;
+    const next = Math.min(Math.max(readUntil, at), owner.liveOffset);
     lane.position.passTo(next);
     this.owned.countLookAhead();
     owner.laneChanged(lane.subscriptionUid);
@@ -175,6 +181,15 @@ export class CatchUp implements LoopOwner {
     lane.position.forgetPut();
     lane.jump(Math.min(from, lane.position.nextOffset), lane.position.reason ?? 'start', from);
     owner.laneChanged(lane.subscriptionUid);
+  }
+
+  private get lacksSchema(): boolean {
+    return this.decoding.lacksAt(this.owned.lane.position.nextOffset);
+  }
+
+  private beforeLive(records: readonly LogRecord[]): readonly LogRecord[] {
+    const end = records.findIndex(({ offset }) => offset >= this.owned.owner.liveOffset);
+    return end < 0 ? records : records.slice(0, end);
   }
 
   private mayRead(): boolean {

@@ -8,6 +8,6 @@ import type { Delivery } from '../core/delivery.js';
  */
 export function countDelivered(counts: DeliveryCounts, delivery: Delivery, now: number): void {
   const { record, formerRecord } = delivery;
-  if (record !== undefined) counts.delivered(1, delivery.bytes, record.timestamp, now);
+  if (record !== undefined) counts.delivered(1, delivery.bytesInKafka, record.timestamp, now);
   else counts.delivered(1, formerRecord?.bytes ?? 0, formerRecord?.timestamp ?? -1, now);
 }

@@ -24,9 +24,10 @@ import { BulkPace } from './bulk-pace.js';
 import { Checkpointer } from './checkpointer.js';
 import { claimPartitions, type ClaimServices } from './claim-partitions.js';
 import { PartitionOwner, type PartitionClaim } from './partition-owner.js';
-import type { DeliveryLog, SubscriptionSource } from './ports.js';
+import type { Decoder, DecodingListener, DeliveryLog, SubscriptionSource } from './ports.js';
 import { RecordLoader } from './record-loader.js';
-import { TopicSubscribers, type Subscriber, type SubscriberServices } from './subscriber.js';
+import type { Subscriber, SubscriberServices } from './subscriber.js';
+import { TopicSubscribers } from './topic-subscribers.js';
 
 /** Limits of one engine. */
 export interface DeliveryLimits {
@@ -60,6 +61,8 @@ export interface DeliveryEngineOptions {
   readonly store: CheckpointStore;
   readonly subscriptions: SubscriptionSource;
   readonly createSubscriber: CreateSubscriber;
+  readonly decoder: Decoder;
+  readonly decodingListener: DecodingListener;
   readonly clock: Clock;
   readonly log: DeliveryLog;
   readonly limits?: DeliveryLimits;
@@ -115,6 +118,8 @@ export class DeliveryEngine implements PartitionGroupListener {
     this.services = {
       clock: options.clock,
       bulk: new BulkPace(options.clock),
+      decoder: options.decoder,
+      decodingListener: options.decodingListener,
       records: new RecordLoader(store, eventLog),
       log,
       partitionCount: (topic) => eventLog.partitionCount(topic),
@@ -299,6 +304,7 @@ export class DeliveryEngine implements PartitionGroupListener {
       clock,
       log,
       bulk: this.services.bulk,
+      decoder: this.services.decoder,
       laneLimits: this.limits.lane,
       lookAhead: this.options.lookAhead,
       windowLimits: this.limits.window,

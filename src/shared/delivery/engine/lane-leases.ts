@@ -8,6 +8,7 @@ import type {
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { ReportedSubscription } from '#shared/attempt-log/ports.js';
+import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { LeaseId } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
@@ -117,6 +118,7 @@ export class LaneLeases {
   /** Whether the lane will soon have more events: the log has them already. */
   get catchesUp(): boolean {
     const { position, wantsMore, isInterrupted } = this.lane;
+    if (this.owned.decoding.isWaiting) return false;
     return isInterrupted || (wantsMore && position.nextOffset < this.owned.owner.liveOffset);
   }
 
@@ -124,6 +126,11 @@ export class LaneLeases {
   dueSince({ event, timestamp }: DeliverableEvent): number {
     const delayMs = this.policy().delayMsOf(event);
     return timestamp + (typeof delayMs === 'number' ? delayMs : 0);
+  }
+
+  /** A late ack or a gap may have ended a taken delivery meanwhile. */
+  mayGrant(delivery: Delivery): boolean {
+    return delivery.state === 'in-flight' && this.owned.decoding.isLoaded(delivery);
   }
 
   /** Leases taken deliveries whose records are loaded. The runs keep their order. */
@@ -141,9 +148,9 @@ export class LaneLeases {
    * Loads the record of a taken delivery. If the event is gone, it becomes a gap.
    * @returns false if it cannot be loaded now
    */
-  async load(delivery: Delivery): Promise<boolean> {
+  async load(delivery: Delivery, how: 'load' | 'loadToStore' = 'load'): Promise<boolean> {
     try {
-      await this.inTurn(() => this.services.records.load(this.owned, delivery));
+      await this.inTurn(() => this.services.records[how](this.owned, delivery));
     } catch (error) {
       if (!(error instanceof RecordMissing)) return this.warn(delivery.offset, error);
       this.lane.skipAsGap(delivery, error.reason, this.owned.owner.liveOffset);
@@ -201,6 +208,7 @@ export class LaneLeases {
     const id = { seek: this.lane.seek, ownerEpoch, number: (this.lastNumber += 1) };
     // First, because a lease takes a large record out of memory.
     const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
+    if (attempts === 0) for (const { record } of deliveries) this.owned.decoding.handedOut(record);
     for (const delivery of deliveries) this.lane.lease(delivery, id, endsAt);
     const name = { incarnation, topicId, partition: partitionName.partition, ...id };
     const alone = comesAlone(first, this.policy());
@@ -301,7 +309,7 @@ export class LaneLeases {
   /** Makes the event a dead letter, which contains its record. */
   private async deadLetter(delivery: Delivery, error: AttemptFault): Promise<Verdict> {
     this.deadLettering.add(delivery);
-    const isLoaded = delivery.record !== undefined || (await this.load(delivery));
+    const isLoaded = delivery.record !== undefined || (await this.load(delivery, 'loadToStore'));
     this.deadLettering.delete(delivery);
     const { moment } = this;
     const entry = this.entryOf(delivery, moment, error);
@@ -346,7 +354,7 @@ export class LaneLeases {
 
   private warn(offset: number, error: unknown): false {
     const what = `Offset ${offset} of ${this.lane.subscriptionUid}`;
-    if (this.owned.mayDeliver)
+    if (this.owned.mayDeliver && !(error instanceof RegistryUnavailable))
       this.services.log.warn(`${what} cannot be loaded yet: ${String(error)}`);
     return false;
   }

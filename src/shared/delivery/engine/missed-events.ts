@@ -14,8 +14,8 @@ import {
 } from '#shared/subscriptions/domain/subscription-matcher.js';
 import { nameOf } from '../core/checkpoint.js';
 import type { LeasingLane } from '../core/leasing-lane.js';
+import { LaneDecoding, type DecodingLane } from './lane-decoding.js';
 import type { LaneOwner } from './lane-owner.js';
-import { ReadEvent } from './read-event.js';
 
 const CHECK_AGAIN_MS = 20;
 
@@ -29,11 +29,12 @@ export class MissedEvents implements LoopOwner {
   private readonly older: SubscriptionMatcher | undefined;
   private readonly newer: SubscriptionMatcher;
   private readonly until: number;
+  private readonly decoding: LaneDecoding;
   private readonly missed: number[] = [];
 
   /** Starts the search. @param offset where the newer filter begins */
   constructor(
-    private readonly owned: { readonly owner: LaneOwner; progressed(): void },
+    private readonly owned: DecodingLane & { readonly owner: LaneOwner; progressed(): void },
     private readonly lane: LeasingLane,
     private readonly state: SubscriptionState,
     private offset: number,
@@ -43,6 +44,7 @@ export class MissedEvents implements LoopOwner {
     if (filters.length > 0) this.older = new SubscriptionMatcher({ ...state, filters });
     this.newer = new SubscriptionMatcher(state);
     this.until = lane.matchedUntil;
+    this.decoding = new LaneDecoding(owned, owned.owner.services.laneLimits);
     this.loop = new PartitionLoop(owned.owner.services.eventLog, this);
     void this.loop.run();
   }
@@ -57,7 +59,10 @@ export class MissedEvents implements LoopOwner {
   }
 
   async ready(signal: AbortSignal): Promise<boolean> {
-    if (this.offset < this.until) return true;
+    if (this.offset < this.until) {
+      while (!signal.aborted && this.decoding.lacksAt(this.offset)) await this.decoding.ask(signal);
+      return true;
+    }
     const { owner } = this.owned;
     while (!signal.aborted && !this.lane.stopMatching(owner.liveOffset)) {
       await sleep(CHECK_AGAIN_MS, signal);
@@ -69,14 +74,18 @@ export class MissedEvents implements LoopOwner {
     return false;
   }
 
+  beforeTake({ records }: LogSlice): Promise<void> {
+    return this.decoding.prepare(records);
+  }
+
   take({ records, nextOffset }: LogSlice): void {
     const { topicId } = this.owned.owner;
-    for (const record of records) {
-      const read = ReadEvent.of(record);
+    const events = this.decoding.eventsOf(records);
+    for (const read of events) {
       const isMissed = this.newer.matches(topicId, read) && !this.older?.matches(topicId, read);
-      if (isMissed) this.missed.push(record.offset);
+      if (isMissed) this.missed.push(read.offset);
     }
-    this.offset = nextOffset;
+    this.offset = records[events.length]?.offset ?? nextOffset;
   }
 
   onLost(error: PositionLost): boolean {

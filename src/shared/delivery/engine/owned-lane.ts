@@ -9,6 +9,7 @@ import type { Lane } from '../core/lane.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import type { PendingShare } from '../core/pending-budget.js';
 import { CatchUp, type CatchUpLane } from './catch-up.js';
+import type { SubscriptionDecoding } from './decoding.js';
 import type { LaneOwner } from './lane-owner.js';
 import { MissedEvents } from './missed-events.js';
 import { ReadEvent } from './read-event.js';
@@ -70,6 +71,10 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
 
   get tenant(): string | null {
     return this.subscriber.state.tenant;
+  }
+
+  get decoding(): SubscriptionDecoding {
+    return this.subscriber.decoding;
   }
 
   get followsLive(): boolean {

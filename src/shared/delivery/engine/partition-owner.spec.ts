@@ -8,16 +8,14 @@ import { OF_LANE, type PartitionCheckpoint } from '../core/checkpoint.js';
 import { defaultLaneLimits } from '../core/lane.js';
 import { BulkPace } from './bulk-pace.js';
 import { PartitionOwner } from './partition-owner.js';
-import {
-  Subscriber,
-  TopicSubscribers,
-  type SubscriberLane,
-  type SubscriberServices,
-} from './subscriber.js';
+import { Subscriber, type SubscriberLane, type SubscriberServices } from './subscriber.js';
+import { SimulatedRegistry } from './testing/simulated-registry.js';
+import { TopicSubscribers } from './topic-subscribers.js';
 
 const name = { topic: 't', partition: 0 };
 const topicId = 'k';
 const clock = { now: () => new Date(0), monotonicMs: () => 0 };
+const decoder = new SimulatedRegistry();
 const ignore = (): void => undefined;
 
 /** A subscription that delivers when the test says so. */
@@ -81,6 +79,7 @@ describe('a partition with idle lanes', () => {
         windowLimits: { records: 100, bytes: 100 },
         mayDeliver: () => true,
         subscribers: new TopicSubscribers(),
+        decoder,
         onLogLost: ignore,
         onChange: ignore,
         onFull: (subscriber) => full.add(subscriber),
@@ -102,7 +101,7 @@ describe('a partition with idle lanes', () => {
   function subscribe(uid: string, { byTenant = false, readsOn = true } = {}): ManualSubscriber {
     const filters = [{ number: 1, from: {}, filter: byTenant ? null : { exact: { type: uid } } }];
     const state = { uid, status: 'active', tenant: byTenant ? uid : null, filters };
-    const services = { clock, maxPending: 10 } as SubscriberServices;
+    const services = { clock, decoder, maxPending: 10 } as unknown as SubscriberServices;
     const subscriber = new ManualSubscriber(state as unknown as SubscriptionState, services);
     subscriber.readsOn = readsOn;
     owner.services.subscribers.put(subscriber);

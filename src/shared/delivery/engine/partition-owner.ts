@@ -24,10 +24,13 @@ import type { LaneChanges } from '../core/lane-journal.js';
 import { ReadWindow, type WindowLimits } from '../core/read-window.js';
 import { detachIfFew } from './detach-if-few.js';
 import type { LaneOwner, LaneServices } from './lane-owner.js';
+import { LiveDecoding } from './live-decoding.js';
 import { OwnedLane } from './owned-lane.js';
+import type { Decoder } from './ports.js';
 import { ReadEvent } from './read-event.js';
 import { RecentEvents } from './recent-events.js';
-import type { Subscriber, TopicSubscribers } from './subscriber.js';
+import type { Subscriber } from './subscriber.js';
+import type { TopicSubscribers } from './topic-subscribers.js';
 
 /** Sequence of the checkpoint that the claim writes. */
 export const CLAIM_SEQUENCE = 1;
@@ -50,6 +53,7 @@ export interface PartitionServices extends LaneServices {
   /** Whether this process is certain to be a member of the group. */
   readonly mayDeliver: () => boolean;
   readonly subscribers: TopicSubscribers;
+  readonly decoder: Decoder;
   /** The partition must be claimed again, because its log has changed. */
   readonly onLogLost: (owner: PartitionOwner) => void;
   /** The partition has changes to store, or unsettled events. Called often. */
@@ -90,6 +94,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
   private readonly counts: PartitionClaim['counts'];
   private readonly live: PartitionLoop;
   private readonly window: ReadWindow;
+  private readonly decoding: LiveDecoding;
   private readonly roomMade = new WakeUp();
   /** Stored state of subscriptions that this process does not know yet. */
   private readonly unclaimed: Map<string, StoredLane>;
@@ -114,6 +119,7 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     this.counts = claim.counts;
     this.reads = reconciled.floor;
     this.window = new ReadWindow(services.windowLimits);
+    this.decoding = new LiveDecoding(services, this.lanes);
     const { floor: offset, leaderEpoch, readUntil } = reconciled;
     const taken = { topicId: claim.topicId, offset, leaderEpoch };
     this.live = new PartitionLoop(services.eventLog, this, taken, readUntil);
@@ -264,23 +270,35 @@ export class PartitionOwner implements LaneOwner, LoopOwner {
     return true;
   }
 
+  async beforeTake({ records }: LogSlice): Promise<void> {
+    if (this.services.decoder.decodes(this.name.topic)) await this.decoding.prepare(records);
+  }
+
   take(slice: LogSlice): void {
+    const { subscribers, decoder } = this.services;
     const readAt = this.services.clock.monotonicMs();
     const touched = new Set<Subscriber>();
     const taken: ReadEvent[] = [];
     let bytes = 0;
-    for (const record of slice.records) {
-      bytes += record.bytes;
-      const read = ReadEvent.of(record);
+    const offer = (read: ReadEvent, candidates: readonly Subscriber[]): void => {
       let isTaken = false;
-      for (const subscriber of this.services.subscribers.candidates(read)) {
+      for (const subscriber of candidates) {
         const lane = this.lanes.get(subscriber.state.uid);
         if (lane?.followsLive !== true || !lane.offer(read, readAt)) continue;
         this.active.add(lane);
         touched.add(subscriber);
         isTaken = true;
       }
-      if (isTaken) taken.push(read);
+      if (!isTaken) return;
+      taken.push(read);
+      bytes += read.decodedBytes;
+    };
+    const offerDecoded = decoder.decodes(this.name.topic) ? this.decoding.slice(offer) : undefined;
+    for (const record of slice.records) {
+      bytes += record.bytes;
+      const read = ReadEvent.of(record);
+      offer(read, (offerDecoded ? subscribers.raw : subscribers).candidates(read));
+      offerDecoded?.(read);
     }
     detachIfFew(taken);
     this.reads = Math.max(this.reads, slice.nextOffset);

@@ -3,6 +3,8 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { RecordHeader } from '#kafka/client/event-log.js';
 import type { AttemptFault, RejectedEvents } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
+import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import type { BatchLimits } from '../core/batch.js';
 import type { LimitRange } from '../core/concurrency-limit.js';
 import type { RedeliveryRules } from '../core/redelivery.js';
@@ -117,6 +119,15 @@ export interface DeliveryListener {
   /** The receiver is gone. Disables the subscription, and rejects to be called again. */
   gone(subscription: SubscriptionState): Promise<void>;
 }
+
+/** Turns records into JSON, with the schemas of the registry. */
+export type Decoder = Pick<
+  RecordDecoder,
+  'decodes' | 'resolveCached' | 'resolve' | 'eventOf' | 'errorOf'
+>;
+
+/** Learns what decoding does to subscriptions. */
+export type DecodingListener = Pick<DecodingReports, 'waits' | 'goesOn' | 'undecodable'>;
 
 /** The engine's log messages for operators. */
 export interface DeliveryLog {

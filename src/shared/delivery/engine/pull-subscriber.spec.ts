@@ -30,6 +30,7 @@ const event = fc.record({
   type: fc.constantFrom('a', 'b'),
   delayMs: fc.constantFrom(0, 0, 0, 0, 2_000, 6_000, 12_000),
   bytes: fc.constantFrom(100, 100, 4_000),
+  schema: fc.nat(3),
 });
 const settlement = fc.constantFrom<Settlement[]>(
   { verb: 'release' },
@@ -60,6 +61,7 @@ const commands = [
   ...command(1, 'ackAtFormerOwner', fc.tuple(age)),
   ...command(1, 'seek', fc.tuple(fc.nat(50))),
   ...command(1, 'changeFilter', fc.tuple(fc.constantFrom(null, 'a', 'b'))),
+  ...command(2, 'setRegistry', fc.tuple(fc.constantFrom('up', 'down'))),
   ...command(1, 'learnFilter', fc.tuple()),
 ];
 
@@ -275,10 +277,11 @@ describe('a queue', () => {
     });
   });
 
-  it('answers like a plain queue in memory, over crashes, hand-overs, seeks and new filters', async () => {
+  it('answers like a plain queue in memory, over crashes, hand-overs, seeks, new filters and outages of the registry', async () => {
     const options = fc.record({
       ordered: fc.boolean(),
       maxOutstanding: fc.constantFrom(1_000, 1_000, 1, 3),
+      decodes: fc.boolean(),
     });
     const scripts = fc.commands(commands, { maxCommands: 60, size: 'max' });
     const property = fc.asyncProperty(options, scripts, (chosen, script) =>

@@ -424,10 +424,10 @@ export class PullSubscriber extends Subscriber {
     const isWanted = !signal?.aborted && !this.halted;
     const given = taken.flatMap(({ leases, deliveries }) => {
       const mayGrant = isWanted && leases.owned.mayDeliver;
-      const granted = mayGrant ? deliveries.filter(isReadyToLease) : [];
+      const granted = mayGrant ? deliveries.filter((each) => leases.mayGrant(each)) : [];
       // Backwards, because each goes to the front of its lane.
       for (const delivery of deliveries.toReversed()) {
-        if (mayGrant && isReadyToLease(delivery)) continue;
+        if (mayGrant && leases.mayGrant(delivery)) continue;
         leases.lane.putBack(delivery, failed.has(leases) ? now + LOAD_AGAIN_MS : now);
       }
       return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs);
@@ -461,10 +461,6 @@ export class PullSubscriber extends Subscriber {
 const areKnown = (verdicts: readonly (Verdict | Promise<Verdict>)[]): verdicts is Verdict[] =>
   verdicts.every((verdict) => typeof verdict === 'string');
 
-/** A late ack or a gap may have ended a taken delivery meanwhile. */
-const isReadyToLease = ({ state, record }: Delivery): boolean =>
-  state === 'in-flight' && record !== undefined;
-
 /** Loads missing records until there are enough bytes. @returns the lanes in which that failed */
 async function loadRecords(
   taken: readonly Taken[],
@@ -475,7 +471,7 @@ async function loadRecords(
   for (const { leases, deliveries } of taken) {
     for (const delivery of deliveries) {
       if (bytes >= maxBytes) return failed;
-      const mustLoad = delivery.record === undefined && !failed.has(leases);
+      const mustLoad = !leases.owned.decoding.isLoaded(delivery) && !failed.has(leases);
       if (mustLoad && !(await leases.load(delivery))) failed.add(leases);
       bytes += delivery.bytes;
     }

@@ -1,5 +1,6 @@
 import { ownedBy, type Holder, type Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import { Breaker, ProbeSearch } from '../core/breaker.js';
 import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.js';
@@ -252,7 +253,9 @@ export class PushSubscriber extends Subscriber {
   /** Undefined: the delivery can be sent at once. */
   protected prepare(owned: SubscriberLane, delivery: Delivery): Promise<void> | undefined {
     owned.dropStaleRecord(delivery, delivery.startedAt);
-    return delivery.record === undefined ? this.services.records.load(owned, delivery) : undefined;
+    return this.decoding.isLoaded(delivery)
+      ? undefined
+      : this.services.records.load(owned, delivery);
   }
 
   protected send(owned: SubscriberLane, delivery: Delivery): Promise<AttemptOutcome> {
@@ -327,8 +330,11 @@ export class PushSubscriber extends Subscriber {
       return;
     }
     counts.succeededAttempts += 1;
-    for (let index = 0; index < members.length; index += 1)
-      if (!outcome.rejected?.indexes.has(index)) countDelivered(counts, members[index]!, at);
+    for (let index = 0; index < members.length; index += 1) {
+      if (outcome.rejected?.indexes.has(index)) continue;
+      countDelivered(counts, members[index]!, at);
+      this.decoding.handedOut(members[index]!.record);
+    }
   }
 
   /** The deliveries that the request of a taken delivery contains. */
@@ -448,7 +454,8 @@ export class PushSubscriber extends Subscriber {
     if (error instanceof RecordMissing)
       return owned.lane.skipAsGap(delivery, error.reason, owned.owner.liveOffset);
     const mono = this.services.clock.monotonicMs();
-    if (mono >= this.quietUntil) {
+    // The registry's client logs its outage once, for all subscriptions.
+    if (mono >= this.quietUntil && !(error instanceof RegistryUnavailable)) {
       this.quietUntil = mono + WARN_EVERY_MS;
       const { id } = this.state;
       this.services.log.warn(`${id}: cannot send offset ${delivery.offset} yet: ${String(error)}`);

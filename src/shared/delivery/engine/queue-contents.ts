@@ -42,7 +42,7 @@ export async function countsOf(
 
 /**
  * The events that wait for a worker: the first of each partition, then the second, and so on.
- * @throws LogUnavailable, or an error of the store
+ * @throws LogUnavailable, RegistryUnavailable, or an error of the store
  */
 export async function* readyEventsOf(
   lanes: readonly LaneLeases[],
@@ -58,11 +58,11 @@ export async function* readyEventsOf(
   for (const { leases, delivery } of ready.sort((one, other) => one.rank - other.rank)) {
     // Kafka may have erased the event since the lane has read it.
     const event = await eventOf(leases, delivery, records, delivery.hasCachedRecord);
-    if (event !== undefined) yield event;
+    if (event !== undefined) yield await leases.owned.decoding.of(event, delivery);
   }
 }
 
-/** Undefined: the event is gone. Its next delivery records the gap. */
+/** Counts need no schema, so it decodes nothing. Undefined: the event is gone. Its next delivery records the gap. */
 async function eventOf(
   { owned }: LaneLeases,
   delivery: Delivery,

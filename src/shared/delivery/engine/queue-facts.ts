@@ -22,6 +22,7 @@ export function laneFactsOf(
     scheduled,
     hasWaiting: unread.length > 0 || lanes.some(({ lane }) => lane.hasReady(now)),
     cannotRead,
+    waitsForRegistry: lanes.some(({ owned }) => owned.decoding.isWaiting),
     // Messages that are not due matter only if they keep the queue from reading others.
     hasBlocked: lanes.some(({ lane }) => lane.hasBlocked(cannotRead ? Infinity : now)),
     fullRows: budget.exhausted ? rowsOf(lanes, budget.held, now) : undefined,

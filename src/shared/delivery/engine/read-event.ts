@@ -7,27 +7,29 @@ import type { EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { EventToMatch } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { KeptRecord } from '../core/checkpoint.js';
 import { orderKeyOf } from '../core/order-key.js';
-import type { DeliverableEvent } from './ports.js';
+import type { Decoder, DeliverableEvent } from './ports.js';
 
 type PositionedRecord = Omit<LogRecord, 'detach'> & Partial<Pick<LogRecord, 'detach'>> & ReadRecord;
 
 /** Where a record is stored in Kafka. */
 type Position = Pick<LogRecord, 'topic' | 'topicId' | 'partition' | 'offset'>;
 
-/** A record and its event, which is parsed at the first access. */
+/** A record and its event, which is parsed at the first access. Key and value stay the record's. */
 export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
   prepared: unknown;
   private known: CloudEvent | undefined;
   private isDetached = false;
+  private jsonBytes: number | undefined;
 
   private constructor(
-    private readonly record: PositionedRecord,
+    readonly record: PositionedRecord,
     private id?: string,
+    private readonly decoder?: Decoder,
   ) {}
 
-  /** The event of a record from the log. */
-  static of(record: LogRecord): ReadEvent {
-    return new ReadEvent(record);
+  /** The event of a record from the log. @param decoder as for `decodedBy` */
+  static of(record: LogRecord, decoder?: Decoder): ReadEvent {
+    return new ReadEvent(record, undefined, decoder);
   }
 
   /**
@@ -42,13 +44,34 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return new ReadEvent({ ...positioned, fallbackId: names?.eventId }, names?.messageId);
   }
 
-  isOf(record: LogRecord): boolean {
-    return this.record === record;
+  /** The same record with JSON as its event. The decoder must have resolved it; undefined: bytes. */
+  decodedBy(decoder: Decoder | undefined): ReadEvent {
+    return decoder === this.decoder ? this : new ReadEvent(this.record, this.id, decoder);
   }
 
   /** A record without a CloudEvent counts as one, as the binding requires. */
   get event(): CloudEvent {
-    return (this.known ??= fromRecord(this.record));
+    return (this.known ??= this.decoder?.eventOf(this.record) ?? fromRecord(this.record));
+  }
+
+  get isDecoded(): boolean {
+    return this.decoder !== undefined;
+  }
+
+  /** Whether anything has asked for its event. */
+  get isRead(): boolean {
+    return this.known !== undefined;
+  }
+
+  /** The memory that its JSON takes. To know that, it decodes the record. */
+  get decodedBytes(): number {
+    if (this.decoder === undefined) return 0;
+    const { event } = this;
+    return (this.jsonBytes ??= (event.data?.length ?? 0) + (event.partitionkey?.length ?? 0));
+  }
+
+  get isUndecodable(): boolean {
+    return this.decoder?.errorOf(this.record) !== undefined;
   }
 
   get messageId(): string {
@@ -80,7 +103,7 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     const response = range?.buffer;
     this.record.detach?.();
     // A view follows its record. The data of a structured record does not, nor does a payload.
-    if (range?.buffer === response) this.known = undefined;
+    if (range?.buffer === response && this.decoder === undefined) this.known = undefined;
   }
 
   get key(): Buffer | null {
@@ -96,7 +119,7 @@ export class ReadEvent implements DeliverableEvent, EventToMatch, KeptRecord {
     return this.record.timestamp;
   }
   get bytes(): number {
-    return this.record.bytes;
+    return this.record.bytes + this.decodedBytes;
   }
   get offset(): number {
     return this.record.offset;

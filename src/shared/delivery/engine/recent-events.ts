@@ -1,4 +1,5 @@
 import type { LogRecord } from '#kafka/client/event-log.js';
+import type { Decoder } from './ports.js';
 import { ReadEvent } from './read-event.js';
 
 /** How far lanes may be apart and still share: some slices of a catch-up reader. */
@@ -11,18 +12,19 @@ const MOST_BYTES = 4_096;
  * side get the same objects, as live ones do, so ids and payloads are made once.
  */
 export class RecentEvents {
-  private readonly slots: (ReadEvent | undefined)[] = Array.from({ length: SLOTS });
+  /** Decoded events are in the second half. */
+  private readonly slots: (ReadEvent | undefined)[] = Array.from({ length: 2 * SLOTS });
   private usedAt = Infinity;
 
   /** @param readAt monotonic milliseconds */
-  of(record: LogRecord, readAt: number): ReadEvent {
+  of(record: LogRecord, readAt: number, decoder?: Decoder): ReadEvent {
     this.usedAt = readAt;
-    const slot = record.offset % SLOTS;
+    const slot = (record.offset % SLOTS) + (decoder === undefined ? 0 : SLOTS);
     const known = this.slots[slot];
     // Only the same object proves the same event: after a truncation, an offset names another one.
-    if (known?.isOf(record)) return known;
-    const read = ReadEvent.of(record);
-    this.slots[slot] = record.bytes <= MOST_BYTES ? read : undefined;
+    if (known?.record === record) return known;
+    const read = ReadEvent.of(record, decoder);
+    this.slots[slot] = read.bytes <= MOST_BYTES ? read : undefined;
     return read;
   }
 

@@ -11,6 +11,7 @@ import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
 import type { CheckpointStore, KeptRecord } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import type { Lane } from '../core/lane.js';
+import { succeeds, type SubscriptionDecoding } from './decoding.js';
 import type { LaneOwner } from './lane-owner.js';
 import { ReadEvent } from './read-event.js';
 
@@ -38,6 +39,7 @@ export interface LoadingLane {
   readonly owner: Pick<LaneOwner, 'name' | 'topicId' | 'leaderEpochOf'>;
   /** The subscription's tenant; null: it gets the events of all tenants. */
   readonly tenant: string | null;
+  readonly decoding: SubscriptionDecoding;
 }
 
 /** Loads the record of a delivery from its row or from the log. */
@@ -48,23 +50,44 @@ export class RecordLoader {
   ) {}
 
   /**
-   * Sets the record of a delivery.
+   * Sets the record of a delivery, in the form that its subscription gets now.
    * @throws RecordMissing if neither row nor log has it
-   * @throws LogUnavailable, or an error of the store: try again later
+   * @throws LogUnavailable, RegistryUnavailable, or an error of the store: try again later
    */
   async load(lane: LoadingLane, delivery: Delivery): Promise<void> {
-    delivery.record = await this.read(lane, delivery);
+    await this.set(lane, delivery, delivery.record ?? (await this.read(lane, delivery)));
   }
 
-  /** Sets the missing records that rows have, with one query. @throws an error of the store */
-  async loadFromRows({ lane, owner }: LoadingLane, deliveries: readonly Delivery[]): Promise<void> {
+  /** Like `load`, for a row. That stores bytes, and needs the registry only for the key in its summary. */
+  async loadToStore(lane: LoadingLane, delivery: Delivery): Promise<void> {
+    const record = await this.read(lane, delivery);
+    if (!(await succeeds(this.set(lane, delivery, record)))) delivery.record = record;
+  }
+
+  /**
+   * Sets the missing records that rows have, with one query.
+   * @throws RegistryUnavailable, or an error of the store
+   */
+  async loadFromRows(loading: LoadingLane, deliveries: readonly Delivery[]): Promise<void> {
+    const { lane, owner } = loading;
     const missing = deliveries.filter(({ record, rowHasRecord }) => rowHasRecord && !record);
     const names = missing.map((delivery) => delivery.nameFor(lane.subscriptionUid));
     const records = await this.store.records(owner.name, names);
-    for (const [index, delivery] of missing.entries()) delivery.record = records[index];
+    for (const [index, record] of records.entries())
+      if (record !== undefined) await this.set(loading, missing[index]!, record);
   }
 
-  /** Returns the record without keeping it. @throws like `load` */
+  private async set(lane: LoadingLane, delivery: Delivery, record: KeptRecord): Promise<void> {
+    const { topicId, offset } = delivery;
+    const read = ReadEvent.at(record, { ...lane.owner.name, topicId, offset });
+    delivery.record = lane.decoding.isLoaded({ record })
+      ? record
+      : await lane.decoding.of(read, delivery);
+    // It may have had the other form when it was measured.
+    delivery.batchBytes = 0;
+  }
+
+  /** Returns the record without decoding or keeping it. @throws like `load` */
   read(lane: LoadingLane, delivery: Delivery): Promise<KeptRecord> {
     return delivery.rowHasRecord ? this.fromRow(lane, delivery) : this.fromLog(lane, delivery);
   }
@@ -76,9 +99,9 @@ export class RecordLoader {
     return record;
   }
 
-  /** The event that the log has at an offset. @throws like `load` */
+  /** The event that the log has at an offset, not decoded. @throws like `load` */
   async fromLog(
-    { owner, tenant }: LoadingLane,
+    { owner, tenant }: Pick<LoadingLane, 'owner' | 'tenant'>,
     { offset, topicId }: Pick<Delivery, 'offset' | 'topicId'>,
   ): Promise<ReadEvent> {
     if (topicId !== owner.topicId) throw new RecordMissing('deleted');

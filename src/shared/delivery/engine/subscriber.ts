@@ -1,5 +1,3 @@
-import type { CloudEvent } from '#common/events/cloud-event.js';
-import type { Clock } from '#common/time/clock.js';
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { AttemptRecorder } from '#shared/attempt-log/ports.js';
@@ -9,15 +7,14 @@ import { Lane, type LaneOptions } from '../core/lane.js';
 import { PendingBudget } from '../core/pending-budget.js';
 import { RateLimit } from '../core/rate-limit.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
-import { SubscriptionIndex } from '../core/subscription-index.js';
 import type { BulkPace } from './bulk-pace.js';
+import { SubscriptionDecoding, type DecodingServices } from './decoding.js';
 import type { LaneOwner } from './lane-owner.js';
 import type { DeliverableEvent, LoggedEvent, DeliveryLog, DeliveryPolicy } from './ports.js';
 import type { LoadingLane, RecordLoader } from './record-loader.js';
 
 /** Services that all subscribers of a process share. */
-export interface SubscriberServices {
-  readonly clock: Clock;
+export interface SubscriberServices extends DecodingServices {
   readonly bulk: BulkPace;
   readonly records: RecordLoader;
   readonly log: DeliveryLog;
@@ -65,6 +62,7 @@ const LONGEST_SLEEP_MS = 60_000;
 /** One subscription in this process: its lanes, and the state that they share for delivering. */
 export abstract class Subscriber {
   readonly budget: PendingBudget;
+  readonly decoding: SubscriptionDecoding;
   protected readonly lanes = new Set<SubscriberLane>();
   protected readonly rate: RateLimit;
   /** The partitions of the topic, including those of other processes. */
@@ -79,6 +77,7 @@ export abstract class Subscriber {
     burstMs?: number,
   ) {
     this.budget = new PendingBudget(services.maxPending);
+    this.decoding = new SubscriptionDecoding(this, services);
     this.matcher = new SubscriptionMatcher(current);
     this.rate = new RateLimit(services.clock.monotonicMs(), burstMs);
   }
@@ -161,6 +160,7 @@ export abstract class Subscriber {
   /** Applies a change of the subscription. */
   update(state: SubscriptionState): void {
     this.current = state;
+    if (state.raw) this.decoding.goOn();
     this.matcher = new SubscriptionMatcher(state);
     for (const lane of this.lanes) lane.subscriptionChanged();
     this.pump();
@@ -201,46 +201,5 @@ export abstract class Subscriber {
   protected proceed(): void {
     this.pump();
     for (const owned of this.lanes) owned.progressed();
-  }
-}
-
-/** The subscriptions of one topic, indexed by tenant and by the values that they require. */
-export class TopicSubscribers {
-  /** null: the subscriptions without a tenant. A subscription's tenant never changes. */
-  private readonly byTenant = new Map<string | null, SubscriptionIndex<Subscriber>>();
-  private readonly members = new Map<string, Subscriber>();
-
-  get size(): number {
-    return this.members.size;
-  }
-
-  [Symbol.iterator](): IterableIterator<Subscriber> {
-    return this.members.values();
-  }
-
-  /** Adds a subscriber. Call this again when its filters change. */
-  put(subscriber: Subscriber): void {
-    const { uid, tenant } = subscriber.state;
-    this.members.set(uid, subscriber);
-    const index = this.byTenant.get(tenant) ?? new SubscriptionIndex();
-    this.byTenant.set(tenant, index);
-    index.add(subscriber);
-  }
-
-  delete(subscriber: Subscriber): void {
-    const { uid, tenant } = subscriber.state;
-    this.members.delete(uid);
-    const index = this.byTenant.get(tenant);
-    index?.delete(subscriber);
-    if (index?.size === 0) this.byTenant.delete(tenant);
-  }
-
-  /** The subscribers that may want the event. It reads the event only for a tenant or a filter. */
-  candidates(read: { readonly event: CloudEvent }): readonly Subscriber[] {
-    const common = this.byTenant.get(null)?.candidates(read) ?? [];
-    const hasTenants = this.byTenant.size > (this.byTenant.has(null) ? 1 : 0);
-    const tenant = hasTenants ? read.event.tenant : undefined;
-    const own = tenant === undefined ? undefined : this.byTenant.get(tenant);
-    return own === undefined ? common : [...common, ...own.candidates(read)];
   }
 }

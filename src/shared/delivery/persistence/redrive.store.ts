@@ -77,7 +77,10 @@ async function findCount(
 const MATCHED_AT_ONCE = 50;
 
 /** Whether a dead letter is selected. */
-export type DeadLetterPredicate = (record: KeptRecord, position: RecordPosition) => boolean;
+export type DeadLetterPredicate = (
+  record: KeptRecord,
+  position: RecordPosition,
+) => boolean | Promise<boolean>;
 
 /** Selects a subscription's dead letters; null: all. */
 export type DeadLetterSelection = readonly string[] | DeadLetterPredicate | null;
@@ -171,7 +174,7 @@ export class RedriveStore {
     let after = FIRST_DEAD;
     for (;;) {
       const rows = await this.deadAfter(subscriptionUid, after);
-      ids.push(...rows.filter((row) => isMeantRow(row, isMeant)).map(({ id }) => id));
+      for (const row of rows) if (await isMeantRow(row, isMeant)) ids.push(row.id);
       if (rows.length < MATCHED_AT_ONCE) return ids;
       const last = rows.at(-1)!;
       after = { deadAt: last.dead_at, id: last.id };
@@ -199,7 +202,7 @@ interface DeadRow extends RecordColumns {
   readonly offset: string;
 }
 
-function isMeantRow(row: DeadRow, isMeant: DeadLetterPredicate): boolean {
+function isMeantRow(row: DeadRow, isMeant: DeadLetterPredicate): boolean | Promise<boolean> {
   const record = recordOf(row);
   const { topic, topic_id: topicId, partition } = row;
   return (

@@ -1,4 +1,5 @@
 import { DeadLetterTooLarge } from '../delivery.errors.js';
+import { SimulatedRegistry } from '../engine/testing/simulated-registry.js';
 import type { DeadLetterStore } from '../persistence/dead-letter.store.js';
 import { FindDeadLetter } from './find-dead-letter.js';
 
@@ -9,7 +10,11 @@ function findWith(json: string) {
     record: { key: null, value: Buffer.from(json), headers: [], timestamp: 0 },
   };
   const store = { find: async () => stored } as unknown as DeadLetterStore;
-  return new FindDeadLetter(store).execute({ subscriptionUid: 'uid-1', id: '1' });
+  const directory = { find: () => ({ topic: 'orders' }) };
+  return new FindDeadLetter(store, directory as never, new SimulatedRegistry() as never).execute({
+    subscriptionUid: 'uid-1',
+    id: '1',
+  });
 }
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);

@@ -3,6 +3,7 @@ import { recordAt } from '#kafka/client/testing/log-record.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import type { DeliveryProcess } from '../delivery-process.js';
+import { SimulatedRegistry } from '../engine/testing/simulated-registry.js';
 import type { RedriveStore } from '../persistence/redrive.store.js';
 import { ResendEvents } from './resend-events.js';
 
@@ -48,6 +49,7 @@ function setUp() {
       carryOut: (_uid: string, state: unknown) => state,
     } as unknown as DeliveryProcess,
     {} as UnitOfWork,
+    new SimulatedRegistry() as never,
   );
   const execute = (offsets: readonly number[]) =>
     resend.execute({

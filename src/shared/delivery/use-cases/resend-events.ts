@@ -11,11 +11,13 @@ import type { ResendRequest } from '#kafka/contracts/delivery-requests.js';
 import type { ChosenEvent, OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { requestedOperation } from '#shared/subscriptions/persistence/operations.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { storedOrderKey } from '../core/order-key.js';
 import { DeliveryProcess } from '../delivery-process.js';
 import { ChosenEventsTooLarge } from '../delivery.errors.js';
+import { asDelivered } from '../engine/decoding.js';
 import { ReadEvent } from '../engine/read-event.js';
 import { RedriveStore, type ChosenRecord } from '../persistence/redrive.store.js';
 
@@ -34,9 +36,13 @@ export class ResendEvents {
     private readonly redrives: RedriveStore,
     private readonly delivery: DeliveryProcess,
     private readonly unitOfWork: UnitOfWork,
+    private readonly decoder: RecordDecoder,
   ) {}
 
-  /** @throws EventNotFound, ChosenEventsTooLarge, SubscriptionNotFound, LogUnavailable, DatabaseUnavailable */
+  /**
+   * @throws EventNotFound, ChosenEventsTooLarge, SubscriptionNotFound, LogUnavailable,
+   *   RegistryUnavailable, DatabaseUnavailable
+   */
   async execute(request: ResendRequest): Promise<OperationState> {
     const { subscriptionUid, events } = request;
     const subscription = await this.directory.require(subscriptionUid);
@@ -71,7 +77,8 @@ export class ResendEvents {
         if (bytes > MAX_BYTES) throw new ChosenEventsTooLarge(index, MAX_BYTES);
         const at = { topic: topic.name, topicId: topic.id, ...chosen };
         const orderKey = storedOrderKey(read.orderKey);
-        found.push({ ...at, orderKey, record: read, summary: read.summary });
+        const { summary } = await asDelivered(this.decoder, subscription, read);
+        found.push({ ...at, orderKey, record: read, summary });
       }
     }
     return found;

@@ -48,6 +48,7 @@ export const limits: LaneLimits = {
   catchUpReady: Infinity,
   lookAhead: 9,
   settleWithinMs: 1_000,
+  askRegistryAgainMs: 0,
   maxRepeated: 0,
 };
 

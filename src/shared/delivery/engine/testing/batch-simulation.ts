@@ -10,7 +10,7 @@ import { defaultDeliveryLimits } from '../delivery-engine.js';
 import type { AttemptOutcome, DeliverableEvent, DeliveryTarget, PushPolicy } from '../ports.js';
 import { ShareQueues } from '../share-queues.js';
 import type { SubscriberServices } from '../subscriber.js';
-import { EngineSimulation } from './engine-simulation.js';
+import { EngineSimulation, type SimulatedEvent } from './engine-simulation.js';
 
 /** A status, the rejected offsets of a 200, or a promise of a status. */
 export type Reply = number | readonly number[] | Promise<number>;
@@ -40,6 +40,8 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
   retryAfterMs = 0;
   /** The offsets of each request. */
   readonly requests: (readonly number[])[] = [];
+  /** The offsets that were sent as bytes in place of JSON, or the other way round. */
+  readonly inWrongForm: number[] = [];
   private readonly taken: number[] = [];
 
   constructor(maxPending = 1_000, limits: Partial<LaneLimits> = {}) {
@@ -60,9 +62,9 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
       .map(({ offset, state, attempts }) => [offset, state, attempts]);
   }
 
-  add(count: number): Promise<void> {
+  add(count: number, more: Partial<SimulatedEvent> = {}): Promise<void> {
     for (let left = count; left > 0; left -= 1) {
-      this.publish({ key: undefined, type: 't', delayMs: 0, bytes: 100 });
+      this.publish({ key: undefined, type: 't', delayMs: 0, bytes: 100, ...more });
     }
     return this.pass(0);
   }
@@ -135,6 +137,7 @@ export class BatchSimulation extends EngineSimulation<BatchingSubscriber> {
   private async receive(events: readonly DeliverableEvent[]): Promise<AttemptOutcome> {
     const offsets = events.map(({ event }) => Number(event.id));
     this.requests.push(offsets);
+    this.inWrongForm.push(...offsets.filter((_, at) => !this.hasPresentForm(events[at]!.event)));
     const reply = await this.reply(offsets);
     const [status, listed] = typeof reply === 'number' ? [reply, []] : [200, reply];
     const error = { code: 'failed', message: '', status };

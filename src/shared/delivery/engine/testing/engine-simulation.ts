@@ -1,6 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { setImmediate as turn } from 'node:timers/promises';
 
+import type { CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord } from '#common/events/codec/to-record.js';
 import { Quota } from '#common/quota/quota.js';
 import type { EventLog, LogRecord, PartitionReader } from '#kafka/client/event-log.js';
@@ -10,6 +11,7 @@ import { PARTITION } from '../../core/testing/store-model.js';
 import { DeliveryEngine, type DeliveryLimits } from '../delivery-engine.js';
 import type { Subscriber, SubscriberServices } from '../subscriber.js';
 import { MemoryStore, UID } from './memory-store.js';
+import { DECODED, SimulatedRegistry } from './simulated-registry.js';
 
 export const TOPIC_ID = 'i';
 const SLICE_RECORDS = 3;
@@ -22,6 +24,8 @@ export interface SimulatedEvent {
   readonly type: string;
   readonly delayMs: number;
   readonly bytes: number;
+  /** The id of its schema; default: it needs none. */
+  readonly schema?: number | undefined;
 }
 
 /** A process that runs the real engine. */
@@ -36,6 +40,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   now = 1_000_000;
   readonly store = new MemoryStore();
   readonly records: LogRecord[] = [];
+  readonly registry = new SimulatedRegistry();
   readonly lookAhead = new Quota(Infinity);
   /** The offsets that compaction has erased. */
   readonly erased = new Set<number>();
@@ -63,12 +68,21 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
 
   protected abstract createSubscriber(state: SubscriptionState, services: SubscriberServices): Kind;
 
-  publish({ key, tenant, type, delayMs, bytes }: SimulatedEvent): void {
+  publish({ key, tenant, type, delayMs, bytes, schema = 0 }: SimulatedEvent): void {
     const offset = this.records.length;
     const attributes = { id: String(offset), source: '/', type, partitionkey: key, tenant };
-    const record = toRecord({ specversion: '1.0', ...attributes, extensions: { delay: delayMs } });
+    const record = toRecord({
+      specversion: '1.0',
+      ...attributes,
+      extensions: { delay: delayMs, schema },
+    });
     this.records.push(recordAt(offset, { ...record, ...PARTITION, timestamp: this.now, bytes }));
     this.appends.emit('append');
+  }
+
+  /** Whether an event is decoded if and only if the subscription asks for that now. */
+  hasPresentForm({ subject }: CloudEvent): boolean {
+    return (subject === DECODED) === (this.registry.isUsed && !this.state.raw);
   }
 
   /** Starts a process that claims the partition. The former owner does not learn of it. */
@@ -94,6 +108,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
 
   private startProcess(): SimulatedProcess<Kind> {
     let services!: SubscriberServices;
+    this.registry.cached.clear();
     const engine = new DeliveryEngine({
       groupId: 'g',
       eventLog: this.log,
@@ -106,9 +121,11 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
         },
       },
       createSubscriber: (state, shared) => this.createSubscriber(state, (services = shared)),
+      decoder: this.registry,
+      decodingListener: this.registry,
       clock: { now: () => new Date(this.now), monotonicMs: () => this.now },
       log: { log: ignore, warn: ignore },
-      limits: this.limits,
+      limits: { ...this.limits, lane: { ...this.limits.lane, askRegistryAgainMs: 1 } },
       lookAhead: this.lookAhead,
     });
     engine.start();

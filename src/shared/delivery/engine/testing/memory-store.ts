@@ -31,7 +31,18 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
   };
 
   records: CheckpointStore['records'] = async (_, names) =>
-    names.map(({ topicId, offset }) => this.model.row(topicId, offset)?.record ?? undefined);
+    names.map(({ topicId, offset }) => {
+      const record = this.model.row(topicId, offset)?.record ?? undefined;
+      // Like a row, it has only the record's own fields, and none of its decoded form.
+      return (
+        record && {
+          key: record.key,
+          value: record.value,
+          headers: record.headers,
+          timestamp: record.timestamp,
+        }
+      );
+    });
 
   seeks: CheckpointStore['seeks'] = async () => {
     const { wanted } = this.model;

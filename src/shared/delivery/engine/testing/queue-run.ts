@@ -16,6 +16,8 @@ const ACK = { verb: 'ack' } as const;
 export interface RunOptions {
   readonly ordered: boolean;
   readonly maxOutstanding: number;
+  /** Whether its topic decodes; default: no. */
+  readonly decodes?: boolean;
 }
 
 /** Does each step with the real queue and with its model. A broken promise throws. */
@@ -34,6 +36,7 @@ export class QueueRun {
       maxPerSecond: null,
       leaseMs: LEASE_MS,
     });
+    this.simulation.registry.isUsed = options.decodes === true;
     this.model = new QueueModel(options.ordered);
   }
 
@@ -56,7 +59,10 @@ export class QueueRun {
   async receive(maxEvents: number, signal?: AbortSignal): Promise<readonly LeasedEvent[]> {
     const { subscriber } = this.simulation.owner;
     const demand = { maxEvents, maxBytes: 10_000, waitMs: 0, leaseMs: null };
-    const given = eventsOf(await subscriber.receive(demand, signal));
+    const runs = await subscriber.receive(demand, signal);
+    for (const { event, offset } of runs.flatMap(({ events }) => events))
+      promise(this.simulation.hasPresentForm(event), `${offset} came in the wrong form`);
+    const given = eventsOf(runs);
     promise(given.length <= 1 || !given.some(({ alone }) => alone), 'a message did not come alone');
     for (const leased of given) this.model.received(leased, this.simulation.now, this.knowsFilter);
     const { length } = this.model.messages.filter(({ lease }) => lease !== undefined);
@@ -161,8 +167,14 @@ export class QueueRun {
     this.knowsFilter = true;
   }
 
+  /** The registry goes away or comes back. */
+  async setRegistry(state: 'up' | 'down'): Promise<void> {
+    this.simulation.registry.state = state;
+  }
+
   /** Workers finish everything. No message may be missing, and none may come back after a crash. */
   async drain(): Promise<void> {
+    await this.setRegistry('up');
     await this.learnFilter();
     await this.crash();
     for (let idle = 0; idle < 3 || (idle < 50 && this.model.unfinished.length > 0); idle += 1) {

@@ -13,6 +13,7 @@ import { PushSubscriber, type PushServices } from '../push-subscriber.js';
 import type { RecordLoader } from '../record-loader.js';
 import { ShareQueues } from '../share-queues.js';
 import type { SubscriberLane } from '../subscriber.js';
+import { SimulatedRegistry } from './simulated-registry.js';
 
 const record = { key: null, value: null, headers: [], timestamp: 0 };
 const state = {
@@ -67,6 +68,8 @@ export class SubscriberSimulation {
     const ignore = (): void => undefined;
     const services: PushServices = {
       clock: { now: () => new Date(this.nowMs), monotonicMs: () => (this.nowMs += this.driftMs) },
+      decoder: new SimulatedRegistry(),
+      decodingListener: new SimulatedRegistry(),
       targets: {
         prepare: () => ({ policy: this.policy, deliver, causeOf: () => 'events' }),
         policyOf: () => this.policy,
@@ -177,6 +180,7 @@ export class SubscriberSimulation {
         leaderEpochOf: () => -1,
       },
       tenant: null,
+      decoding: this.subscriber.decoding,
       mayDeliver: true,
       next: (now, probe) => {
         const delivery = this.lane.next(now, probe);

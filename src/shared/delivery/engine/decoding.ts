@@ -1,0 +1,135 @@
+/** Gives the events of a subscription their form: JSON from the schema registry, or bytes. */
+import type { ReadRecord } from '#common/events/codec/kafka-binding.js';
+import type { Clock } from '#common/time/clock.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
+import type { KeptRecord } from '../core/checkpoint.js';
+import type { Delivery } from '../core/delivery.js';
+import type { Decoder, DecodingListener } from './ports.js';
+import type { ReadEvent } from './read-event.js';
+
+/** How long a reader holds back a slice for a schema. After that it takes what it can. */
+export const BRIEFLY_MS = 200;
+/** How long an attempt or a request waits for a schema. The registry's answer is cached anyway. */
+export const PATIENTLY_MS = 3_000;
+/** Something that waits has failed again after this time. */
+const WAITS_FOR_MS = 2 * PATIENTLY_MS;
+
+type Subscription = Pick<SubscriptionState, 'topic' | 'raw'>;
+
+const decodes = (decoder: Decoder, { topic, raw }: Subscription): boolean =>
+  raw !== true && decoder.decodes(topic);
+
+/** Finds the schemas of records. @throws RegistryUnavailable, also after `withinMs` */
+async function resolve(
+  decoder: Decoder,
+  records: readonly ReadRecord[],
+  withinMs: number,
+): Promise<void> {
+  if (decoder.resolveCached(records) < 0) return;
+  const signal = AbortSignal.timeout(withinMs);
+  try {
+    await decoder.resolve(records, signal);
+  } catch (error) {
+    throw signal.aborted ? new RegistryUnavailable('does not answer in time.') : error;
+  }
+}
+
+/** @returns false if the registry has failed the work */
+export async function succeeds(work: Promise<unknown>): Promise<boolean> {
+  try {
+    await work;
+    return true;
+  } catch (error) {
+    if (error instanceof RegistryUnavailable) return false;
+    throw error;
+  }
+}
+
+/** Finds as many schemas as the registry delivers in time. @returns whether those are all */
+export const tryToResolve = (...args: Parameters<typeof resolve>): Promise<boolean> =>
+  succeeds(resolve(...args));
+
+/** An event as a subscription gets it now. @throws RegistryUnavailable */
+export async function asDelivered(
+  decoder: Decoder,
+  subscription: Subscription,
+  read: ReadEvent,
+): Promise<ReadEvent> {
+  if (!decodes(decoder, subscription)) return read.decodedBy(undefined);
+  await resolve(decoder, [read.record], PATIENTLY_MS);
+  return read.decodedBy(decoder);
+}
+
+/** What decoding needs from the process. */
+export interface DecodingServices {
+  readonly clock: Clock;
+  readonly decoder: Decoder;
+  readonly decodingListener: DecodingListener;
+}
+
+/** Decodes for the deliveries of one subscription, and reports when they wait for the registry. */
+export class SubscriptionDecoding {
+  /** Only their success ends the wait. Other records may have their schemas all the time. */
+  private failed: WeakSet<object> | undefined;
+  private failedAt = -Infinity;
+
+  constructor(
+    private readonly subscriber: { readonly state: SubscriptionState },
+    private readonly services: DecodingServices,
+  ) {}
+
+  /** Undefined: it gets records as they are. Its topic and its settings can change that any time. */
+  get decoder(): Decoder | undefined {
+    const { decoder } = this.services;
+    return decodes(decoder, this.subscriber.state) ? decoder : undefined;
+  }
+
+  /** Whether some of its events wait for the registry. */
+  get isWaiting(): boolean {
+    return this.failed !== undefined && this.now - this.failedAt < WAITS_FOR_MS;
+  }
+
+  /** Whether a delivery's record is in memory, in the form that the subscription gets now. */
+  isLoaded({ record }: Pick<Delivery, 'record'>): boolean {
+    return record !== undefined && (record.isDecoded === true) === (this.decoder !== undefined);
+  }
+
+  /**
+   * Like `asDelivered`.
+   * @param waiter stands for the record when the caller tries again
+   */
+  async of(read: ReadEvent, waiter: object): Promise<ReadEvent> {
+    const { decoder, decodingListener } = this.services;
+    const { state } = this.subscriber;
+    try {
+      const event = await asDelivered(decoder, state, read);
+      if (this.failed?.has(waiter)) this.goOn();
+      return event;
+    } catch (error) {
+      if (error instanceof RegistryUnavailable) {
+        (this.failed ??= new WeakSet()).add(waiter);
+        this.failedAt = this.now;
+        decodingListener.waits(state.uid);
+      }
+      throw error;
+    }
+  }
+
+  /** Ends the wait, because the registry has answered or is no longer needed. */
+  goOn(): void {
+    if (this.failed === undefined) return;
+    this.failed = undefined;
+    this.services.decodingListener.goesOn(this.subscriber.state.uid);
+  }
+
+  /** A receiver or a worker has got the record. */
+  handedOut(record: KeptRecord | undefined): void {
+    if (record?.isUndecodable)
+      this.services.decodingListener.undecodable(this.subscriber.state.uid);
+  }
+
+  private get now(): number {
+    return this.services.clock.monotonicMs();
+  }
+}

@@ -1,0 +1,78 @@
+import { sleep } from '#common/async/wait.js';
+import type { LogRecord } from '#kafka/client/event-log.js';
+import type { LaneLimits } from '../core/lane.js';
+import { BRIEFLY_MS, PATIENTLY_MS, succeeds, tryToResolve } from './decoding.js';
+import type { Decoder } from './ports.js';
+import { ReadEvent } from './read-event.js';
+import type { LoadingLane } from './record-loader.js';
+
+/** A lane, as decoding uses it. */
+export type DecodingLane = Pick<LoadingLane, 'tenant' | 'decoding'>;
+
+/**
+ * Decodes for a reader that serves one lane. The reader stops before the first record without a
+ * schema, and keeps only that record while it waits for the registry.
+ */
+export class LaneDecoding {
+  private lacking: ReadEvent | undefined;
+  /** The registry has just answered, but was too slow for the slice before. */
+  private isPatient = false;
+
+  constructor(
+    private readonly owned: DecodingLane,
+    private readonly limits: LaneLimits,
+  ) {}
+
+  /** Whether the reader has stopped at this offset for a schema. */
+  lacksAt(offset: number): boolean {
+    return this.lacking?.offset === offset;
+  }
+
+  /** Asks for the lacking schema once, and pauses if the registry fails. */
+  async ask(signal: AbortSignal): Promise<void> {
+    this.isPatient = await succeeds(this.owned.decoding.of(this.lacking!, this));
+    if (this.isPatient) this.lacking = undefined;
+    else await sleep(this.limits.askRegistryAgainMs, signal);
+  }
+
+  /** Gives the registry a moment to deliver the schemas of a slice. */
+  async prepare(records: readonly LogRecord[]): Promise<void> {
+    const { decoder } = this.owned.decoding;
+    const withinMs = this.isPatient ? PATIENTLY_MS : BRIEFLY_MS;
+    this.isPatient = false;
+    if (decoder === undefined) return;
+    const own = records.filter((record) => this.isOwn(record));
+    await tryToResolve(decoder, own, withinMs);
+  }
+
+  /** The events of the first records: as many as have their schemas and fit into `catchUpBytes`. */
+  eventsOf(
+    records: readonly LogRecord[],
+    read: (record: LogRecord, decoder?: Decoder) => ReadEvent = ReadEvent.of,
+  ): readonly ReadEvent[] {
+    const { decoder } = this.owned.decoding;
+    this.lacking = undefined;
+    if (decoder === undefined) return records.map((record) => read(record));
+    const events: ReadEvent[] = [];
+    let cost = 0;
+    for (const record of records) {
+      const isOwn = this.isOwn(record);
+      if (isOwn && decoder.resolveCached([record]) >= 0) {
+        this.lacking = ReadEvent.of(record);
+        this.lacking.detach();
+        break;
+      }
+      const event = read(record, isOwn ? decoder : undefined);
+      events.push(event);
+      cost += event.decodedBytes;
+      if (cost > this.limits.catchUpBytes) break;
+    }
+    return events;
+  }
+
+  /** The schemas of other tenants must not hold a tenant's subscription. It skips their events. */
+  private isOwn(record: LogRecord): boolean {
+    const { tenant } = this.owned;
+    return tenant === null || ReadEvent.of(record).event.tenant === tenant;
+  }
+}

@@ -1,0 +1,76 @@
+import type { LogRecord } from '#kafka/client/event-log.js';
+import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
+import { BRIEFLY_MS, tryToResolve } from './decoding.js';
+import type { OwnedLane } from './owned-lane.js';
+import type { PartitionServices } from './partition-owner.js';
+import type { ReadEvent } from './read-event.js';
+import type { Subscriber } from './subscriber.js';
+
+/** After a wait in vain, the live reader does not wait for the registry for this long. */
+const IMPATIENT_MS = 10_000;
+
+/**
+ * Decodes for the live reader, once for all subscriptions. That reader also serves those that want
+ * bytes, so it never stops: a lane that needs a missing schema goes behind at that record.
+ */
+export class LiveDecoding {
+  private impatientUntil = -Infinity;
+
+  constructor(
+    private readonly services: PartitionServices,
+    private readonly lanes: ReadonlyMap<string, OwnedLane>,
+  ) {}
+
+  /** Waits a moment for new schemas, because that costs less than lanes that catch up. */
+  async prepare(records: readonly LogRecord[]): Promise<void> {
+    const { clock, decoder, subscribers } = this.services;
+    if (clock.monotonicMs() < this.impatientUntil || !this.hasLive(subscribers.decoding)) return;
+    if (!(await tryToResolve(decoder, records, BRIEFLY_MS)))
+      this.impatientUntil = clock.monotonicMs() + IMPATIENT_MS;
+  }
+
+  /**
+   * Begins a slice. Lanes also go behind if its JSON grows larger than they may hold.
+   * @returns a function for each of its events, in order. It calls `offer` with the decoded one,
+   *   unless no lane can get that now.
+   */
+  slice(
+    offer: (decoded: ReadEvent, candidates: readonly Subscriber[]) => void,
+  ): (read: ReadEvent) => void {
+    const { decoder, laneLimits, subscribers } = this.services;
+    const { decoding } = subscribers;
+    const held = new Set<string | null>();
+    let cost = 0;
+    return (read) => {
+      const tenant = decoding.tenantOf(read);
+      const tenants = tenant === null ? [null] : [null, tenant];
+      const open = tenants.filter((each) => decoding.has(each) && !held.has(each));
+      if (open.length === 0) return;
+      const isFull = cost > laneLimits.maxWaitingBytes;
+      if (!isFull && decoder.resolveCached([read.record]) < 0) {
+        const decoded = read.decodedBy(decoder);
+        offer(decoded, decoding.candidates(decoded));
+        if (decoded.isRead) cost += decoded.decodedBytes;
+        return;
+      }
+      for (const each of open) {
+        held.add(each);
+        this.leave(decoding.of(each), isFull ? 'full' : 'registry', read.offset);
+      }
+    };
+  }
+
+  private hasLive(subscribers: Iterable<Subscriber>): boolean {
+    for (const { state } of subscribers) if (this.lanes.get(state.uid)?.followsLive) return true;
+    return false;
+  }
+
+  private leave(subscribers: Iterable<Subscriber>, reason: BehindReason, offset: number): void {
+    for (const { state } of subscribers) {
+      const owned = this.lanes.get(state.uid);
+      if (owned?.followsLive !== true) continue;
+      owned.lane.goBehind(reason, offset);
+      owned.owner.laneChanged(state.uid);
+    }
+  }
+}

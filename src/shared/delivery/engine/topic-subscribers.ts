@@ -1,0 +1,106 @@
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import { SubscriptionIndex } from '../core/subscription-index.js';
+import type { Subscriber } from './subscriber.js';
+
+/** An event that is parsed at the first access. */
+interface Read {
+  readonly event: CloudEvent;
+}
+
+/** The subscribers of one tenant. */
+interface Group {
+  readonly members: Set<Subscriber>;
+  readonly index: SubscriptionIndex<Subscriber>;
+}
+
+/** Subscribers that see the same form of an event, indexed by tenant and by their filters. */
+class TenantIndex {
+  /** null: the subscriptions without a tenant. A subscription's tenant never changes. */
+  private readonly byTenant = new Map<string | null, Group>();
+
+  get isEmpty(): boolean {
+    return this.byTenant.size === 0;
+  }
+
+  *[Symbol.iterator](): IterableIterator<Subscriber> {
+    for (const { members } of this.byTenant.values()) yield* members;
+  }
+
+  has(tenant: string | null): boolean {
+    return this.byTenant.has(tenant);
+  }
+
+  of(tenant: string | null): Iterable<Subscriber> {
+    return this.byTenant.get(tenant)?.members ?? [];
+  }
+
+  put(subscriber: Subscriber): void {
+    const { tenant } = subscriber.state;
+    const group = this.byTenant.get(tenant) ?? {
+      members: new Set(),
+      index: new SubscriptionIndex(),
+    };
+    this.byTenant.set(tenant, group);
+    group.members.add(subscriber);
+    group.index.add(subscriber);
+  }
+
+  delete(subscriber: Subscriber): void {
+    const { tenant } = subscriber.state;
+    const group = this.byTenant.get(tenant);
+    if (group?.members.delete(subscriber) !== true) return;
+    group.index.delete(subscriber);
+    if (group.members.size === 0) this.byTenant.delete(tenant);
+  }
+
+  /** The event's tenant; null: it has none, or no subscriber has one. */
+  tenantOf(read: Read): string | null {
+    const hasTenants = this.byTenant.size > (this.byTenant.has(null) ? 1 : 0);
+    return (hasTenants ? read.event.tenant : undefined) ?? null;
+  }
+
+  /** The subscribers that may want the event. It reads the event only for a tenant or a filter. */
+  candidates(read: Read): readonly Subscriber[] {
+    const common = this.byTenant.get(null)?.index.candidates(read) ?? [];
+    const tenant = this.tenantOf(read);
+    const own = tenant === null ? undefined : this.byTenant.get(tenant);
+    return own === undefined ? common : [...common, ...own.index.candidates(read)];
+  }
+}
+
+/** The subscriptions of one topic. */
+export class TopicSubscribers {
+  /** Those that get decoded events if the topic decodes. */
+  readonly decoding = new TenantIndex();
+  /** Those that always get the bytes. */
+  readonly raw = new TenantIndex();
+  private readonly members = new Map<string, Subscriber>();
+
+  get size(): number {
+    return this.members.size;
+  }
+
+  [Symbol.iterator](): IterableIterator<Subscriber> {
+    return this.members.values();
+  }
+
+  /** Adds a subscriber. Call this again when it changes. */
+  put(subscriber: Subscriber): void {
+    const { uid, raw } = subscriber.state;
+    this.members.set(uid, subscriber);
+    (raw ? this.decoding : this.raw).delete(subscriber);
+    (raw ? this.raw : this.decoding).put(subscriber);
+  }
+
+  delete(subscriber: Subscriber): void {
+    this.members.delete(subscriber.state.uid);
+    this.decoding.delete(subscriber);
+    this.raw.delete(subscriber);
+  }
+
+  /** The subscribers that may want an event of a topic that does not decode. */
+  candidates(read: Read): readonly Subscriber[] {
+    const usual = this.decoding.candidates(read);
+    return this.raw.isEmpty ? usual : [...usual, ...this.raw.candidates(read)];
+  }
+}
