@@ -55,9 +55,9 @@ export class StreamSimulation {
   private readonly registry: Decoder = {
     decodes: () => this.decodes,
     resolveCached: (records) => records.findIndex((record) => !this.isResolved(record)),
-    resolve: async (records) => {
+    resolveNext: async (record) => {
       await turn();
-      for (const record of records) this.resolved.add(record);
+      this.resolved.add(record);
     },
     eventOf: (record) => {
       if (!this.isResolved(record)) throw new Error(`${record.offset} is not resolved`);

@@ -41,6 +41,11 @@ export class BoundedScan {
     return this.position >= this.range.to;
   }
 
+  /** The records of the range that are read and not taken yet. */
+  get buffered(): readonly LogRecord[] {
+    return this.records.slice(this.index).filter(({ offset }) => offset < this.range.to);
+  }
+
   /** The next record, which stays in the scan; undefined: the range has ended. */
   async peek(signal: AbortSignal): Promise<LogRecord | undefined> {
     while (!this.finished && this.index === this.records.length) {

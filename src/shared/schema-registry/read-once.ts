@@ -1,5 +1,6 @@
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
+import { isOfTenant } from './is-of-tenant.js';
 import type { RecordDecoder } from './record-decoder.js';
 
 /** Who reads a record, and how. A subscription is one. */
@@ -12,6 +13,7 @@ export interface RecordView {
 
 /**
  * A record's event for a request, which cannot wait for the registry to return.
+ * @param ahead gives the records of the topic that the request has read and will ask for next
  * @returns undefined for the record of another tenant, which is never decoded
  * @throws RegistryUnavailable
  */
@@ -19,10 +21,14 @@ export async function readOnce(
   decoder: RecordDecoder,
   record: ReadRecord,
   { tenant, raw }: RecordView,
+  ahead: () => readonly ReadRecord[] = () => [],
 ): Promise<CloudEvent | undefined> {
-  const plain = fromRecord(record);
-  if (tenant !== null && plain.tenant !== tenant) return undefined;
-  if (raw || !decoder.decodes(record.topic)) return plain;
-  await decoder.resolve([record]);
+  if (!isOfTenant(tenant, record)) return undefined;
+  if (raw || !decoder.decodes(record.topic)) return fromRecord(record);
+  if (decoder.resolveCached([record]) >= 0)
+    await decoder.resolveNext(
+      record,
+      ahead().filter((other) => isOfTenant(tenant, other)),
+    );
   return decoder.eventOf(record);
 }

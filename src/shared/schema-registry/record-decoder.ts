@@ -26,6 +26,7 @@ interface Resolution extends RecordSchemas {
 /** An id, and the parts of records that wait for it. */
 interface Question {
   readonly id: SchemaId;
+  /** The record of each part, and then others that name the id. */
   readonly places: ReadRecord[];
   readonly parts: [Resolution, keyof RecordSchemas][];
 }
@@ -130,17 +131,24 @@ export class RecordDecoder {
     const questions = new Map<string, Question>();
     for (const record of records)
       if (!this.resolveFromCache(record)) this.addQuestions(questions, record);
-    if (questions.size === 0) return;
-    const answer = ({ places, parts }: Question, schema: Schema): void => {
-      for (const [index, [resolution, part]] of parts.entries()) {
-        resolution[part] = schema;
-        resolution.open -= 1;
-        const record = places[index]!;
-        if (resolution.open === 0 && !this.resolved.has(record))
-          this.resolved.set(record, resolution);
-      }
-    };
-    await this.cache.find(records[0]!.topic, [...questions.values()], answer, signal);
+    if (questions.size > 0) await this.ask(records[0]!.topic, questions, signal);
+  }
+
+  /**
+   * Resolves a record for a reader that takes one at a time. The answers also hold for the records
+   * ahead, so an unknown id costs one request for all. Their other ids neither delay nor fail it.
+   * @param ahead records of the same topic that are read already
+   * @throws RegistryUnavailable
+   */
+  async resolveNext(record: ReadRecord, ahead: readonly ReadRecord[]): Promise<void> {
+    if (this.resolveFromCache(record)) return;
+    const questions = new Map<string, Question>();
+    this.addQuestions(questions, record);
+    const hasPlainKey = this.plainKeys.has(record.topic);
+    for (const other of ahead)
+      for (const id of Object.values(idsOf(other, hasPlainKey)))
+        if (id !== undefined) questions.get(keyOf(id))?.places.push(other);
+    await this.ask(record.topic, questions);
   }
 
   /**
@@ -159,6 +167,23 @@ export class RecordDecoder {
   errorOf(record: ReadRecord): DecodeError | undefined {
     if (this.resolved.get(record)?.event === undefined) this.eventOf(record);
     return this.resolved.get(record)!.error;
+  }
+
+  private ask(
+    topic: string,
+    questions: Map<string, Question>,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const answer = ({ places, parts }: Question, schema: Schema): void => {
+      for (const [index, [resolution, part]] of parts.entries()) {
+        resolution[part] = schema;
+        resolution.open -= 1;
+        const record = places[index]!;
+        if (resolution.open === 0 && !this.resolved.has(record))
+          this.resolved.set(record, resolution);
+      }
+    };
+    return this.cache.find(topic, [...questions.values()], answer, signal);
   }
 
   private read(record: ReadRecord, resolution: Resolution): CloudEvent {

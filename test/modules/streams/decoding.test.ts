@@ -142,6 +142,42 @@ describe('a topic that decodes', () => {
     const filtered = await app.client.createStream(topic, { filter: above20 });
     expect((await fateIn(topic, 0, filtered)).filter?.unreadPayload).toBe('undecodable');
   });
+
+  const streamed = async (name: string, options = {}) => {
+    const connection = await SseConnection.open(app.client, name, options);
+    return connection.events(30).finally(() => connection.close());
+  };
+  const tried = async (topic: string) =>
+    (
+      await app.client.must<{ events: unknown[] }>('POST', `/v1/topics/${topic}/try-filter`, {
+        json: {},
+      })
+    ).events;
+  const copies = async (topic: string) => {
+    const { messageId } = await get(`topics/${topic}/events/0/0?raw=true`);
+    return (await get<{ data: unknown[] }>(`events/${messageId}?topic=${topic}`)).data;
+  };
+
+  it.each<[string, number, (topic: string) => Promise<readonly unknown[]>]>([
+    ['a stream', 900_001, async (topic) => streamed(await app.client.createStream(topic))],
+    ["a topic's stream", 900_002, (topic) => streamed(topic, { of: 'topics' })],
+    ['a list', 900_003, browse],
+    ['a filter trial', 900_004, tried],
+    ['a search', 900_005, copies],
+  ])('asks once for an unknown id in all records that %s has read', async (_, id, read) => {
+    const headers = { ce_specversion: '1.0', ce_id: 'same', ce_source: '/s', ce_type: 't' };
+    // The id of a young record is asked for twice, because a replica may lag.
+    const message = { value: framed(id, 'x'), headers, timestamp: String(Date.now() - 60_000) };
+    expect(await read(await topicWith(Array.from({ length: 30 }, () => message)))).toHaveLength(30);
+    expect(registry.requests.filter((path) => path === `/schemas/ids/${id}`)).toHaveLength(1);
+  });
+
+  it('does not fail a list for the schema of a record after its end', async () => {
+    const [good, refused] = [registry.avro(), registry.avro()];
+    registry.replies.set(`/schemas/ids/${refused.id}`, { status: 403 });
+    const topic = await topicWith([good, refused].map((each) => ({ value: each.frame(order(1)) })));
+    expect(await browse(topic, 'limit=1')).toMatchObject([{ event: { data: order(1) } }]);
+  });
 });
 
 describe('a registry that is away', () => {

@@ -115,6 +115,11 @@ export class PartitionSource implements LoopOwner {
     return this.knownEnd === undefined || this.position.offset < this.knownEnd;
   }
 
+  /** The records that are read and not taken yet. */
+  get buffered(): readonly LogRecord[] {
+    return this.slice?.records.slice(this.index) ?? [];
+  }
+
   /** The next record, which stays in the source; undefined: the next slice has not arrived. */
   peek(): LogRecord | undefined {
     return this.slice?.records[this.index];

@@ -7,6 +7,7 @@ import { LogTopicGone } from '#kafka/client/log.errors.js';
 import { reconcile, type Gap, type LogState, type Reconciled } from '#kafka/client/position.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Reporter } from '#shared/attempt-log/reporter.js';
+import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import {
   newestRevision,
@@ -22,7 +23,7 @@ import type { LeaseProof } from './lease-proof.js';
 import { PartitionSource, type SourceOwner } from './partition-source.js';
 import { Puller, type Collected } from './puller.js';
 import type { ControlItem, EndReason, ItemSink, Pulled, PullOptions } from './reader-items.js';
-import { isOfTenant, RecordEvents, type Decoder, type EventsOwner } from './record-events.js';
+import { RecordEvents, type Decoder, type EventsOwner } from './record-events.js';
 import { SourceSet } from './source-set.js';
 import { Beginnings, type StartingPoint } from './starting-point.js';
 import { sliceLimits, type StreamLimits } from './stream-limits.js';
@@ -289,7 +290,7 @@ export class Reader implements SourceOwner, EventsOwner {
     const { counts, decoder, decoding } = this.services;
     const { uid, topic, tenant, raw } = this.state;
     const decodes = !raw && decoder.decodes(topic);
-    const eventOf = this.events.reading(decodes, isOfTenant(tenant));
+    const eventOf = this.events.reading(decodes, (record) => isOfTenant(tenant, record));
     const now = Date.now();
     const { left, more } = this.sources.take(budget, eventOf, (record, event, source) => {
       const { partition, offset, leaderEpoch } = record;

@@ -9,7 +9,7 @@ const RETRY_MS = 1_000;
 /** The part of the decoder that a reader uses. */
 export type Decoder = Pick<
   RecordDecoder,
-  'decodes' | 'resolveCached' | 'resolve' | 'eventOf' | 'errorOf'
+  'decodes' | 'resolveCached' | 'resolveNext' | 'eventOf' | 'errorOf'
 >;
 
 /** Returns a record's event; undefined: its source must stay before the record for now. */
@@ -43,25 +43,29 @@ export class RecordEvents {
    * How to read the records that are there now.
    * @param isNeeded false: the reader skips the record whatever its data is, so it stays as it is
    */
-  reading(decodes: boolean, isNeeded?: (record: LogRecord) => boolean): EventOf {
+  reading(decodes: boolean, isNeeded: (record: LogRecord) => boolean): EventOf {
     if (this.failed.size > 0) this.forgetFailures(decodes);
     if (!decodes) return fromRecord;
     return (record, source) => {
-      if (isNeeded?.(record) === false) return fromRecord(record);
+      if (!isNeeded(record)) return fromRecord(record);
       if (this.decoder.resolveCached([record]) < 0) return this.decoder.eventOf(record);
-      if (!this.asking.has(source)) void this.ask(record, source);
+      if (!this.asking.has(source)) void this.ask(record, source.buffered.filter(isNeeded), source);
       return undefined;
     };
   }
 
-  private async ask(record: LogRecord, source: PartitionSource): Promise<void> {
+  private async ask(
+    record: LogRecord,
+    ahead: readonly LogRecord[],
+    source: PartitionSource,
+  ): Promise<void> {
     const askAgain = (): void => {
       this.asking.delete(source);
       this.owner.wake();
     };
     this.asking.add(source);
     try {
-      await this.decoder.resolve([record]);
+      await this.decoder.resolveNext(record, ahead);
       askAgain();
     } catch (error) {
       setTimeout(askAgain, RETRY_MS).unref();
@@ -79,7 +83,3 @@ export class RecordEvents {
     if (this.failed.size === 0) this.owner.onWaitEnd?.();
   }
 }
-
-/** Whether a record belongs to a tenant. Decoding never changes that. */
-export const isOfTenant = (tenant: string | null): ((record: LogRecord) => boolean) | undefined =>
-  tenant === null ? undefined : (record) => fromRecord(record).tenant === tenant;

@@ -35,6 +35,11 @@ export class ReverseScan {
     return this.unreadable.filter(({ fromOffset }) => fromOffset >= this.position);
   }
 
+  /** The records that are read and not taken yet. */
+  get buffered(): readonly LogRecord[] {
+    return this.held;
+  }
+
   /** The last unread record, which stays in the scan; undefined: the range has ended. */
   async peek(signal: AbortSignal): Promise<LogRecord | undefined> {
     while (!this.finished && this.held.length === 0) await this.readWindow(signal);
@@ -84,6 +89,7 @@ export class BackwardScan {
   private readonly timeUp = AbortSignal.timeout(MAX_MS);
   private records = 0;
   private bytes = 0;
+  private scan: BoundedScan | undefined;
 
   constructor(
     private readonly log: EventLog,
@@ -94,6 +100,11 @@ export class BackwardScan {
   /** Whether everything is read, or a limit is reached. */
   get finished(): boolean {
     return this.exhausted || this.unread.every(({ from, to }) => from >= to);
+  }
+
+  /** The records that are read, and that the running step has not given yet. */
+  get buffered(): readonly LogRecord[] {
+    return this.scan?.buffered ?? [];
   }
 
   /** Reads the last unread offsets. The partitions share their number equally. */
@@ -111,6 +122,7 @@ export class BackwardScan {
 
   private async *read(range: PartitionRange): AsyncGenerator<LogRecord> {
     const scan = new BoundedScan(this.log, this.topic, range);
+    this.scan = scan;
     try {
       while (!this.exhausted) {
         const record = await peekUntil(scan, this.timeUp);

@@ -4,6 +4,7 @@ import { messageOf } from '#common/errors/message-of.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
 import { reconcile, type Gap, type LogState, type Reconciled } from '#kafka/client/position.js';
+import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
 import { MovingCursor } from '../domain/moving-cursor.js';
 import { encodeRange, rangeLayout, type PartitionRange } from '../domain/topic-range.js';
 import type { BrowsedTopic } from './browse-start.js';
@@ -19,7 +20,7 @@ import type {
   PullOptions,
   Budget,
 } from './reader-items.js';
-import { isOfTenant, RecordEvents, type Decoder, type EventsOwner } from './record-events.js';
+import { RecordEvents, type Decoder, type EventsOwner } from './record-events.js';
 import { SourceSet } from './source-set.js';
 import { sliceLimits, type StreamLimits } from './stream-limits.js';
 
@@ -159,10 +160,10 @@ export class TopicReader implements ItemReader, SourceOwner, EventsOwner {
     for (const notice of notices) sink.control(notice);
     const cursor = new MovingCursor(this, rangeLayout);
     const { topic, tenant, raw } = this.reading;
-    const isOwn = isOfTenant(tenant);
     const eventOf = this.events.reading(
       !raw && this.decoder.decodes(topic.name),
-      (record) => record.offset < this.parts.get(record.partition)!.to && isOwn?.(record) !== false,
+      (record) =>
+        record.offset < this.parts.get(record.partition)!.to && isOfTenant(tenant, record),
     );
     const { left, more } = this.sources.take(budget, eventOf, (record, event, source) => {
       const { partition, position: next } = source;

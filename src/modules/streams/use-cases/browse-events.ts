@@ -102,8 +102,9 @@ export class BrowseEvents {
       taken = firstOf(heads, order === 'newest' ? -1 : 1);
       if (taken === undefined || timeUp.aborted) break;
       const record = heads[taken]!;
-      scans[taken]!.take();
-      const event = await readOnce(this.decoder, record, view);
+      const scan = scans[taken]!;
+      scan.take();
+      const event = await readOnce(this.decoder, record, view, () => scan.buffered);
       if (event === undefined || !wanted(event)) continue;
       found.push(foundEvent(principal, record, event));
       bytes += Math.max(record.bytes, event.data?.length ?? 0);

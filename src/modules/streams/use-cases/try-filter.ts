@@ -50,10 +50,11 @@ export class TryFilter {
     const limit = trial.limit ?? DEFAULT_PAGE_LIMIT;
     const topic = await this.start.requireTopic(principal, name);
     const scan = new BackwardScan(this.log, topic, await this.start.ranges(topic, {}, limit));
+    const view = { tenant, raw: trial.raw };
     const tried: TriedEvent[] = [];
     for (let offsets = limit; tried.length < limit && !scan.finished; offsets *= 2) {
       for await (const record of scan.step(offsets)) {
-        const event = await readOnce(this.decoder, record, { tenant, raw: trial.raw });
+        const event = await readOnce(this.decoder, record, view, () => scan.buffered);
         if (event === undefined) continue;
         const { partition, offset, timestamp: storedAtMs } = record;
         const { type, subject = null } = event;

@@ -1,5 +1,6 @@
 import { sleep } from '#common/async/wait.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
+import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
 import type { LaneLimits } from '../core/lane.js';
 import { BRIEFLY_MS, PATIENTLY_MS, succeeds, tryToResolve } from './decoding.js';
 import type { Decoder } from './ports.js';
@@ -72,7 +73,6 @@ export class LaneDecoding {
 
   /** The schemas of other tenants must not hold a tenant's subscription. It skips their events. */
   private isOwn(record: LogRecord): boolean {
-    const { tenant } = this.owned;
-    return tenant === null || ReadEvent.of(record).event.tenant === tenant;
+    return isOfTenant(this.owned.tenant, record);
   }
 }

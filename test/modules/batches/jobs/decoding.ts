@@ -93,6 +93,20 @@ export function decodingCases(app: () => JobsApp, registry: () => RegistryStandI
       expect(idsIn(await exportedRows(job))).toEqual(['a', 'c']);
     });
 
+    it("does not hold a tenant's job for the schema of another tenant", async () => {
+      const refused = registry().avro().id;
+      registry().replies.set(`/schemas/ids/${refused}`, { status: 403 });
+      await send(
+        { value: framed(refused, 'x'), headers: { ce_tenant: 'other' } },
+        { ...order('a'), headers: { ce_tenant: 'acme' } },
+      );
+      const job = await app().createJob({ topic: topic.name, tenant: 'acme' });
+      expect(await job.read((await job.claim()).lease)).toMatchObject({
+        events: [{ event: { data: { id: 'a' } } }],
+        done: true,
+      });
+    });
+
     it('holds a worker at the first unknown schema, without using up its attempts', async () => {
       await send(order('a'), order('b'));
       const first = await app().createJob({ topic: topic.name, to: { offsets: { 0: 1 } } });

@@ -82,8 +82,10 @@ export class FindEvent {
     await search.run();
     const { found, position, skipped } = search;
     const data: FoundCopy[] = [];
-    for (const record of found)
-      data.push(copyOf(id, record, (await readOnce(this.decoder, record, principal))!));
+    for (const record of found) {
+      const ahead = () => found.filter(({ topic }) => topic === record.topic);
+      data.push(copyOf(id, record, (await readOnce(this.decoder, record, principal, ahead))!));
+    }
     return {
       data,
       nextCursor: isComplete(position) ? null : encodeSearch(name, position),

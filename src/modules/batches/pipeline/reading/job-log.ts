@@ -10,7 +10,7 @@ import { matcherOf, type Job } from '../../domain/jobs/job.js';
 import type { PartitionRange } from '../../domain/jobs/slice.js';
 import type { FileEvent } from '../../domain/ports.js';
 import { readRange, type RangePart } from './read-range.js';
-import { resolveRecords, selectEvents, type Resolved } from './select-events.js';
+import { decoderFor, resolveRecords, selectEvents, type Resolved } from './select-events.js';
 
 /** A part of a range, with the events that belong to the job. */
 export interface JobPart extends RangePart {
@@ -36,8 +36,8 @@ export class JobLog {
     signal?: AbortSignal,
   ): AsyncGenerator<JobPart> {
     const matches = matcherOf(definition);
-    const { topic } = definition;
-    const decoder = definition.decodes ? this.decoder : undefined;
+    const { topic, tenant } = definition;
+    const decoder = definition.decodes ? decoderFor(tenant, this.decoder) : undefined;
     for await (const part of readRange(this.log, { ...range, topic, topicId }, signal)) {
       const { records, outage }: Resolved =
         decoder === undefined ? part : await resolveRecords(decoder, part.records, signal);

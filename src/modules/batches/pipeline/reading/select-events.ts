@@ -1,13 +1,27 @@
 /** Turns records into the events of files and jobs, with or without a schema registry. */
 import type { CloudEvent } from '#common/events/cloud-event.js';
-import { fromRecord } from '#common/events/codec/kafka-binding.js';
+import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
+import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
 import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { FileEvent } from '../../domain/ports.js';
 
 /** The decoder, as batches use it. */
 export type Decoder = Pick<RecordDecoder, 'resolve' | 'resolveCached' | 'eventOf' | 'errorOf'>;
+
+/** A decoder that leaves the records of other tenants as they are. Its reader skips them. */
+export function decoderFor(tenant: string | null, decoder: Decoder): Decoder {
+  if (tenant === null) return decoder;
+  const isOwn = (record: ReadRecord): boolean => isOfTenant(tenant, record);
+  return {
+    resolve: (records, signal) => decoder.resolve(records.filter(isOwn), signal),
+    resolveCached: (records) =>
+      records.findIndex((record) => isOwn(record) && decoder.resolveCached([record]) >= 0),
+    eventOf: (record) => (isOwn(record) ? decoder.eventOf(record) : fromRecord(record)),
+    errorOf: (record) => (isOwn(record) ? decoder.errorOf(record) : undefined),
+  };
+}
 
 /** The first records of a list, whose schemas are known. */
 export interface Resolved {

@@ -89,12 +89,13 @@ export class BatchBuilder {
    * @throws like `close`
    */
   async add(whole: LogSlice): Promise<boolean> {
-    const { decodes, decoder } = this.owned.services;
+    const { decodes } = this.owned.services;
+    const decoder = decodes ? this.owned.decoder : undefined;
     const records = decodes ? await this.owned.resolve(whole.records) : whole.records;
     const isWhole = records.length === whole.records.length;
     if (!isWhole && records.length === 0) return false;
     const slice = isWhole ? whole : startOf(whole, records);
-    for (const { events } of matchingEvents(records, decodes ? decoder : undefined, this.matcher))
+    for (const { events } of matchingEvents(records, decoder, this.matcher))
       await this.append(events);
     this.countBytes(slice);
     const { nextOffset, leaderEpoch, currentEpoch } = slice;

@@ -3,7 +3,7 @@ import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
 import type { Progress } from '../../domain/progress.js';
 import type { Retention } from '../../domain/retention-risk.js';
-import { resolveRecords } from '../reading/select-events.js';
+import { decoderFor, resolveRecords, type Decoder } from '../reading/select-events.js';
 import type { Change, Claim, WriterServices } from './writer-ports.js';
 
 /** A later claim, a seek or a gap has moved the position. The writer must claim it again. */
@@ -63,15 +63,20 @@ export class OwnedPartition {
     return end;
   }
 
+  /** The decoder for the subscription's tenant. */
+  get decoder(): Decoder {
+    return decoderFor(this.services.subscription.tenant, this.services.decoder);
+  }
+
   /**
    * Finds the schemas of records. The subscription's health shows if that fails.
    * @returns the records before the first one that must wait for the registry
    * @throws the reason of `stopped`
    */
   async resolve(all: readonly LogRecord[]): Promise<readonly LogRecord[]> {
-    const { decoder, decodingReports, subscription } = this.services;
+    const { decodingReports, subscription } = this.services;
     this.stopped.throwIfAborted();
-    const { records, outage } = await resolveRecords(decoder, all, this.stopped);
+    const { records, outage } = await resolveRecords(this.decoder, all, this.stopped);
     if (outage !== undefined) decodingReports.waits(subscription.uid);
     else if (this.waitsForRegistry) decodingReports.goesOn(subscription.uid);
     this.waitsForRegistry = outage !== undefined;

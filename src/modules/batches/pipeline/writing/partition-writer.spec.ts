@@ -1,3 +1,4 @@
+import { headerOf } from '../../../../../test/support/foreign-record.js';
 import { folderOf, HOUR_MS, hourOf } from '../../domain/layout.js';
 import { floorOf } from '../../domain/progress.js';
 import { SpoolFailed } from '../../domain/writer.errors.js';
@@ -51,6 +52,28 @@ describe('a partition writer', () => {
       await simulation.flush();
       expect(simulation.contents.flat()).toEqual(['ax0', 'ay1', 'ax2', 'ax3']);
       expect(registry.failures).toBe(0);
+    });
+
+    it("waits only for its tenant's schemas, also when it reads a range again", async () => {
+      simulation = new WriterSimulation({ maxEvents: 2 });
+      const { log, registry } = simulation;
+      simulation.subscription = { ...simulation.subscription, tenant: 'acme' };
+      simulation.decodes = true;
+      registry.cached.add('x');
+      registry.isAway = true;
+      for (const letter of 'xyxyxz')
+        log.append(letter, 0, [headerOf('ce_tenant', letter === 'y' ? 'other' : 'acme')]);
+      simulation.startWriter();
+      await crashAt('after seal');
+      simulation.startWriter();
+      await until(() => simulation.files.length > 0 && registry.failures > 3);
+      registry.isAway = false;
+      await simulation.flush();
+      expect(simulation.contents).toEqual([
+        ['ax0', 'ax2'],
+        ['ax4', 'az5'],
+      ]);
+      expect(registry.cached).not.toContain('y');
     });
 
     it.each<Step>(['after seal', 'after write'])(

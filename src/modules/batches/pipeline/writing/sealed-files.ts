@@ -102,7 +102,7 @@ async function readAgain(
 ): Promise<{ readonly offsets: FileOffsets; readonly gaps: readonly Gap[] }> {
   const { services, partition, stopped } = owned;
   const { subscription, eventLog, times } = services;
-  const decoder = decodes ? services.decoder : undefined;
+  const decoder = decodes ? owned.decoder : undefined;
   const matcher = new SubscriptionMatcher({ ...subscription, filters });
   const range = { ...end, topic: subscription.topic, partition, from, to: end.offset };
   const gaps: Gap[] = [];

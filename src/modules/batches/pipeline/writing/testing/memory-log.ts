@@ -41,12 +41,12 @@ export class MemoryLog {
   };
 
   /** Adds a record for each letter, which starts its label. `_` is an offset without a record. */
-  append(letters: string, timestamp = 0): void {
+  append(letters: string, timestamp = 0, headers: LogRecord['headers'] = []): void {
     const { topicId } = this;
     const leaderEpoch = this.epochStarts.length - 1;
     for (const letter of letters) {
       const key = Buffer.from(`${letter}${this.history.length}`);
-      const record = recordAt(this.endOffset++, { key, topicId, leaderEpoch, timestamp });
+      const record = recordAt(this.endOffset++, { key, topicId, leaderEpoch, timestamp, headers });
       if (letter === '_') continue;
       this.records.push(record);
       this.history.push(record);

@@ -27,8 +27,8 @@ export class MemoryRegistry implements Decoder {
 
   eventOf(record: ReadRecord): CloudEvent {
     if (!this.cached.has(schemaOf(record))) throw new Error('The record is not resolved.');
-    const { topic, topicId, partition, leaderEpoch, offset, timestamp } = record;
-    const content = { key: Buffer.from(`a${record.key}`), value: null, headers: [] };
+    const { topic, topicId, partition, leaderEpoch, offset, timestamp, headers } = record;
+    const content = { key: Buffer.from(`a${record.key}`), value: null, headers };
     return fromRecord({ topic, topicId, partition, leaderEpoch, offset, timestamp, ...content });
   }
 

@@ -1,0 +1,9 @@
+import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
+
+/**
+ * Whether a tenant's reader may see a record. Decoding never changes that. A reader asks this before
+ * it resolves a record, because the schemas of other tenants must not hold it.
+ * @param tenant null: the reader sees all tenants
+ */
+export const isOfTenant = (tenant: string | null, record: ReadRecord): boolean =>
+  tenant === null || fromRecord(record).tenant === tenant;
