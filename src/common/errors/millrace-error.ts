@@ -38,6 +38,11 @@ export abstract class MillraceError extends Error {
     this.name = new.target.name;
   }
 
+  /** The message for callers. An error overrides it if its message is only for the log. */
+  get publicMessage(): string {
+    return this.message;
+  }
+
   /** Seconds after which the same request may succeed; becomes `Retry-After`. */
   get retryAfterSeconds(): number | undefined {
     return this.kind === 'overloaded' || this.kind === 'unavailable' ? 1 : undefined;

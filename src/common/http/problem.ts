@@ -90,7 +90,7 @@ export function problemOf(error: unknown, requestId?: string): Problem {
     type: `urn:millrace:error:${visible.code}`,
     title: titleOf(visible.code),
     status,
-    detail: hidden ? INTERNAL_DETAIL : visible.message,
+    detail: hidden ? INTERNAL_DETAIL : visible.publicMessage,
     code: visible.code,
     ...(requestId === undefined ? {} : { requestId }),
   };

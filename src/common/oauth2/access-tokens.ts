@@ -52,11 +52,24 @@ export class AccessTokens<Failure extends { readonly error: unknown }> {
 
   /** Drops a token that the receiver has refused, unless another one was dropped a moment ago. */
   discard(refused: AccessToken): void {
-    const now = this.clock.monotonicMs();
-    if (refused !== this.token || now < this.nextDiscardMs) return;
+    if (!this.heeds(refused)) return;
     this.token = undefined;
-    this.nextDiscardMs = now + DISCARD_PAUSE_MS;
     if (this.nextRequestMs !== Infinity) this.latestRequest = undefined;
+  }
+
+  /** Like `discard`, for a token that other receivers may accept: it stays until the next is here. */
+  replace(refused: AccessToken): void {
+    if (!this.heeds(refused)) return;
+    this.token = { ...refused, renewAtMs: -Infinity };
+    if (this.nextRequestMs !== Infinity) this.latestRequest = this.renew();
+  }
+
+  /** Whether a refusal concerns the present token, and is the first after the pause. */
+  private heeds(refused: AccessToken): boolean {
+    const now = this.clock.monotonicMs();
+    if (refused !== this.token || now < this.nextDiscardMs) return false;
+    this.nextDiscardMs = now + DISCARD_PAUSE_MS;
+    return true;
   }
 
   private async renew(): Promise<AccessToken | Failure> {

@@ -86,7 +86,7 @@ export class KafkaEventLog implements EventLog {
       const { count } = this.unreadable;
       return count === 0 ? { ok: true } : { ok: true, detail: unreadableWarning(count) };
     } catch (error) {
-      if (error instanceof LogUnavailable) return { ok: false, detail: error.message };
+      if (error instanceof LogUnavailable) return { ok: false, detail: error.publicMessage };
       throw error;
     }
   }

@@ -28,6 +28,16 @@ export class LogForbidden extends LogUnavailable {
   }
 }
 
+/** What everybody may know about trouble with Kafka's credentials. */
+export const SIGN_IN_TROUBLE = "Millrace's credentials for Kafka fail. Its log has the reason.";
+
+/** The message quotes the issuer or the broker, so it is only for the log. */
+export class LogSignInFailed extends LogUnavailable {
+  override get publicMessage(): string {
+    return SIGN_IN_TROUBLE;
+  }
+}
+
 /** The broker keeps the rest of its disk as a reserve. The record was not stored. */
 export class LogDiskFull extends logErrorClass('LOG.DISK_FULL', 'unavailable') {
   constructor() {

@@ -246,7 +246,7 @@ describe('sessions of a few seconds on Apache Kafka', () => {
       async function outlastOutage(): Promise<void> {
         issuer.isAway = true;
         await untilValue('sign_in_failing', (failing) => failing === 1);
-        const detail = expect.stringContaining('The token endpoint answered 503');
+        const detail = "Millrace's credentials for Kafka fail. Its log has the reason.";
         await untilPasses(async () =>
           expect((await millrace.call('GET', '/readyz')).body['checks']).toContainEqual({
             name: 'kafka-sign-in',

@@ -4,9 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jest } from '@jest/globals';
 
+import { problemOf } from '#common/http/problem.js';
 import { Sasl } from '#kafka/client/network/sasl.js';
 import { TlsFiles } from '#kafka/client/network/tls-files.js';
 import * as pem from '../../support/certificate.js';
+import { untilPasses } from '../../support/until-passes.js';
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -33,6 +35,11 @@ describe('the TLS files for Kafka', () => {
   ] as const)('stop the start: %s', (message, part, content) => {
     writeFileSync(paths[part], content);
     expect(() => new TlsFiles(paths)).toThrow(message);
+  });
+
+  it('do not quote a key that stands in place of its path', () => {
+    const key = Buffer.from(pem.privateKey).toString('base64');
+    expect(() => new TlsFiles({ ...paths, key })).toThrow(/must be a readable file \(E[A-Z]+\)/);
   });
 
   it('stay in use while a renewal is half done', () => {
@@ -76,6 +83,18 @@ describe('a token for Kafka', () => {
     expect(sasl.refused('kafka:9093', 'Bad: first-token', token).message).toContain(
       '(Bad: [hidden])',
     );
-    expect((await sasl.token())?.value).toBe('second-token');
+    await untilPasses(async () => expect((await sasl.token())?.value).toBe('second-token'));
+  });
+
+  it("outlasts one broker's refusal while the issuer is away", async () => {
+    const answers = [Response.json({ access_token: 'only-token' })];
+    jest
+      .spyOn(globalThis, 'fetch')
+      .mockImplementation(async () => answers.pop() ?? new Response('', { status: 503 }));
+    const sasl = new Sasl({ mechanism: 'oauthbearer', client, extensions: [] });
+    const refusal = sasl.refused('kafka:9093', 'No keys', await sasl.token());
+    expect(JSON.stringify(problemOf(refusal))).not.toContain('No keys');
+    await untilPasses(async () => expect(sasl.problem).toContain('503'));
+    expect((await sasl.token())?.value).toBe('only-token');
   });
 });

@@ -5,7 +5,7 @@ import { messageOf } from '#common/errors/message-of.js';
 import { AccessTokens, type AccessToken } from '#common/oauth2/access-tokens.js';
 import type { TokenGrant } from '#common/oauth2/client-credentials.js';
 import { systemClock } from '#common/time/clock.js';
-import { LogUnavailable } from '../log.errors.js';
+import { LogSignInFailed, type LogUnavailable } from '../log.errors.js';
 import { requestToken, signMskToken } from './bearer-tokens.js';
 
 /** A connection signs in again after this share of its session. */
@@ -14,6 +14,8 @@ export const RENEW_SESSION_AT = 0.5;
 const OAUTH_TIMES = { renewAt: 0.5, useUntil: 0.95 };
 /** Signing costs nothing, and MSK refuses credentials that are about to end. */
 const MSK_TIMES = { ...OAUTH_TIMES, renewAt: 0.05 };
+/** AWS's library renews credentials earlier than this before their end, and hides its failures. */
+const MSK_STALE_MS = 180_000;
 
 interface TokenFailure {
   readonly error: string;
@@ -67,7 +69,7 @@ export class Sasl {
   /** The token; undefined for a mechanism with a password. @throws LogUnavailable */
   async token(): Promise<AccessToken | undefined> {
     const token = await this.tokens?.current();
-    if (token !== undefined && 'error' in token) throw new LogUnavailable(token.error);
+    if (token !== undefined && 'error' in token) throw new LogSignInFailed(token.error);
     return token;
   }
 
@@ -81,6 +83,7 @@ export class Sasl {
     const fields = ['n,,', `auth=Bearer ${token.value}`, ...extensions, '', ''];
     const challenge = await exchange(Buffer.from(fields.join('\x01')));
     if (challenge.length > 0) throw new Error(challenge.toString());
+    this.refusal = undefined;
   }
 
   /** Notes a sign-in. @param sessionMs Infinity: the broker sets no limit */
@@ -93,11 +96,12 @@ export class Sasl {
   /** Notes that a broker refused a new connection, and returns the error for it. */
   refused(broker: string, reason: string, token: AccessToken | undefined): LogUnavailable {
     const { settings } = this;
-    // The issuer may have revoked the token, or changed its keys.
-    if (token !== undefined) this.tokens?.discard(token);
+    // The issuer may have revoked the token, or changed its keys. Or it is away, and only this
+    // broker needs it to check a token.
+    if (token !== undefined) this.tokens?.replace(token);
     const secrets = 'password' in settings ? [settings.password] : (token?.confidential ?? []);
     this.refusal = `Kafka at ${broker} refused the sign-in with ${this.mechanism} (${quoteWithout(reason, secrets)}). ${adviceOn(settings)}`;
-    return new LogUnavailable(this.refusal);
+    return new LogSignInFailed(this.refusal);
   }
 
   /** When a session that begins now will probably be due, on the monotonic clock. */
@@ -111,7 +115,8 @@ export class Sasl {
     try {
       const grant = await source();
       this.tokenExpiresAt = new Date(askedAt + grant.lifetimeMs);
-      this.tokenProblem = undefined;
+      const isStale = 'region' in this.settings && grant.lifetimeMs < MSK_STALE_MS;
+      this.tokenProblem = isStale ? "The machine's AWS credentials end soon, and are not renewed." : undefined;
       return grant;
     } catch (error) {
       this.tokenProblem = `Millrace got no token for Kafka. ${messageOf(error)}`;

@@ -12,7 +12,7 @@ import {
 import { within } from '#common/async/wait.js';
 import { certificateAdvice } from '#common/net/certificate-advice.js';
 import type { AccessToken } from '#common/oauth2/access-tokens.js';
-import { LogUnavailable } from '../log.errors.js';
+import { LogSignInFailed, LogUnavailable } from '../log.errors.js';
 import {
   CLIENT_ID,
   CONNECT_TIMEOUT_MS,
@@ -124,7 +124,7 @@ export class Session {
   /** Connects and signs in. Each step takes at most `timeoutMs`. @throws LogUnavailable */
   static async open(address: BrokerAddress, credentials: Credentials, timeoutMs: number) {
     const { sasl } = credentials;
-    const late = () => unavailable(sasl?.problem ?? 'Millrace has no token for Kafka yet.');
+    const late = () => new LogSignInFailed(sasl?.problem ?? 'Millrace has no token for Kafka yet.');
     const token = sasl && (await within(timeoutMs, sasl.token(), late));
     const session = new Session(address, credentials, Math.min(timeoutMs, CONNECT_TIMEOUT_MS));
     await session.connect(address);

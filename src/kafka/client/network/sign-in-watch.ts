@@ -16,6 +16,7 @@ import {
   MetricsRegistry,
   type Sample,
 } from '#common/metrics/metrics-registry.js';
+import { SIGN_IN_TROUBLE } from '../log.errors.js';
 import { credentialsOf, type Credentials } from './connection-options.js';
 
 const EVERY_MS = 2_000;
@@ -55,7 +56,7 @@ export class SignInWatch implements OnApplicationBootstrap, OnApplicationShutdow
   onApplicationBootstrap(): void {
     if ((this.credentials.sasl ?? this.credentials.files) === undefined) return;
     // Only a warning: the check `kafka` fails once the trouble does harm.
-    this.health.register('kafka-sign-in', async () => ({ ok: true, detail: this.problem }));
+    this.health.register('kafka-sign-in', async () => ({ ok: true, detail: this.problem && SIGN_IN_TROUBLE }));
     this.metrics.addCollector(() => this.samples());
     this.task.start();
   }

@@ -4,6 +4,7 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 
 import { tlsVariables, type TlsFileSettings } from '#common/config/kafka-sign-in.js';
 import { SettingInvalid } from '#common/config/start-refused.js';
+import { errorCode } from '#common/errors/error-code.js';
 import { messageOf } from '#common/errors/message-of.js';
 
 type Part = 'ca' | 'cert' | 'key';
@@ -89,6 +90,11 @@ export class TlsFiles {
   private read(part: Part): string | undefined {
     const path = this.settings[part];
     if (path === undefined) return undefined;
-    return checked(tlsVariables[part], 'must be a readable file', () => readFileSync(path, 'utf8'));
+    try {
+      return readFileSync(path, 'utf8');
+    } catch (error) {
+      // Node's message quotes the path, and somebody may have set the key itself as the path.
+      throw new SettingInvalid(tlsVariables[part], `must be a readable file (${errorCode(error)})`);
+    }
   }
 }
