@@ -1,11 +1,12 @@
 import { Kafka, logLevel } from 'kafkajs';
+import { randomUUID } from 'node:crypto';
 
 import type { SeekPositions } from '#kafka/contracts/delivery-shapes.js';
 import { subscriptionKinds } from '#kafka/contracts/subscriptions.contracts.js';
 import type { MillraceClient } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { labels } from '../support/labelled-receiver.js';
-import { useMillrace } from '../support/use-millrace.js';
+import { registry, useMillrace } from '../support/use-millrace.js';
 import { consumers, type Consumer } from './support/consumers.js';
 import { dryRun, finished } from './support/operations.js';
 import { publishLabels } from './support/webhooks.js';
@@ -65,6 +66,47 @@ describe.each(subscriptionKinds)('like every kind, a %s', (kind) => {
   const resume = ({ path }: Subscribed) => millrace().must('POST', `${path}/resume`);
   const seek = ({ path }: Subscribed, to: unknown) =>
     millrace().call('POST', `${path}/seek`, { json: { to } });
+
+  it('follows changes of `decode` and `raw` while it runs, and keeps its position', async () => {
+    const { frame } = registry().avro('string');
+    const subscribed = await subscribe({
+      filter: { exact: { datacontenttype: 'application/json' } },
+    });
+    const expected: string[] = [];
+    let round = 0;
+    /** The plain event after a framed one shows that the filter has judged both. */
+    const decodes = async (): Promise<boolean> => {
+      const [framed, plain] = [`framed${(round += 1)}`, `plain${round}`];
+      await millrace().must('POST', `/v1/topics/${topic}/events`, {
+        body: frame(framed),
+        headers: {
+          'content-type': 'application/avro',
+          'ce-specversion': '1.0',
+          'ce-id': randomUUID(),
+          'ce-source': '/shop',
+          'ce-type': 'framed',
+          'ce-partitionkey': 'k',
+        },
+      });
+      await send(plain, 'plain');
+      while (!subscribed.taken.includes(plain))
+        await takes(subscribed, subscribed.taken.length + 1);
+      const isTaken = subscribed.taken.includes(framed);
+      expected.push(...(isTaken ? [framed, plain] : [plain]));
+      return isTaken;
+    };
+    expect(await decodes()).toBe(false);
+    for (const [method, path, json, after] of [
+      ['PUT', `/v1/topics/${topic}`, { decode: 'registry' }, true],
+      ['PATCH', subscribed.path, { raw: true }, false],
+      ['PATCH', subscribed.path, { raw: null }, true],
+      ['PUT', `/v1/topics/${topic}`, { decode: 'none' }, false],
+    ] as const) {
+      await millrace().must(method, path, { json });
+      await eventually(decodes, (now) => now === after);
+    }
+    expect(subscribed.taken).toEqual(expected);
+  });
 
   it('starts at the earliest event, an offset, a time or the end', async () => {
     await publish('k1', 'k2');

@@ -1,4 +1,5 @@
 import { Kafka, logLevel } from 'kafkajs';
+import { randomUUID } from 'node:crypto';
 
 import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
 import { isBusy } from '../support/busy.js';
@@ -11,9 +12,11 @@ import {
 import { createKafkaTopic, topicsAreKnown } from '../support/create-kafka-topic.js';
 import { eventually } from '../support/eventually.js';
 import { ForeignProgram } from '../support/foreign-program.js';
+import type { StartedInstallation } from '../support/installation.js';
+import { scrape } from '../support/metrics.js';
 import { Receiver } from '../support/receiver.js';
 import { untilMatches, untilPasses } from '../support/until-passes.js';
-import { useMillrace } from '../support/use-millrace.js';
+import { registry, useMillrace } from '../support/use-millrace.js';
 
 const millrace = useMillrace();
 
@@ -293,5 +296,80 @@ describe('topics', () => {
     });
     expect(await list({ scopes: ['consume'], subscriptions: ['a'] })).toMatchObject({ data: [] });
     expect(await list({ scopes: ['publish'] })).toMatchObject({ code: 'AUTH.SCOPE_MISSING' });
+  });
+});
+
+describe('a topic that decodes', () => {
+  const order = { id: 'order-4711', total: 30 };
+  const publish = (client: MillraceClient, topic: string, body: Buffer) =>
+    client.must('POST', `/v1/topics/${topic}/events`, {
+      body,
+      headers: {
+        'content-type': 'application/avro',
+        'ce-specversion': '1.0',
+        'ce-id': randomUUID(),
+        'ce-source': '/shop',
+        'ce-type': 'framed',
+        'ce-partitionkey': 'k',
+      },
+    });
+  const browse = (topic: string) =>
+    millrace().call<{ data: { event: object }[] }>(
+      'GET',
+      `/v1/topics/${topic}/events?from=earliest`,
+    );
+
+  afterEach(() => registry().resume());
+
+  it("never shows the registry a tenant's frame", async () => {
+    const topic = await millrace().createTopic({ partitions: 1, decode: 'registry' });
+    const tenant = millrace().as(
+      await millrace().createKey({ scopes: ['publish'], tenant: 'acme' }),
+    );
+    const [secret, own] = [registry().avro(), registry().avro()];
+    await publish(tenant, topic, secret.frame(order));
+    await publish(millrace(), topic, own.frame(order));
+    expect((await browse(topic)).body.data.map(({ event }) => event)).toMatchObject([
+      {
+        tenant: 'acme',
+        millraceopaque: 'true',
+        data_base64: secret.frame(order).toString('base64'),
+      },
+      { data: order },
+    ]);
+    expect(registry().requests).not.toContain(`/schemas/ids/${secret.id}`);
+  });
+
+  it('has a warning and a metric while the registry refuses Millrace', async () => {
+    const { installation } = millrace();
+    const { url } = (installation as StartedInstallation).upstreams.find(
+      ({ module }) => module === 'streams' || module === 'all',
+    )!;
+    const state = async () => {
+      const { checks } = (await (await fetch(`${url}/readyz`)).json()) as {
+        checks: { name: string; ok: boolean; detail?: string }[];
+      };
+      const up = (await scrape(installation, 'stream'))('millrace_schema_registry_up');
+      return { ...checks.find(({ name }) => name === 'schema-registry'), up };
+    };
+    const topic = await millrace().createTopic({ partitions: 1, decode: 'registry' });
+    await publish(millrace(), topic, registry().avro().frame(order));
+    registry().stop({ status: 401 });
+    expect((await browse(topic)).body).toMatchObject({ code: 'REGISTRY.UNAVAILABLE' });
+    expect(await eventually(state, ({ detail }) => detail !== undefined)).toMatchObject({
+      ok: true,
+      detail: expect.stringContaining('refuses Millrace (401)'),
+      up: 0,
+    });
+    registry().resume();
+    await eventually(
+      () => browse(topic),
+      ({ status }) => status === 200,
+    );
+    await eventually(state, ({ detail, up }) => detail === undefined && up === 1);
+    const labels = { topic, outcome: 'decoded' };
+    expect((await scrape(installation, 'stream'))('millrace_decoded_records_total', labels)).toBe(
+      1,
+    );
   });
 });
