@@ -116,7 +116,9 @@ export class Sasl {
       const grant = await source();
       this.tokenExpiresAt = new Date(askedAt + grant.lifetimeMs);
       const isStale = 'region' in this.settings && grant.lifetimeMs < MSK_STALE_MS;
-      this.tokenProblem = isStale ? "The machine's AWS credentials end soon, and are not renewed." : undefined;
+      this.tokenProblem = isStale
+        ? "The machine's AWS credentials end soon, and are not renewed."
+        : undefined;
       return grant;
     } catch (error) {
       this.tokenProblem = `Millrace got no token for Kafka. ${messageOf(error)}`;

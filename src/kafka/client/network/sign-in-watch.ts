@@ -56,7 +56,10 @@ export class SignInWatch implements OnApplicationBootstrap, OnApplicationShutdow
   onApplicationBootstrap(): void {
     if ((this.credentials.sasl ?? this.credentials.files) === undefined) return;
     // Only a warning: the check `kafka` fails once the trouble does harm.
-    this.health.register('kafka-sign-in', async () => ({ ok: true, detail: this.problem && SIGN_IN_TROUBLE }));
+    this.health.register('kafka-sign-in', async () => ({
+      ok: true,
+      detail: this.problem && SIGN_IN_TROUBLE,
+    }));
     this.metrics.addCollector(() => this.samples());
     this.task.start();
   }

@@ -14,6 +14,7 @@ const BEHIND = {
   filter: 'Went back for a changed filter',
   seek: 'Behind since a replay',
   batch: 'Collects a batch',
+  registry: 'Behind since it waited for the schema registry',
 };
 
 const positionOf = (row: Partition) =>
