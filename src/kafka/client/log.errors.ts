@@ -28,7 +28,7 @@ export class LogForbidden extends LogUnavailable {
   }
 }
 
-/** What everybody may know about trouble with Kafka's credentials. */
+/** The public words for trouble with Kafka's credentials. */
 export const SIGN_IN_TROUBLE = "Millrace's credentials for Kafka fail. Its log has the reason.";
 
 /** The message quotes the issuer or the broker, so it is only for the log. */

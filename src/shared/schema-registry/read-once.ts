@@ -3,7 +3,7 @@ import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.
 import { isOfTenant } from './is-of-tenant.js';
 import type { RecordDecoder } from './record-decoder.js';
 
-/** Who reads a record, and how. A subscription is one. */
+/** The tenant and the mode of a reader, such as a subscription. */
 export interface RecordView {
   /** Null: it sees the events of all tenants. */
   readonly tenant: string | null;

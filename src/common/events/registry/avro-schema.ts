@@ -20,7 +20,7 @@ export class AvroSchema {
   /** The names of the schema, and the number of each in the stand-in. */
   private readonly names: string[] = [];
   private readonly numbers = new Map<string, number>();
-  /** What the schema says where avsc has a stand-in, and later the type made from that. */
+  /** The schema's own definition where avsc has a stand-in, and later the type made from that. */
   private readonly originals = new Map<unknown, JsonObject>();
   private readonly registry: Record<string, Type> = {};
   private namedTypes = 0;

@@ -92,7 +92,7 @@ function linkField(
 /** A message or an enum, ready to decode. */
 interface Linked {
   readonly type: Field['type'];
-  /** What protobufjs parsed, for a message. */
+  /** A message's type, as protobufjs parsed it. */
   readonly source?: Type;
 }
 

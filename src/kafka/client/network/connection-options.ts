@@ -19,7 +19,7 @@ export interface ClusterOptions extends SignInSettings {
   readonly reachedAt?: (advertised: BrokerAddress) => BrokerAddress;
 }
 
-/** What a connection of either client needs to be let in. */
+/** The TLS and SASL state for a connection of either client. */
 export interface Credentials {
   /** Returns the options for a new connection. Undefined: no TLS. */
   readonly tls?: () => ConnectionOptions;

@@ -35,7 +35,7 @@ function adviceOn(settings: SaslSettings): string {
     : 'Check that the role may do kafka-cluster:Connect, and that the port is the one for IAM.';
 }
 
-/** What the connections of a process share about SASL: the token, and how their sign-ins went. */
+/** The token and the outcomes of sign-ins. All connections of a process share them. */
 export class Sasl {
   /** Kafka's name of the mechanism. */
   readonly mechanism: string;

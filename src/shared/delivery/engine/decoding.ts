@@ -61,7 +61,7 @@ export async function asDelivered(
   return read.decodedBy(decoder);
 }
 
-/** What decoding needs from the process. */
+/** The process's services for decoding. */
 export interface DecodingServices {
   readonly clock: Clock;
   readonly decoder: Decoder;

@@ -6,7 +6,7 @@ import type { PartitionServices } from './partition-owner.js';
 import type { ReadEvent } from './read-event.js';
 import type { Subscriber } from './subscriber.js';
 
-/** After a wait in vain, the live reader does not wait for the registry for this long. */
+/** After a wait without an answer, the live reader does not wait again for this long. */
 const IMPATIENT_MS = 10_000;
 
 /**

@@ -22,7 +22,7 @@ export class SimulatedRegistry implements Decoder, DecodingListener {
   readonly cached = new Set<number>();
   /** The offsets of the events that were made. */
   readonly decoded: number[] = [];
-  /** What the engine has reported, by the uid of a subscription. */
+  /** The engine's reports, by the uid of a subscription. */
   readonly waiting = new Set<string>();
   readonly undecodables: string[] = [];
 
