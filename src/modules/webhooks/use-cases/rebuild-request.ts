@@ -1,11 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { messageId } from '#common/events/message-id.js';
 import { EventNotFound } from '#common/events/topic.errors.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { findRecord } from '#kafka/client/read-record.js';
 import type { AttemptedEvent, RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
-import { asDelivered } from '#shared/delivery/engine/decoding.js';
-import { ReadEvent } from '#shared/delivery/engine/read-event.js';
+import { readOnce } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { WebhookTargets } from '../sending/webhook-targets.js';
@@ -28,9 +28,10 @@ export class RebuildRequest {
     const subscription = await this.directory.require(subscriptionUid);
     const { topic } = subscription;
     const record = await findRecord(this.log, { topic, ...position }, READ_WITHIN_MS);
-    const read = record && ReadEvent.of(record);
-    if (read?.messageId !== id) throw new EventNotFound();
-    const event = await asDelivered(this.decoder, subscription, read);
-    return this.targets.prepare(subscription).rebuild(event);
+    if (record === undefined) throw new EventNotFound();
+    const event = await readOnce(this.decoder, record, subscription);
+    if (event === undefined || messageId(topic, event) !== id) throw new EventNotFound();
+    const { timestamp, headers } = record;
+    return this.targets.prepare(subscription).rebuild({ event, messageId: id, timestamp, headers });
   }
 }

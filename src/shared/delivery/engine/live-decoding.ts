@@ -1,10 +1,17 @@
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import { BRIEFLY_MS, tryToResolve } from './decoding.js';
+import type { LaneServices } from './lane-owner.js';
 import type { OwnedLane } from './owned-lane.js';
-import type { PartitionServices } from './partition-owner.js';
+import type { Decoder } from './ports.js';
 import type { ReadEvent } from './read-event.js';
 import type { Subscriber } from './subscriber.js';
+import type { TopicSubscribers } from './topic-subscribers.js';
+
+interface LiveServices extends LaneServices {
+  readonly decoder: Decoder;
+  readonly subscribers: TopicSubscribers;
+}
 
 /** After a wait without an answer, the live reader does not wait again for this long. */
 const IMPATIENT_MS = 10_000;
@@ -17,7 +24,7 @@ export class LiveDecoding {
   private impatientUntil = -Infinity;
 
   constructor(
-    private readonly services: PartitionServices,
+    private readonly services: LiveServices,
     private readonly lanes: ReadonlyMap<string, OwnedLane>,
   ) {}
 
