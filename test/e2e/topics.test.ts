@@ -349,7 +349,7 @@ describe('a topic that decodes', () => {
       const { checks } = (await (await fetch(`${url}/readyz`)).json()) as {
         checks: { name: string; ok: boolean; detail?: string }[];
       };
-      const up = (await scrape(installation, 'stream'))('millrace_schema_registry_up');
+      const up = (await scrape(installation, 'stream'))('millrace_schema_registry_up', { kind: undefined });
       return { ...checks.find(({ name }) => name === 'schema-registry'), up };
     };
     const topic = await millrace().createTopic({ partitions: 1, decode: 'registry' });
@@ -367,7 +367,7 @@ describe('a topic that decodes', () => {
       ({ status }) => status === 200,
     );
     await eventually(state, ({ detail, up }) => detail === undefined && up === 1);
-    const labels = { topic, outcome: 'decoded' };
+    const labels = { kind: undefined, topic, outcome: 'decoded' };
     expect((await scrape(installation, 'stream'))('millrace_decoded_records_total', labels)).toBe(
       1,
     );

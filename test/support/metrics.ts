@@ -5,10 +5,10 @@ import type { Installation, StartedInstallation } from './installation.js';
 /** The value of the first series with this name and at least these labels; undefined: none has them. */
 export type Scrape = (
   name: string,
-  labels?: Readonly<Record<string, string>>,
+  labels?: Readonly<Record<string, string | undefined>>,
 ) => number | undefined;
 
-/** Reads the metrics of the process that delivers a kind. */
+/** Reads the metrics of the process that delivers a kind. `kind: undefined` drops that label. */
 export async function scrape(installation: Installation, kind: SubscriptionKind): Promise<Scrape> {
   const { upstreams } = installation as StartedInstallation;
   const { owner } = requestsByKind[kind].backlogs;
@@ -17,11 +17,11 @@ export async function scrape(installation: Installation, kind: SubscriptionKind)
   const response = await fetch(`${url}/metrics`, { headers });
   const lines = (await response.text()).split('\n');
   return (name, labels = {}) => {
-    const pairs = Object.entries({ kind, ...labels }).map(
-      ([label, value]) => `${label}="${value}"`,
+    const pairs = Object.entries({ kind, ...labels }).flatMap(
+      ([label, value]) => (value === undefined ? [] : `${label}="${value}"`),
     );
     const line = lines.find(
-      (each) => each.startsWith(`${name}{`) && pairs.every((pair) => each.includes(pair)),
+      (each) => each.split(/[{ ]/)[0] === name && pairs.every((pair) => each.includes(pair)),
     );
     return line === undefined ? undefined : Number(line.split(' ').at(-1));
   };
