@@ -349,7 +349,9 @@ describe('a topic that decodes', () => {
       const { checks } = (await (await fetch(`${url}/readyz`)).json()) as {
         checks: { name: string; ok: boolean; detail?: string }[];
       };
-      const up = (await scrape(installation, 'stream'))('millrace_schema_registry_up', { kind: undefined });
+      const up = (await scrape(installation, 'stream'))('millrace_schema_registry_up', {
+        kind: undefined,
+      });
       return { ...checks.find(({ name }) => name === 'schema-registry'), up };
     };
     const topic = await millrace().createTopic({ partitions: 1, decode: 'registry' });

@@ -17,8 +17,8 @@ export async function scrape(installation: Installation, kind: SubscriptionKind)
   const response = await fetch(`${url}/metrics`, { headers });
   const lines = (await response.text()).split('\n');
   return (name, labels = {}) => {
-    const pairs = Object.entries({ kind, ...labels }).flatMap(
-      ([label, value]) => (value === undefined ? [] : `${label}="${value}"`),
+    const pairs = Object.entries({ kind, ...labels }).flatMap(([label, value]) =>
+      value === undefined ? [] : `${label}="${value}"`,
     );
     const line = lines.find(
       (each) => each.split(/[{ ]/)[0] === name && pairs.every((pair) => each.includes(pair)),

@@ -31,6 +31,8 @@ export interface TailOptions extends ReadOptions {
 
 /** An event of a topic. */
 export interface StoredMessage<Data = unknown> extends Message<Data> {
+  /** The schema that the record names, if its payload is still bytes. */
+  readonly encodedWith?: string;
   /** The time of the Kafka record, to which `from` and `to` refer. */
   readonly storedAt: string | null;
   /** The exact text of a JSON payload that has line breaks. */

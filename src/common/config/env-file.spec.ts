@@ -13,7 +13,7 @@ describe('.env', () => {
     directory = await mkdtemp(join(tmpdir(), 'millrace-env-'));
     path = join(directory, '.env');
     for (const name of Object.keys(process.env))
-      if (/^(?:MILLRACE_|KAFKA_|DATABASE_|NODE_EXTRA|PG|POSTGRES_)/.test(name))
+      if (/^(?:MILLRACE_|KAFKA_|SCHEMA_|DATABASE_|NODE_EXTRA|PG|POSTGRES_)/.test(name))
         delete process.env[name];
   });
   afterEach(async () => {
@@ -40,6 +40,10 @@ describe('.env', () => {
       DATABASE_URL: '',
       KAFKA_BROKERS: 'k',
     });
+  });
+
+  it("takes the schema registry's variables", async () => {
+    expect((await load('SCHEMA_REGISTRY_URL=http://r'))?.names).toEqual(['SCHEMA_REGISTRY_URL']);
   });
 
   it('may have a byte order mark, CRLF, comments, quotes and export', async () => {

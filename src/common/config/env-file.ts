@@ -7,7 +7,7 @@ import { Variables } from './variables.js';
 
 const IGNORE = 'MILLRACE_IGNORE_ENV_FILE';
 /** Other variables belong to other readers of the file, such as Compose. */
-const OWN = /^(?:MILLRACE_|KAFKA_|OTEL_|DATABASE_URL$)/;
+const OWN = /^(?:MILLRACE_|KAFKA_|SCHEMA_REGISTRY_|OTEL_|DATABASE_URL$)/;
 /** Node and the Postgres driver read these, so their author may expect an effect. */
 const OF_THE_PROCESS = /^(?:NODE_(?!ENV$)|PG[A-Z]+$)/;
 

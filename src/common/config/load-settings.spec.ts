@@ -192,10 +192,13 @@ describe('settings', () => {
       MILLRACE_TEST_KAFKA: 'for tests',
       MILLRACE_URL: 'for the client',
       OTHER: '1',
+      SCHEMA_REGISTRY_PORT: 'of Kubernetes',
+      SCHEMA_REGISTRY_TOKN: '1',
     });
     expect(warnings).toEqual([
       'MILLRACE_HTPP_PORT is not a setting and has no effect. Did you mean MILLRACE_HTTP_PORT?',
       'MILLRACE_SOMETHING_ELSE_ENTIRELY is not a setting and has no effect.',
+      'SCHEMA_REGISTRY_TOKN is not a setting and has no effect. Did you mean SCHEMA_REGISTRY_TOKEN?',
     ]);
   });
 });

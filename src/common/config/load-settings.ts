@@ -8,7 +8,7 @@ import { requestedKeys } from './keys.config.js';
 import { logConfig } from './log.config.js';
 import { notificationsConfig } from './notifications.config.js';
 import { portalConfig } from './portal.config.js';
-import { registryConfig } from './registry.config.js';
+import { registryConfig, registryVariables } from './registry.config.js';
 import type { RequestedSettings } from './settings.js';
 import { SettingInvalid } from './start-refused.js';
 import { storageConfig } from './storage.config.js';
@@ -55,6 +55,13 @@ function warnOfUnknownVariables(env: Environment, known: readonly string[]): str
       return `${name} is not a setting and has no effect.${hint}`;
     });
 }
+
+/** The registry itself and Kubernetes set others with its prefix, so only a near miss is a mistake. */
+const warnOfMisspeltVariables = (env: Environment, known: readonly string[]): string[] =>
+  Object.keys(env).flatMap((name) => {
+    const meant = known.find((each) => [1, 2].includes(editDistance(name, each)));
+    return meant ? `${name} is not a setting and has no effect. Did you mean ${meant}?` : [];
+  });
 
 /** Every `MILLRACE_…` variable; docs/configuration.md describes each. */
 const knownVariables = [
@@ -137,5 +144,6 @@ export function loadSettings(
     webhooks: webhooksConfig(env),
   };
   const unknown = warnOfUnknownVariables(env, knownVariables);
-  return { settings, warnings: [...unknown, ...settings.tracing.warnings] };
+  const misspelt = warnOfMisspeltVariables(env, registryVariables);
+  return { settings, warnings: [...unknown, ...misspelt, ...settings.tracing.warnings] };
 }

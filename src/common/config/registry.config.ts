@@ -27,6 +27,9 @@ const PASSWORD = 'SCHEMA_REGISTRY_PASSWORD';
 const TOKEN = 'SCHEMA_REGISTRY_TOKEN';
 const CA_FILE = 'SCHEMA_REGISTRY_CA_FILE';
 
+/** Every variable of this namespace. */
+export const registryVariables = [URL_NAME, USERNAME, PASSWORD, TOKEN, CA_FILE];
+
 /** No error shows the URL, because it may contain a password. */
 function urlOf(text: string): URL {
   if (/,\s*https?:/.test(text))

@@ -30,7 +30,15 @@ function describe(line: string): string {
   const message = JSON.parse(line) as StoredMessage;
   const { storedAt, partition, offset, event } = message;
   const data = message.tombstone ? '(tombstone)' : (dataTextOf(line, message) ?? event.data_base64);
-  const columns = [storedAt, `${partition}:${offset}`, event.type, keyTextOf(message), data];
+  const hint = message.encodedWith && `(not decoded; its schema is ${message.encodedWith})`;
+  const columns = [
+    storedAt,
+    `${partition}:${offset}`,
+    event.type,
+    keyTextOf(message),
+    data,
+    ...(hint ? [hint] : []),
+  ];
   return printable(columns.map((column) => column ?? '-').join('  '));
 }
 

@@ -13,6 +13,12 @@ const retentionOf = (text: string): number => (text === 'forever' ? -1 : duratio
 
 const windowOf = (text: string): number => (text === 'off' ? 0 : duration(text));
 
+const DECODE_MODES = ['registry', 'registry-values', 'none'] as const;
+type DecodeMode = (typeof DECODE_MODES)[number];
+
+const decodeOption = () =>
+  new Option('--decode <mode>', 'registry: turn Avro and Protobuf into JSON').choices(DECODE_MODES);
+
 /** Adds `millrace topics`. */
 export function addTopics(program: Command, session: () => Session): void {
   const topics = program
@@ -43,19 +49,16 @@ export function addTopics(program: Command, session: () => Session): void {
     .option('--no-require-tenant', 'accept them again')
     .option('--portal', 'let customers manage their webhooks on it in the portal')
     .option('--no-portal', 'hide it from the portal again')
-    .addOption(
-      new Option('--decode <mode>', 'registry: turn Avro and Protobuf into JSON').choices([
-        'registry',
-        'registry-values',
-        'none',
-      ]),
-    )
+    .addOption(decodeOption())
     .option('--settings <json>', 'other fields of the topic', jsonObject)
     .action((topic, options) => create(session(), topic, options));
   topics
     .command('adopt [topic]')
     .description('add a topic of Kafka to the catalog, unchanged; without a name, list them')
-    .action((topic) => (topic === undefined ? listAdoptable(session()) : adopt(session(), topic)));
+    .addOption(decodeOption())
+    .action((topic, options) =>
+      topic === undefined ? listAdoptable(session()) : adopt(session(), topic, options),
+    );
   topics
     .command('show <topic>')
     .description("show its settings, and each partition's first and next offset")
@@ -120,7 +123,7 @@ async function create(
     deduplication?: number;
     requireTenant?: boolean;
     portal?: boolean;
-    decode?: 'registry' | 'registry-values' | 'none';
+    decode?: DecodeMode;
     settings?: object;
   },
 ) {
@@ -143,8 +146,8 @@ const listAdoptable = (session: Session) =>
     ({ name }) => ({ name }),
   );
 
-async function adopt(session: Session, topic: string) {
-  const request = { params: { topic }, query: { adopt: true }, body: {} };
+async function adopt(session: Session, topic: string, body: { decode?: DecodeMode }) {
+  const request = { params: { topic }, query: { adopt: true }, body };
   const saved = await session.request('PUT', PATH, request);
   await session.show(saved, `The topic ${topic} is ready. Partitions: ${saved.partitions}.`);
 }
