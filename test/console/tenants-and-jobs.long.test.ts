@@ -98,7 +98,7 @@ describe('the pages of batch jobs', () => {
     const dialog = page.getByRole('dialog');
     const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
     await press('New job');
-    await dialog.getByLabel('Topic').fill(topic);
+    await dialog.getByRole('textbox', { name: 'Topic' }).fill(topic);
     await choose(dialog, 'Output', 'My workers claim its slices');
     await expectGoodLooks(page, 'jobs-new');
     await press('Start the job');
