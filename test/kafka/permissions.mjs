@@ -15,7 +15,7 @@ const ROW = /^\| (topic|group|cluster) +\| `(.+?)` +\| \w+ +\| (.+?) +\|/gm;
 const NAMES = {
   'millrace.': ['millrace.'],
   orders: ['adopted-', '..Orders_V2-'],
-  'shop.': ['topic-', 'again-', 'commanded-', 'closed-', 'orders-', 'compacted-'],
+  'shop.': ['topic-', 'again-', 'commanded-', 'closed-', 'orders-', 'compacted-', 'new-', 'held-'],
 };
 
 const toConstant = (operation) => operation.replace(/(?!^)[A-Z]/g, '_$&').toUpperCase();
