@@ -1,9 +1,8 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { chmod, link, realpath, rename, rm, stat } from 'node:fs/promises';
+import { chmod, link, lstat, realpath, rm } from 'node:fs/promises';
 import { connect, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { StartRefused } from '#common/config/start-refused.js';
 
 /** The exclusive right to use a data directory. It always ends with the process. */
@@ -13,7 +12,6 @@ export interface DataDirLock {
 
 /** The limit is 104 bytes on macOS and 108 on Linux. The draft's name needs some of them. */
 const MAX_SOCKET_PATH = 60;
-const RIVALS_PAUSE_MS = 30;
 const ATTEMPTS = 20;
 
 /** The socket is in the data directory, or in the temporary one if its path would be too long. */
@@ -49,31 +47,34 @@ const linkTo = (from: string, to: string): Promise<boolean> =>
     () => false,
   );
 
-/** Removes the socket of a dead process. Restores it if a new process has replaced it meanwhile. */
-async function removeStale(path: string): Promise<void> {
-  const aside = `${path}.${randomUUID().slice(0, 8)}`;
-  const moved = await rename(path, aside).then(
-    () => true,
-    () => false,
+const inodeOf = (path: string): Promise<number | undefined> =>
+  lstat(path).then(
+    ({ ino }) => ino,
+    () => undefined,
   );
-  if (!moved) return;
-  if (await isAnswered(aside)) await rename(aside, path);
-  else await rm(aside, { force: true });
+
+/** Whether the path has the socket of a dead process, and not one that came or went meanwhile. */
+async function isStale(path: string): Promise<boolean> {
+  const inode = await inodeOf(path);
+  return inode !== undefined && !(await isAnswered(path)) && inode === (await inodeOf(path));
 }
 
-async function isStillMine(draft: string, path: string): Promise<boolean> {
-  const [mine, current] = await Promise.all([stat(draft), stat(path).catch(() => undefined)]);
-  return current?.ino === mine.ino;
-}
-
+/**
+ * Links a listening socket to the path, unless another process has. Rivals may see the same stale
+ * socket, and a late one would remove its successor. So the removal needs a lock of the same kind.
+ */
 async function claim(draft: string, path: string): Promise<boolean> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-    if (await linkTo(draft, path)) {
-      // A rival that saw the same stale socket may have moved this one aside.
-      await pause(RIVALS_PAUSE_MS);
-      if (await isStillMine(draft, path)) return true;
-    } else if (await isAnswered(path)) return false;
-    else await removeStale(path);
+    if (await linkTo(draft, path)) return true;
+    if (await isAnswered(path)) return false;
+    if (!(await isStale(path))) continue;
+    const removal = `${path}.x`;
+    if (!(await claim(draft, removal))) return false;
+    try {
+      if (await isStale(path)) await rm(path, { force: true });
+    } finally {
+      await rm(removal, { force: true });
+    }
   }
   return false;
 }

@@ -55,6 +55,13 @@ describe("a data directory's lock", () => {
       await locks[0]?.value.release();
     }));
 
+  it('is free after a process was killed while it removed a stale one', () =>
+    withScratchDirectory(async (directory) => {
+      for (const name of ['lock', 'lock.x']) await kill(await holdElsewhere(join(directory, name)));
+      await (await lockDataDir(directory)).release();
+      expect(await readdir(directory)).toEqual([]);
+    }));
+
   it('is free after the process that holds it was killed', () =>
     withScratchDirectory(async (directory) => {
       const child = await holdElsewhere(join(directory, 'lock'));
