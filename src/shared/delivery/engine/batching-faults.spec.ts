@@ -76,6 +76,18 @@ const name = fc.oneof(
   fc.constantFrom('fail', 'hang', 'store', 'pause', 'limit', 'crash', 'registry', 'decode'),
 );
 
+const DECODING_CHANGES_WHILE_LOADING: [keyof RandomFaults['steps'], number][] = [
+  ['hang', 3],
+  ['limit', 0],
+  ['decode', 1],
+  ['publish', 4],
+  ['decode', 0],
+  ['hang', 0],
+  ['fail', 0],
+  ['fail', 0],
+  ['decode', 1],
+];
+
 describe('batches', () => {
   it('lose no event, and repeat an accepted one only after a crash', async () => {
     const steps = fc.array(fc.tuple(name, fc.nat(11)), { maxLength: 40, size: 'max' });
@@ -99,6 +111,7 @@ describe('batches', () => {
           await simulation.kill();
         }
       }),
+      { examples: [[DECODING_CHANGES_WHILE_LOADING]] },
     );
   }, 120_000);
 });

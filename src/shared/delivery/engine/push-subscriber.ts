@@ -275,12 +275,13 @@ export class PushSubscriber extends Subscriber {
   }
 
   /**
-   * While an attempt waited, another process may have taken over, a user may have paused delivery,
-   * or other attempts may have opened the breaker or got a Retry-After.
+   * While an attempt waited, another process may have taken over, a user may have paused delivery
+   * or changed its decoding, or other attempts may have opened the breaker or got a Retry-After.
    */
   protected maySendNow(owned: SubscriberLane, delivery: Delivery): boolean {
     if (!owned.mayDeliver || this.halted || this.gone) return false;
     if (this.breaker.state !== 'closed' && delivery !== this.probe) return false;
+    if (!this.membersOf(delivery).every((member) => this.decoding.isLoaded(member))) return false;
     const mono = this.services.clock.monotonicMs();
     if (mono < this.holdUntil) return false;
     // Attempts that all waited for a slow database would otherwise exceed the rate together.
