@@ -8,6 +8,7 @@ import { ZERO_UUID } from '@millrace/kafka-protocol/grammar/types.js';
 import { fetchApi } from '@millrace/kafka-protocol/messages/fetch.js';
 import { kafkaConfig, type KafkaSettings } from '#common/config/kafka.config.js';
 import { KafkaEventLog } from '#kafka/client/kafka-event-log.js';
+import { SIGN_IN_TROUBLE } from '#kafka/client/log.errors.js';
 import { BrokerConnection } from '#kafka/client/network/broker-connection.js';
 import { credentialsOf } from '#kafka/client/network/connection-options.js';
 import { OutboxProducer } from '#kafka/transport/outbox/outbox-producer.js';
@@ -210,16 +211,18 @@ describe('sessions of a few seconds on Apache Kafka', () => {
   it.concurrent('end with the token while the issuer is away, and come back with it', async () => {
     const { issuer, env } = await withIssuer();
     issuer.lifetimeSeconds = 8;
-    const log = new KafkaEventLog(kafkaConfig(env));
+    const settings = kafkaConfig(env);
+    const log = new KafkaEventLog(settings);
     cleanUps.push(() => log.close());
     const until = (ok: boolean) =>
       eventually(
         () => log.health(),
-        (state) => state.ok === ok && (ok || /no token for Kafka.*503/.test(state.detail!)),
+        (state) => state.ok === ok && (ok || state.detail === SIGN_IN_TROUBLE),
       );
     await until(true);
     issuer.isAway = true;
     await until(false);
+    expect(credentialsOf(settings).sasl?.problem).toMatch(/no token for Kafka.*503/);
     issuer.isAway = false;
     await until(true);
   });
@@ -246,7 +249,7 @@ describe('sessions of a few seconds on Apache Kafka', () => {
       async function outlastOutage(): Promise<void> {
         issuer.isAway = true;
         await untilValue('sign_in_failing', (failing) => failing === 1);
-        const detail = "Millrace's credentials for Kafka fail. Its log has the reason.";
+        const detail = SIGN_IN_TROUBLE;
         await untilPasses(async () =>
           expect((await millrace.call('GET', '/readyz')).body['checks']).toContainEqual({
             name: 'kafka-sign-in',
