@@ -155,6 +155,7 @@ const defaults = {
   ordering: 'none',
   maxOutstanding: 20_000,
   maxPerSecond: null,
+  deadLetterTopic: null,
 };
 const utmost = {
   leaseSeconds: 43_200,
@@ -164,6 +165,7 @@ const utmost = {
   ordering: 'key',
   maxOutstanding: 100_000,
   maxPerSecond: 0.01,
+  deadLetterTopic: null,
 };
 
 describe('a delay that cannot be obeyed', () => {

@@ -1,5 +1,6 @@
 /** The settings in a queue's definition. This is no contract. */
 import * as s from '#common/json/schema.js';
+import { TOPIC_NAME } from './catalog.contracts.js';
 
 /** `key`: only one message of each key is out at a time, in the order of the topic. */
 export const queueOrderings = ['none', 'key'] as const;
@@ -54,5 +55,16 @@ export const queueSettingsSchema = s.named('QueueView', {
     s.number(queueLimits.maxPerSecond),
     'Messages that workers receive per second. Null: no limit.',
   ),
+  deadLetterTopic: s.nullable(
+    s.string({ pattern: TOPIC_NAME.source }),
+    'Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue.',
+  ),
 });
 export type QueueSettings = s.Infer<typeof queueSettingsSchema>;
+
+/** The settings in rows and state records. Those of older builds lack `deadLetterTopic`. */
+export const storedQueueSettingsSchema = s.object({
+  ...queueSettingsSchema.properties,
+  deadLetterTopic: s.optional(queueSettingsSchema.properties.deadLetterTopic),
+});
+export type StoredQueueSettings = s.Infer<typeof storedQueueSettingsSchema>;

@@ -78,8 +78,8 @@ export const receiveFields = {
     receiveDefaults.waitSeconds,
   ),
   leaseSeconds: optionalInteger(
-    queueLimits.leaseSeconds,
-    "How long the worker has the messages. Default: the queue's setting.",
+    { ...queueLimits.leaseSeconds, minimum: 0 },
+    "How long the worker has the messages. With 0, the delivery counts and they are ready again at once. Default: the queue's setting.",
   ),
   ack: s.optional(
     s.array(s.string(), {
@@ -100,6 +100,7 @@ const resultSchema = s.object({
 const messageSchema = s.object({
   receipt: s.string('Names this delivery in `ack`, `nack` and the others.'),
   deliveryCount: s.integer('With this one. After a crash, it may be lower.'),
+  firstDeliveredAt: s.optional(s.time('The time of the first delivery, from the second one on.')),
   leaseExpiresAt: s.time(),
   leaseSeconds: s.integer('The length of the lease, for a worker whose clock may differ.'),
   alone: s.optional(

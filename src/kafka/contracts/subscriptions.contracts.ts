@@ -1,7 +1,7 @@
 import * as s from '#common/json/schema.js';
 import { batchSettingsSchema, type BatchSettings } from './batch-settings.js';
 import { defineEvent, defineRequest, defineState, type JsonSchema } from './contract.js';
-import { queueSettingsSchema, type QueueSettings } from './queue-settings.js';
+import { storedQueueSettingsSchema, type StoredQueueSettings } from './queue-settings.js';
 import * as sample from './samples.js';
 import { webhookSettingsSchema, type WebhookSettings } from './webhook-settings.js';
 
@@ -12,7 +12,7 @@ export type SubscriptionKind = (typeof subscriptionKinds)[number];
 /** The delivery settings of each kind; null: it has none. */
 export interface SettingsByKind {
   readonly stream: null;
-  readonly queue: QueueSettings;
+  readonly queue: StoredQueueSettings;
   readonly webhook: WebhookSettings;
   readonly batch: BatchSettings;
 }
@@ -20,7 +20,7 @@ export interface SettingsByKind {
 /** The schema of each kind's settings. */
 const settingsSchemas: Readonly<Record<SubscriptionKind, JsonSchema>> = {
   stream: { type: 'null' },
-  queue: queueSettingsSchema,
+  queue: storedQueueSettingsSchema,
   webhook: webhookSettingsSchema,
   batch: batchSettingsSchema,
 };

@@ -36,6 +36,7 @@ const runOf = (
     },
   })),
   deliveryCount: 1,
+  firstDeliveredAt: offsets,
   endsAt: 0,
   leaseMs: 1_000,
   alone: false,

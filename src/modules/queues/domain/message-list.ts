@@ -100,14 +100,17 @@ function writeRuns(
 ): number {
   let count = 0;
   for (const run of runs) {
-    const { name, events, isKept } = run;
+    const { name, events, isKept, deliveryCount, firstDeliveredAt } = run;
     const writeReceipt = receipts.writer(queue.uid, name, offsetsOf(run).offsets);
     const members = Buffer.from(`",${leaseMembers(run)}`);
-    for (const event of events) {
+    for (let at = 0; at < events.length; at += 1) {
+      const event = events[at]!;
       const start = openMessage(list);
       list.fragment(RECEIPT_START);
       writeReceipt(list, event.offset, markOf(event), isKept ? -1 : event.timestamp);
       list.raw(members);
+      if (deliveryCount > 1)
+        list.ascii(`"firstDeliveredAt":"${new Date(firstDeliveredAt[at]!).toISOString()}",`);
       if (!closeMessage(list, queue, event, name.partition, start, maxBytes)) return count;
       count += 1;
     }
@@ -156,13 +159,19 @@ function splitAt(runs: readonly LeasedRun[], count: number): [LeasedRun[], Lease
     if (left >= events.length) first.push(run);
     else if (left <= 0) rest.push(run);
     else {
-      first.push({ ...run, events: events.slice(0, left) });
-      rest.push({ ...run, events: events.slice(left) });
+      first.push(partOf(run, 0, left));
+      rest.push(partOf(run, left));
     }
     left -= events.length;
   }
   return [first, rest];
 }
+
+const partOf = (run: LeasedRun, from: number, to?: number): LeasedRun => ({
+  ...run,
+  events: run.events.slice(from, to),
+  firstDeliveredAt: run.firstDeliveredAt.slice(from, to),
+});
 
 function offsetsOf({ name, events }: LeasedRun): LeasedOffsets {
   return { lease: name, offsets: events.map(({ offset }) => offset), marks: [] };

@@ -1,7 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { delayProblem } from '#common/events/delay.js';
-import { queueLimits, type QueueSettings } from '#kafka/contracts/queue-settings.js';
+import {
+  queueLimits,
+  type QueueSettings,
+  type StoredQueueSettings,
+} from '#kafka/contracts/queue-settings.js';
 import { mergePatch } from './merge-patch.js';
 import { QueueBackoffInvalid, QueueDelayInvalid } from './subscription.errors.js';
 
@@ -22,6 +26,7 @@ export const queueDefaults: QueueSettings = {
   ordering: 'none',
   maxOutstanding: 20_000,
   maxPerSecond: null,
+  deadLetterTopic: null,
 };
 
 /** Completes a definition with the defaults. @throws QueueBackoffInvalid */
@@ -36,13 +41,23 @@ export function designQueue(input: QueueInput | null): QueueSettings {
     ordering: given.ordering ?? defaults.ordering,
     maxOutstanding: given.maxOutstanding ?? defaults.maxOutstanding,
     maxPerSecond: given.maxPerSecond ?? defaults.maxPerSecond,
+    deadLetterTopic: given.deadLetterTopic ?? defaults.deadLetterTopic,
   };
 }
 
+/** Stored settings with all fields. */
+export const showQueue = (stored: StoredQueueSettings): QueueSettings => ({
+  ...stored,
+  deadLetterTopic: stored.deadLetterTopic ?? null,
+});
+
 /** The new settings, or the present object if nothing changes. @throws QueueBackoffInvalid */
-export function reviseQueue(present: QueueSettings, input: QueueInput | null): QueueSettings {
+export function reviseQueue(
+  present: StoredQueueSettings,
+  input: QueueInput | null,
+): StoredQueueSettings {
   const wanted = designQueue(input);
-  return isDeepStrictEqual(wanted, present) ? present : wanted;
+  return isDeepStrictEqual(wanted, showQueue(present)) ? present : wanted;
 }
 
 /**
@@ -66,9 +81,9 @@ export function patchQueue(
  * @throws QueueDelayInvalid
  */
 export function requireWithinRetention(
-  { delaySeconds, backoffSeconds }: QueueSettings,
+  { delaySeconds, backoffSeconds }: StoredQueueSettings,
   retentionSeconds: number | undefined,
-  before = queueDefaults,
+  before: StoredQueueSettings = queueDefaults,
 ): void {
   const check = (name: string, seconds: number): void => {
     const problem = delayProblem(seconds, retentionSeconds);

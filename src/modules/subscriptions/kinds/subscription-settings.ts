@@ -6,7 +6,7 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { Caller } from '#shared/file-settings/files-definitions.js';
 import { showBatch } from '../domain/batch-definition.js';
-import { designQueue, reviseQueue } from '../domain/queue-definition.js';
+import { designQueue, reviseQueue, showQueue } from '../domain/queue-definition.js';
 import type { SettingsInput, SettingsView, SettingsChange } from '../domain/subscription-input.js';
 import { SettingsUnexpected } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
@@ -60,7 +60,7 @@ export class SubscriptionSettings {
       case 'stream':
         return present;
       case 'queue': {
-        const settings = reviseQueue(present.settings, change.queue(present.settings));
+        const settings = reviseQueue(present.settings, change.queue(showQueue(present.settings)));
         return settings === present.settings ? present : { ...present, settings };
       }
       case 'webhook': {
@@ -92,7 +92,7 @@ export class SubscriptionSettings {
 
   show({ uid, kind, settings }: Subscription): SettingsView {
     return {
-      queue: kind === 'queue' ? settings : null,
+      queue: kind === 'queue' ? showQueue(settings) : null,
       webhook: kind === 'webhook' ? this.webhooks.show(uid, settings) : null,
       batch: kind === 'batch' ? showBatch(settings) : null,
     };

@@ -80,6 +80,8 @@ export interface PendingWrite extends PendingName {
   readonly lease?: LeaseId | undefined;
   /** How many of the attempts were leases that expired; undefined: none. */
   readonly expiredLeases?: number | undefined;
+  /** When the first lease that counts began. */
+  readonly firstDeliveredAt?: number | undefined;
   /** Null keeps the stored record. If there is none, the log has it. */
   readonly record: KeptRecord | null;
   /** Null keeps the stored summary. The same applies to `error`. */
@@ -179,6 +181,7 @@ export interface PendingRecord extends PendingName {
   readonly due: number | null;
   readonly lease?: LeaseId | undefined;
   readonly expiredLeases?: number | undefined;
+  readonly firstDeliveredAt?: number | undefined;
   /** Null: it has not failed. */
   readonly pause: RetryPause | null;
   readonly operationId: string | null;

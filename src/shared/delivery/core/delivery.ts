@@ -133,6 +133,8 @@ export class Delivery implements Keyed {
   lastLease: LeaseId | null = null;
   /** How many of its failed attempts ended without a word from the worker. */
   expiredLeases = 0;
+  /** When the first lease that counts began, in Unix milliseconds; null: unknown. */
+  firstDeliveredAt: number | null = null;
   /** Maintained by LeaseEnds. */
   leaseGroup: LeaseGroup | undefined;
   indexInGroup = 0;

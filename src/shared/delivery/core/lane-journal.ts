@@ -245,6 +245,7 @@ export class LaneJournal {
       pause: delivery.pause,
       lease: delivery.lease ?? undefined,
       expiredLeases: delivery.expiredLeases || undefined,
+      firstDeliveredAt: delivery.firstDeliveredAt ?? undefined,
       record: isStored ? record : null,
       summary: state === 'dead' || record !== null ? summarise(delivery) : delivery.summary,
       error: delivery.error,

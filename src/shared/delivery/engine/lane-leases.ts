@@ -30,6 +30,8 @@ export interface LeasedRun {
   readonly events: readonly LoggedEvent[];
   /** How often each event was delivered, with this time. */
   readonly deliveryCount: number;
+  /** For each event, when the first of these deliveries began, in Unix milliseconds. */
+  readonly firstDeliveredAt: readonly number[];
   /** Unix milliseconds. */
   readonly endsAt: number;
   readonly leaseMs: number;
@@ -138,7 +140,7 @@ export class LaneLeases {
     const runs: LeasedRun[] = [];
     for (let from = 0, to = 1; from < deliveries.length; to += 1) {
       if (to < deliveries.length && fitOneRun(deliveries[from]!, deliveries[to]!)) continue;
-      runs.push(this.grantRun(deliveries.slice(from, to), now + leaseMs, leaseMs));
+      runs.push(this.grantRun(deliveries.slice(from, to), now, leaseMs));
       from = to;
     }
     return runs;
@@ -201,7 +203,8 @@ export class LaneLeases {
     return momentOf(this.services.clock);
   }
 
-  private grantRun(deliveries: readonly Delivery[], endsAt: number, leaseMs: number): LeasedRun {
+  private grantRun(deliveries: readonly Delivery[], now: number, leaseMs: number): LeasedRun {
+    const endsAt = now + leaseMs;
     const { ownerEpoch, topicId: incarnation, name: partitionName } = this.owned.owner;
     const first = deliveries[0]!;
     const { topicId, attempts, rowHasRecord: isKept } = first;
@@ -209,10 +212,14 @@ export class LaneLeases {
     // First, because a lease takes a large record out of memory.
     const events = deliveries.map((delivery) => this.owned.eventOf(delivery));
     if (attempts === 0) for (const { record } of deliveries) this.owned.decoding.handedOut(record);
+    const firstDeliveredAt = deliveries.map((delivery) =>
+      attempts === 0 ? (delivery.firstDeliveredAt = now) : (delivery.firstDeliveredAt ??= now),
+    );
     for (const delivery of deliveries) this.lane.lease(delivery, id, endsAt);
     const name = { incarnation, topicId, partition: partitionName.partition, ...id };
     const alone = comesAlone(first, this.policy());
-    return { name, events, deliveryCount: attempts + 1, endsAt, leaseMs, alone, isKept };
+    const deliveryCount = attempts + 1;
+    return { name, events, deliveryCount, firstDeliveredAt, endsAt, leaseMs, alone, isKept };
   }
 
   /** Why this lane takes no settlement under a lease; undefined: it does. */

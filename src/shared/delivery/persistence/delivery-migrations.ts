@@ -6,6 +6,7 @@ import { OrderByTenant1798243240000 } from './migrations/1798243240000-order-by-
 import { CountExpiredLeases1798243250000 } from './migrations/1798243250000-count-expired-leases.js';
 import { DefaultFirstEpoch1798243370000 } from './migrations/1798243370000-default-first-epoch.js';
 import { TimeFailingEndpoints1798243470000 } from './migrations/1798243470000-time-failing-endpoints.js';
+import { TimeFirstDeliveries1798243560000 } from './migrations/1798243560000-time-first-deliveries.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -17,4 +18,5 @@ export const deliveryMigrations = [
   CountExpiredLeases1798243250000,
   DefaultFirstEpoch1798243370000,
   TimeFailingEndpoints1798243470000,
+  TimeFirstDeliveries1798243560000,
 ];

@@ -215,5 +215,6 @@ const stored = ({ subscriptionUid, topicId, offset, ...row }: ModelRow): Pending
   pause: row.pause,
   lease: row.lease,
   expiredLeases: row.expiredLeases,
+  firstDeliveredAt: row.firstDeliveredAt,
   operationId: row.operationId,
 });

@@ -3,7 +3,8 @@ import type { LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
 import type { LeasedRun } from '../lane-leases.js';
 
 /** One event of a run, as its worker knows it. */
-export interface LeasedEvent extends Omit<LeasedRun, 'events'> {
+export interface LeasedEvent extends Omit<LeasedRun, 'events' | 'firstDeliveredAt'> {
+  readonly firstDeliveredAt: number;
   readonly offset: number;
   readonly mark: string;
 }
@@ -11,7 +12,12 @@ export interface LeasedEvent extends Omit<LeasedRun, 'events'> {
 /** The events of a response, in their order. */
 export const eventsOf = (runs: readonly LeasedRun[]): LeasedEvent[] =>
   runs.flatMap(({ events, ...run }) =>
-    events.map((event) => ({ ...run, offset: event.offset, mark: markOf(event) })),
+    events.map((event, at) => ({
+      ...run,
+      firstDeliveredAt: run.firstDeliveredAt[at]!,
+      offset: event.offset,
+      mark: markOf(event),
+    })),
   );
 
 /** The offsets that a worker sends to settle events. Neighbours of one run stay together. */
