@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 742a31627b56e3b6faa6bfc6226b9e773868a18101c07ea2f36f8cfae83b659b
+ * Source: 3cc2c06c616263249ad314b602c4bed2ba50ac1b651dd1c9cc0aae185850b632
  */
 export interface paths {
     "/livez": {
@@ -2753,6 +2753,11 @@ export interface components {
              * @default null
              */
             maxPerSecond?: number | null;
+            /**
+             * @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue.
+             * @default null
+             */
+            deadLetterTopic?: string | null;
         };
         RetryBody: {
             /**
@@ -3272,7 +3277,7 @@ export interface components {
              * @default 1
              */
             waitSeconds?: number;
-            /** @description How long the worker has the messages. Default: the queue's setting. */
+            /** @description How long the worker has the messages. With 0, the delivery counts and they are ready again at once. Default: the queue's setting. */
             leaseSeconds?: number;
             /** @description Receipts to acknowledge first. With any, the request does not wait for messages. After an error, send them again. */
             ack?: string[];
@@ -4022,6 +4027,8 @@ export interface components {
             maxOutstanding: number;
             /** @description Messages that workers receive per second. Null: no limit. */
             maxPerSecond: number | null;
+            /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
+            deadLetterTopic: string | null;
         };
         RetryView: {
             /** @description Pause before each further attempt. After the last attempt, the event is a dead letter. */
@@ -14220,6 +14227,11 @@ export interface operations {
                             receipt: string;
                             /** @description With this one. After a crash, it may be lower. */
                             deliveryCount: number;
+                            /**
+                             * Format: date-time
+                             * @description The time of the first delivery, from the second one on.
+                             */
+                            firstDeliveredAt?: string;
                             /** Format: date-time */
                             leaseExpiresAt: string;
                             /** @description The length of the lease, for a worker whose clock may differ. */

@@ -293,6 +293,13 @@ export const fileSchema: object = {
                 ],
                 "minimum": 0.01,
                 "maximum": 10000
+              },
+              "deadLetterTopic": {
+                "type": [
+                  "string",
+                  "null"
+                ],
+                "pattern": "^(?!\\.{1,2}$)[A-Za-z0-9._-]{1,249}$"
               }
             }
           },

@@ -297,7 +297,7 @@ export interface components {
                      * @default 1
                      */
                     readonly waitSeconds?: number;
-                    /** @description How long the worker has the messages. Default: the queue's setting. */
+                    /** @description How long the worker has the messages. With 0, the delivery counts and they are ready again at once. Default: the queue's setting. */
                     readonly leaseSeconds?: number;
                     /** @description Receipts to acknowledge first. With any, the request does not wait for messages. After an error, send them again. */
                     readonly ack?: readonly string[];
@@ -308,6 +308,11 @@ export interface components {
                         readonly receipt: string;
                         /** @description With this one. After a crash, it may be lower. */
                         readonly deliveryCount: number;
+                        /**
+                         * Format: date-time
+                         * @description The time of the first delivery, from the second one on.
+                         */
+                        readonly firstDeliveredAt?: string;
                         /** Format: date-time */
                         readonly leaseExpiresAt: string;
                         /** @description The length of the lease, for a worker whose clock may differ. */
@@ -460,6 +465,8 @@ export interface components {
                             readonly maxOutstanding?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;
+                            /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
+                            readonly deadLetterTopic?: string | null;
                         } | null;
                         /** @description For kind `webhook`. */
                         readonly webhook?: {
@@ -642,6 +649,8 @@ export interface components {
                         readonly maxOutstanding: number;
                         /** @description Messages that workers receive per second. Null: no limit. */
                         readonly maxPerSecond: number | null;
+                        /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
+                        readonly deadLetterTopic: string | null;
                     } | null;
                     /**
                      * WebhookView
@@ -927,6 +936,8 @@ export interface components {
                             readonly maxOutstanding: number;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond: number | null;
+                            /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
+                            readonly deadLetterTopic: string | null;
                         } | null;
                         /**
                          * WebhookView
@@ -1178,6 +1189,8 @@ export interface components {
                             readonly maxOutstanding?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;
+                            /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
+                            readonly deadLetterTopic?: string | null;
                         } | null;
                         /** @description For kind `webhook`. */
                         readonly webhook?: {
@@ -1393,6 +1406,8 @@ export interface components {
                             readonly maxOutstanding?: number | null;
                             /** @description Messages that workers receive per second. Null: no limit. */
                             readonly maxPerSecond?: number | null;
+                            /** @description Millrace moves dead letters to this topic. Setting it needs the right to publish there. Null: they stay in the queue. */
+                            readonly deadLetterTopic?: string | null;
                         } | null;
                         /** @description For kind `webhook`. */
                         readonly webhook?: {
