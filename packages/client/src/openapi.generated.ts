@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: 3cc2c06c616263249ad314b602c4bed2ba50ac1b651dd1c9cc0aae185850b632
+ * Source: e57901a7c255275fc28512049a2ab7e50ef821bd0d6a1dd57cc287d5c7bb7b54
  */
 export interface paths {
     "/livez": {
@@ -2461,6 +2461,11 @@ export interface components {
              * @description When the key stops working. Default: never.
              */
             expiresAt?: string | null;
+            /**
+             * @description Also returns credentials for SQS clients, with the same rights.
+             * @default false
+             */
+            sqs?: boolean;
         };
         BrandingBody: {
             /** @description Your company's name. */
@@ -3460,6 +3465,8 @@ export interface components {
             /** @description null: all. */
             subscriptions: string[] | null;
             tenant: string | null;
+            /** @description Whether the key has credentials for SQS clients. */
+            sqs: boolean;
             /**
              * @description `expiring`: in its last seven days, or the last quarter of a life under four weeks.
              * @enum {string}
@@ -3482,6 +3489,10 @@ export interface components {
              * @example mr_…
              */
             key: string;
+            /** @description With `sqs`: the key's id, for `AWS_ACCESS_KEY_ID`. */
+            accessKeyId?: string;
+            /** @description With `sqs`: for `AWS_SECRET_ACCESS_KEY`. It is not shown again. */
+            secretAccessKey?: string;
         };
         KeyView: {
             /** Format: uuid */
@@ -3494,6 +3505,8 @@ export interface components {
             /** @description null: all. */
             subscriptions: string[] | null;
             tenant: string | null;
+            /** @description Whether the key has credentials for SQS clients. */
+            sqs: boolean;
             /**
              * @description `expiring`: in its last seven days, or the last quarter of a life under four weeks.
              * @enum {string}
@@ -5530,6 +5543,7 @@ export interface operations {
                      *           ],
                      *           "subscriptions": null,
                      *           "tenant": null,
+                     *           "sqs": false,
                      *           "status": "active",
                      *           "createdAt": "2026-03-02T09:30:00.000Z",
                      *           "expiresAt": null,
@@ -5594,6 +5608,7 @@ export interface operations {
                      *       ],
                      *       "subscriptions": null,
                      *       "tenant": null,
+                     *       "sqs": false,
                      *       "status": "active",
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
                      *       "expiresAt": null,
@@ -5644,6 +5659,7 @@ export interface operations {
                      *       ],
                      *       "subscriptions": null,
                      *       "tenant": null,
+                     *       "sqs": false,
                      *       "status": "active",
                      *       "createdAt": "2026-03-02T09:30:00.000Z",
                      *       "expiresAt": null,

@@ -20,6 +20,7 @@ export const keyStateSchema = s.object({
   tenant: s.nullable(s.string("If set, the key sees and creates only this tenant's data.")),
   createdAt: s.time(),
   expiresAt: s.optional(s.time('From this time, every process rejects the key.')),
+  encryptedSecretAccessKey: s.optional(s.string('Signs SQS requests. Its context is `uid`.')),
 });
 export type KeyState = s.Infer<typeof keyStateSchema>;
 

@@ -1,6 +1,10 @@
 import { Module } from '@nestjs/common';
+import type { ConfigType } from '@nestjs/config';
 
+import { keysConfig } from '#common/config/keys.config.js';
 import { DatabaseModule } from '#common/database/database.module.js';
+import { Cipher } from '#common/encryption/cipher.js';
+import { keyRingOf } from '#common/encryption/key-ring.js';
 import { keysState } from '#kafka/contracts/access.contracts.js';
 import { tenantsState } from '#kafka/contracts/tenants.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
@@ -21,6 +25,7 @@ import { AddKeyExpiry1798243320000 } from './persistence/migrations/179824332000
 import { AddTenants1798243430000 } from './persistence/migrations/1798243430000-add-tenants.js';
 import { AddTenantDeletions1798243440001 } from './persistence/migrations/1798243440001-add-tenant-deletions.js';
 import { AddPortalLinks1798243500000 } from './persistence/migrations/1798243500000-add-portal-links.js';
+import { AddSecretAccessKeys1798243550010 } from './persistence/migrations/1798243550010-add-secret-access-keys.js';
 import { PortalLinkStore } from './persistence/portal-link.store.js';
 import { TenantDeletionStore } from './persistence/tenant-deletion.store.js';
 import { TenantEntity } from './persistence/tenant.entity.js';
@@ -52,6 +57,7 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
         AddTenants1798243430000,
         AddTenantDeletions1798243440001,
         AddPortalLinks1798243500000,
+        AddSecretAccessKeys1798243550010,
       ],
     }),
     TransportModule.forModule({ module: 'access', sendsRequests: true }),
@@ -84,6 +90,11 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     PutTenant,
     TenantStore,
     tableSource(tenantsState, TenantEntity, tenantStateOf),
+    {
+      provide: Cipher,
+      useFactory: (keys: ConfigType<typeof keysConfig>) => new Cipher(...keyRingOf(keys)),
+      inject: [keysConfig.KEY],
+    },
   ],
 })
 export class AccessModule {}

@@ -70,6 +70,7 @@ describe('API keys', () => {
       createdAt: expect.stringMatching(/^\d{4}-.*Z$/) as string,
       expiresAt: null,
       lastUsedAt: null,
+      sqs: false,
     };
     expect(await access.must('GET', `/v1/keys/${id}`)).toEqual(shown);
     const client = new Client({ connectionString: bed.database.url });

@@ -2,10 +2,15 @@ import * as s from '#common/json/schema.js';
 import { keyStateSchema, type KeyState } from '#kafka/contracts/access.contracts.js';
 
 /** A stored key, without the key itself. Its rights and its expiry never change. */
-export interface ApiKeyRecord extends Omit<KeyState, 'createdAt' | 'expiresAt'> {
+export interface ApiKeyRecord extends Omit<
+  KeyState,
+  'createdAt' | 'expiresAt' | 'encryptedSecretAccessKey'
+> {
   readonly createdAt: Date;
   readonly expiresAt: Date | null;
   readonly lastUsedAt: Date | null;
+  /** null: the key cannot sign SQS requests. */
+  readonly encryptedSecretAccessKey: string | null;
 }
 
 /** The published state of a key. */
@@ -14,4 +19,5 @@ export const keyStateOf = (key: ApiKeyRecord): KeyState =>
     ...key,
     createdAt: key.createdAt.toISOString(),
     expiresAt: key.expiresAt?.toISOString(),
+    encryptedSecretAccessKey: key.encryptedSecretAccessKey ?? undefined,
   });

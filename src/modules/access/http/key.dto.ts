@@ -40,6 +40,14 @@ export class CreateKeyBody {
     s.string({ maxLength: 64 }),
   )
   readonly expiresAt?: string | null;
+
+  @OptionalField(
+    s.boolean({
+      default: false,
+      description: 'Also returns credentials for SQS clients, with the same rights.',
+    }),
+  )
+  readonly sqs?: boolean;
 }
 
 /** A key in REST responses, without its hash. */
@@ -50,6 +58,7 @@ export const keySchema = s.named('KeyView', {
   topics: names('null: all. With `subscriptions`, null allows only publishing.'),
   subscriptions: names('null: all.'),
   tenant: s.nullable(s.string()),
+  sqs: s.boolean('Whether the key has credentials for SQS clients.'),
   status: s.choice(
     keyStatuses,
     '`expiring`: in its last seven days, or the last quarter of a life under four weeks.',
@@ -64,6 +73,10 @@ export type KeyView = s.Infer<typeof keySchema>;
 export const createdKeySchema = s.named('CreatedKeyView', {
   ...keySchema.properties,
   key: s.string({ description: 'Store it: it is not shown again.', example: 'mr_…' }),
+  accessKeyId: s.optional(s.string("With `sqs`: the key's id, for `AWS_ACCESS_KEY_ID`.")),
+  secretAccessKey: s.optional(
+    s.string('With `sqs`: for `AWS_SECRET_ACCESS_KEY`. It is not shown again.'),
+  ),
 });
 export type CreatedKeyView = s.Infer<typeof createdKeySchema>;
 
@@ -71,6 +84,7 @@ export type CreatedKeyView = s.Infer<typeof createdKeySchema>;
 export const keyView = (key: ApiKeyRecord, now: Date): KeyView =>
   s.pick(keySchema, {
     ...key,
+    sqs: key.encryptedSecretAccessKey !== null,
     status: statusOf(key, now),
     createdAt: key.createdAt.toISOString(),
     expiresAt: key.expiresAt?.toISOString() ?? null,

@@ -40,6 +40,7 @@ const keyExample = {
   ...rights,
   subscriptions: null,
   tenant: null,
+  sqs: false,
   status: 'active',
   createdAt: sample.at,
   expiresAt: null,
@@ -74,15 +75,17 @@ export class KeysController {
     @CurrentPrincipal() principal: Principal,
     @Body() body: CreateKeyBody,
   ): Promise<CreatedKeyView> {
-    const { record, key } = await this.createKey.execute(principal, {
+    const { record, key, secretAccessKey } = await this.createKey.execute(principal, {
       id: body.id,
       expiresAt: body.expiresAt ?? null,
       scopes: body.scopes,
       topics: body.topics ?? null,
       subscriptions: body.subscriptions ?? null,
       tenant: body.tenant ?? null,
+      sqs: body.sqs ?? false,
     });
-    return { ...keyView(record, this.clock.now()), key };
+    const credentials = secretAccessKey === null ? {} : { accessKeyId: record.id, secretAccessKey };
+    return { ...keyView(record, this.clock.now()), key, ...credentials };
   }
 
   @Get()

@@ -14,6 +14,9 @@ export class KeyEntity {
   @Column('text', { unique: true })
   hash!: string;
 
+  @Column('text', { name: 'encrypted_secret_access_key', nullable: true })
+  encryptedSecretAccessKey!: string | null;
+
   @Column('text', { array: true })
   scopes!: readonly Scope[];
 
