@@ -118,6 +118,7 @@ describe('the page Keys', () => {
     await expectText(dialog, 'Begin with a letter or digit.');
     await fill('Id', id);
     await dialog.getByLabel(/^consume/).check();
+    await dialog.getByLabel(/^SQS/).check();
     await fill('Tenant', HOSTILE);
     await fill('Topics', 'orders, what?');
     await expectGoodLooks(page, 'keys-new');
@@ -131,6 +132,7 @@ describe('the page Keys', () => {
     await fillTime(dialog, 'Expires', '2099-03-01');
     await press('Create the key');
     const key = await dialog.getByText(/^mr_/).innerText();
+    await dialog.getByText(/AWS_SECRET_ACCESS_KEY=[0-9a-f]{64}/).waitFor();
     await expectGoodLooks(page, 'keys-created');
     const use = () => harness.millrace.call('POST', '/v1/session', { key });
     expect((await use()).body).toMatchObject({

@@ -19,6 +19,8 @@ import { textHeaders } from '#kafka/transport/wire/headers.js';
 import { MessageSigner } from '#kafka/transport/wire/message-signer.js';
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import type { EncryptionView } from '#modules/access/http/encryption.dto.js';
+import type { CreatedKeyView } from '#modules/access/http/key.dto.js';
+import { secretAccessKeyOf } from '#shared/auth/secret-access-key.js';
 import { MillraceClient } from '../support/client.js';
 import { startCommand } from '../support/command-line.js';
 import { eventually } from '../support/eventually.js';
@@ -183,6 +185,9 @@ describe('the encryption key', () => {
     const source = { topic: await a.client.createTopic(), provider: 'token', secrets: [SECRET] };
     await a.client.must('PUT', '/v1/sources/form', { json: source });
     const apiKey = await a.client.createKey({ scopes: ['manage'] });
+    const sqsKey = await a.client.must<CreatedKeyView>('POST', '/v1/keys', {
+      json: { scopes: ['consume'], sqs: true },
+    });
     const flowing = flow();
     await b.reaches('idle');
 
@@ -257,7 +262,10 @@ describe('the encryption key', () => {
       });
     await finish('encryption reencrypt', 'The old key must stay for receipts');
     await finish('encryption reencrypt --now', 'The old key may go');
-    expect((await lastKeyRecords()).map(({ state }) => state === null)).toEqual([false, true]);
+    const secrets = (await lastKeyRecords()).map(
+      ({ state }) => state && secretAccessKeyOf(new Cipher(NEW), state),
+    );
+    expect(secrets).toEqual([undefined, sqsKey.secretAccessKey, null]);
 
     // The old key goes.
     await a.restart(NEW);
@@ -301,6 +309,7 @@ describe('the encryption key', () => {
     );
     await untilPasses(async () => {
       const { data } = await a.client.must<{ data: AuditEntry[] }>('GET', '/v1/activity/audit');
+      expect(JSON.stringify(data)).not.toContain(sqsKey.secretAccessKey);
       expect(data.map(({ action, subject }) => [action, subject.id])).toEqual(
         expect.arrayContaining([
           ['encryption-key.rotated', fingerprintOf(NEW)],

@@ -516,6 +516,12 @@ sources:
       expect((await start(`keys create ${wrong}`).ended).code).toBe(2);
   });
 
+  it('prints credentials for SQS as environment variables', async () => {
+    expect(await must('keys create --scopes consume --sqs')).toMatch(
+      /^AWS_ACCESS_KEY_ID=key-\S+\nAWS_SECRET_ACCESS_KEY=[0-9a-f]{64}\n$/,
+    );
+  });
+
   it('checks the key', async () => {
     expect((await start('doctor').ended).stdout).toMatch(/ok +key/);
     const wrong = await start('doctor', { env: { MILLRACE_API_KEY: 'mr_wrong' } }).ended;

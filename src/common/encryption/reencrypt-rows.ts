@@ -8,7 +8,7 @@ const WORK_MS = 5_000;
 export interface EncryptedRows<Row extends { readonly uid: string }> {
   all(): AsyncIterable<Row>;
   reencrypted(row: Row): Reencrypted<unknown>;
-  /** Locks the rows, reads them again, and stores them with the writing key, in one transaction. */
+  /** Locks the rows, reads them again, and stores them with the writing key. */
   rewrite(uids: readonly string[]): Promise<void>;
 }
 

@@ -73,7 +73,14 @@ export function droppingStream(open: () => DestinationStream): DestinationStream
 }
 
 /** Fields that are removed from logged objects. */
-const SECRETS = ['authorization', 'key', 'secret', 'password', 'headers.authorization'];
+const SECRETS = [
+  'authorization',
+  'key',
+  'secret',
+  'secretAccessKey',
+  'password',
+  'headers.authorization',
+];
 
 interface Entry {
   readonly fields: Readonly<Record<string, unknown>>;

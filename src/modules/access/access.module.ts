@@ -39,6 +39,7 @@ import { GetKey } from './use-cases/get-key.js';
 import { ListKeys } from './use-cases/list-keys.js';
 import { PortalLinks } from './use-cases/portal-links.js';
 import { PutTenant } from './use-cases/put-tenant.js';
+import { ReencryptKeys } from './use-cases/reencrypt-keys.js';
 import { Reencrypt } from './use-cases/reencrypt.js';
 import { ReleaseTenant } from './use-cases/release-tenant.js';
 import { SaveKeyUses } from './use-cases/save-key-uses.js';
@@ -79,6 +80,7 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
     ListKeys,
     GetKey,
     Reencrypt,
+    ReencryptKeys,
     SaveKeyUses,
     SurveyRotation,
     KeyStore,

@@ -11,7 +11,7 @@ import { OwnKeys } from './own-keys.js';
 const UNKNOWN = 'unknown';
 const SAMPLE_SIZE = 20;
 /** These remove a key from their mark themselves, once their rows no longer need it. */
-const WITH_SECRETS = ['subscriptions', 'batches'];
+const WITH_SECRETS = ['access', 'subscriptions', 'batches', 'sources'];
 
 const arrayOf = (texts: readonly string[]): string =>
   `ARRAY[${texts.map(escapeLiteral).join(', ')}]::text[]`;

@@ -13,6 +13,8 @@ interface Key {
   readonly uid: string;
   readonly id: string;
   readonly key: string;
+  readonly accessKeyId?: string;
+  readonly secretAccessKey?: string;
 }
 
 interface KeyPage {
@@ -78,6 +80,19 @@ describe('API keys', () => {
     const { rows } = await client.query('SELECT * FROM access.keys WHERE id = $1', [id]);
     await client.end();
     expect(JSON.stringify(rows)).not.toContain(answer.body.key.slice(3));
+  });
+
+  it('get credentials for SQS only on request, returned once and stored encrypted', async () => {
+    expect(await create()).not.toHaveProperty('secretAccessKey');
+    const { key: _, accessKeyId, secretAccessKey, ...shown } = await create({ sqs: true });
+    expect(shown).toMatchObject({ id: accessKeyId, sqs: true });
+    expect(secretAccessKey).toMatch(/^[0-9a-f]{64}$/);
+    expect(JSON.stringify(shown)).not.toMatch(/secret/i);
+    expect(await access.must('GET', `/v1/keys/${shown.id}`)).toEqual(shown);
+    const client = new Client({ connectionString: bed.database.url });
+    await client.connect();
+    const { rows } = await client.query('SELECT * FROM access.keys').finally(() => client.end());
+    expect(JSON.stringify(rows)).not.toContain(secretAccessKey);
   });
 
   it('work in every process immediately after their creation', async () => {

@@ -206,7 +206,8 @@ describe('the encryption key', () => {
   });
 
   it('stays needed beside a new one until it is retired, and for secrets until their module says so', async () => {
-    await prepare({ modules: ['catalog', 'subscriptions'] });
+    const withSecrets = ['access', 'subscriptions', 'batches', 'sources'];
+    await prepare({ modules: ['catalog', ...withSecrets] });
     await prepare({ encryptionKey: OTHER_KEY, acceptedKeys: [KEY] });
     const needs = (key: Buffer) =>
       `may need the encryption key with the fingerprint ${fingerprintOf(key)}`;
@@ -215,7 +216,8 @@ describe('the encryption key', () => {
     const after = { encryptionKey: OTHER_KEY, retired: [fingerprintOf(KEY)] };
     await prepare(after);
     // As after the restore of an older dump.
-    await expect(prepare({ ...after, modules: ['subscriptions'] })).rejects.toThrow(needs(KEY));
+    for (const module of withSecrets)
+      await expect(prepare({ ...after, modules: [module] })).rejects.toThrow(needs(KEY));
   });
 
   it('is not left behind by the refused start that generated it', () =>

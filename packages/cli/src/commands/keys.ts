@@ -14,6 +14,7 @@ interface CreateOptions {
   readonly subscriptions?: string[];
   readonly tenant?: string;
   readonly expires?: string;
+  readonly sqs?: boolean;
 }
 
 /** A repeated option adds to the list. */
@@ -52,6 +53,7 @@ export function addKeys(program: Command, session: () => Session): void {
     .option('--subscriptions <ids>', 'limit it to these subscriptions', names)
     .option('--tenant <tenant>', "limit it to this tenant's events and subscriptions")
     .option('--expires <when>', '90d, 2031-03-01 (UTC) or a time (default: never)', futureTime)
+    .option('--sqs', 'print credentials for SQS clients; --json also shows the key for REST')
     .action((id, options) => create(session(), id, options));
   keys
     .command('show <id>')
@@ -76,14 +78,17 @@ const list = (session: Session) =>
     }),
   );
 
-/** Standard output has only the key, so that a script can capture it. */
+/** Standard output has only the key or the credentials, so that a script can capture them. */
 async function create(
   session: Session,
   id: string | undefined,
   { expires: expiresAt, ...rights }: CreateOptions,
 ) {
   const created = await session.request('POST', '/v1/keys', { body: { id, expiresAt, ...rights } });
-  await session.show(created, created.key);
+  const text = created.sqs
+    ? `AWS_ACCESS_KEY_ID=${created.accessKeyId}\nAWS_SECRET_ACCESS_KEY=${created.secretAccessKey}`
+    : created.key;
+  await session.show(created, text);
   const end = created.expiresAt === null ? 'never expires' : `expires at ${created.expiresAt}`;
   session.note(`The key ${created.id} ${end}. Store it now: Millrace cannot show it again.`);
 }

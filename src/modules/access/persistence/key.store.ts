@@ -2,7 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { InjectRepository } from '@nestjs/typeorm';
 import { Between, IsNull, MoreThan, Not, QueryFailedError, Repository } from 'typeorm';
 
+import { allRows } from '#common/database/all-rows.js';
 import { columnsOf } from '#common/database/columns-of.js';
+import { markSoleKey } from '#common/database/key-mark.js';
+import type { Reencrypted } from '#common/encryption/cipher.js';
 import {
   keyExpiring,
   keysState,
@@ -81,6 +84,31 @@ export class KeyStore {
     const keys = await tx.manager.find(KeyEntity, { where: { tenant }, lock });
     for (const key of keys) await revoke(tx, caller, key);
     return keys.length;
+  }
+
+  /** Stores and publishes a key's SQS secret, encrypted anew. A revoked key stays revoked. */
+  rewriteSecret(
+    uid: string,
+    reencrypt: (key: ApiKeyRecord) => Reencrypted<string | null>,
+  ): Promise<void> {
+    return this.unitOfWork.runWithoutWaiting(async (tx) => {
+      const lock = { mode: 'pessimistic_write' } as const;
+      const key = await tx.manager.findOne(KeyEntity, { where: { uid }, lock });
+      if (!key) return;
+      const { value, hasChanged } = reencrypt(key);
+      if (!hasChanged) return;
+      const change = { encryptedSecretAccessKey: value, version: key.version + 1 };
+      await tx.manager.update(KeyEntity, { uid }, change);
+      tx.publishState(keysState, uid, change.version, keyStateOf({ ...key, ...change }));
+    });
+  }
+
+  markSoleKey(fingerprint: string): Promise<void> {
+    return markSoleKey(this.keys.manager, fingerprint);
+  }
+
+  all(): AsyncIterable<ApiKeyRecord> {
+    return allRows(this.keys.manager, KeyEntity);
   }
 
   async find(id: string): Promise<ApiKeyRecord | undefined> {

@@ -4,7 +4,6 @@ import type { ConfigType } from '@nestjs/config';
 import { within } from '#common/async/wait.js';
 import { keysConfig } from '#common/config/keys.config.js';
 import { fingerprintOf, keyRingOf } from '#common/encryption/key-ring.js';
-import { keysState } from '#kafka/contracts/access.contracts.js';
 import {
   awaitMessages,
   reencryptJobs,
@@ -16,12 +15,12 @@ import {
   InstallationLog,
   type InstallationFacts,
 } from '#kafka/transport/installation/installation-log.js';
-import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { RotationNotReady } from '../domain/access.errors.js';
 import { judge, type ModuleProgress, type Rotation } from '../domain/key-rotation.js';
+import { ReencryptKeys } from './reencrypt-keys.js';
 
 /** The other modules that store something with the encryption key. */
 const REQUESTS = [reencryptSubscriptions, reencryptJobs, reencryptSources, awaitMessages];
@@ -41,7 +40,7 @@ export class SurveyRotation {
     @Inject(keysConfig.KEY) keys: ConfigType<typeof keysConfig>,
     @InjectRequestClient('access') private readonly requests: RequestClient,
     private readonly core: TransportCore,
-    private readonly reconciliation: Reconciliation,
+    private readonly reencryptKeys: ReencryptKeys,
   ) {
     this.own = keyRingOf(keys).map(fingerprintOf);
   }
@@ -91,14 +90,6 @@ export class SurveyRotation {
       if (key === this.own[0]) return { module, ...counts };
       throw new RotationNotReady(`A process of ${module} still writes with the key ${key}.`);
     });
-    return Promise.all([this.ownProgress(reencrypt), ...others]);
-  }
-
-  /** The records of API keys are signed. So are their tombstones, without which a key would revive. */
-  private async ownProgress(reencrypt: boolean): Promise<ModuleProgress> {
-    if (reencrypt) await this.reconciliation.renew(keysState);
-    const { table, signedByOtherKey } = await this.reconciliation.settled(keysState);
-    const remaining = new Set([...signedByOtherKey, ...table.displaced]).size;
-    return { module: 'access', remaining, unreadable: 0 };
+    return Promise.all([this.reencryptKeys.execute(reencrypt), ...others]);
   }
 }

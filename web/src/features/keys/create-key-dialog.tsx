@@ -18,10 +18,14 @@ export function CreateKeyDialog({ onClose }: { onClose: () => void }) {
   if (create.data)
     return (
       <Dialog title={`The key ${create.data.id} is ready`} onClose={onClose}>
-        <Notice tone="warn">
-          Copy it now. Millrace stores only its hash, and cannot show it again.
-        </Notice>
+        <Notice tone="warn">Copy it now. Millrace cannot show it again.</Notice>
         <TextView label="The new key" text={create.data.key} />
+        {create.data.sqs && (
+          <TextView
+            label="The credentials for SQS"
+            text={`AWS_ACCESS_KEY_ID=${create.data.accessKeyId}\nAWS_SECRET_ACCESS_KEY=${create.data.secretAccessKey}`}
+          />
+        )}
         <div className="dialog-actions">
           <Button variant="primary" onClick={onClose}>
             Done

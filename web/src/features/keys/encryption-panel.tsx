@@ -6,7 +6,10 @@ import { encryptionQuery } from './queries';
 export function EncryptionPanel() {
   const encryption = useQuery(encryptionQuery);
   return (
-    <Panel title="Encryption" description="Protects the secrets of webhooks and of S3 stores.">
+    <Panel
+      title="Encryption"
+      description="Protects the secrets of webhooks, sources, S3 stores and SQS clients."
+    >
       <Loaded query={encryption} what="the state of the encryption">
         {({ key, formerKeys, processes, message }) => (
           <Facts

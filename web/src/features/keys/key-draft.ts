@@ -11,6 +11,7 @@ export interface KeyDraft {
   subscriptions: string;
   /** In the browser's time zone; empty: never. */
   expires: string;
+  sqs: boolean;
 }
 
 /** The form at its start. */
@@ -21,6 +22,7 @@ export const EMPTY_DRAFT: KeyDraft = {
   topics: '',
   subscriptions: '',
   expires: '',
+  sqs: false,
 };
 
 /** The fault of the id, if it has one. */
@@ -39,6 +41,7 @@ export function bodyOf({
   topics,
   subscriptions,
   expires,
+  sqs,
 }: KeyDraft): Schemas['CreateKeyBody'] {
   const limits = {
     tenant: tenant.trim() || null,
@@ -49,6 +52,7 @@ export function bodyOf({
     id: id || undefined,
     scopes,
     expiresAt: fromLocalInput(expires),
+    sqs,
     ...(scopes.includes('admin') ? {} : limits),
   };
 }

@@ -19,7 +19,7 @@ export function KeyFields({
   onChange: (draft: KeyDraft) => void;
 }) {
   const { scopes } = draft;
-  const text = (name: Exclude<keyof KeyDraft, 'scopes'>) => ({
+  const text = (name: Exclude<keyof KeyDraft, 'scopes' | 'sqs'>) => ({
     value: draft[name],
     onChange: (value: string) => onChange({ ...draft, [name]: value }),
   });
@@ -78,6 +78,12 @@ export function KeyFields({
         label="Expires"
         hint="In your time zone. Without a time, the key works until you revoke it."
         {...text('expires')}
+      />
+      <Checkbox
+        label="SQS"
+        hint="Also create credentials for AWS's SDKs and Celery."
+        checked={draft.sqs}
+        onChange={(sqs) => onChange({ ...draft, sqs })}
       />
     </>
   );

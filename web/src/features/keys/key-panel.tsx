@@ -22,6 +22,7 @@ export function KeyPanel({ id, onClose }: Closable & { id: string }) {
               Tenant: <Limit names={key.tenant} />,
               Topics: <Topics {...key} />,
               Subscriptions: <Limit names={key.subscriptions} />,
+              'SQS credentials': key.sqs ? 'Yes' : 'No',
               Created: <Time value={key.createdAt} />,
               Expires: <Expiry {...key} />,
               'Last used': <Time value={key.lastUsedAt} />,
