@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { Worker } from '../support/worker.mjs';
-import { systems } from './systems/index.mjs';
 
 /** The messages of a first measurement, when the system's rate is not known yet. */
 const FIRST_COUNT = 2_000;
@@ -11,19 +10,25 @@ export class Contender {
   /** The last rate of each shape of load. */
   #rates = new Map();
 
-  constructor(name, server) {
+  constructor(name, server, from) {
     this.name = name;
     this.server = server;
+    this.from = from;
   }
 
-  /** Rejects with the reason if the system cannot run here. */
-  static async start(name) {
-    return new Contender(name, await systems[name].start());
+  /**
+   * Rejects with the reason if the system cannot run here.
+   * @param from the URL of the module whose `systems` has it
+   */
+  static async start(name, from = import.meta.resolve('./systems/index.mjs')) {
+    const { systems } = await import(from);
+    return new Contender(name, await systems[name].start(), from);
   }
 
   /** Creates a queue for `count` messages. */
   open(count, shape) {
-    return this.load.call('open', { name: this.name, target: this.server.target, count, shape });
+    const { name, from, server } = this;
+    return this.load.call('open', { name, from, target: server.target, count, shape });
   }
 
   /** Passes `messages` through a new queue, or as many as take about `seconds`. */

@@ -3,7 +3,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { monotonicMs } from '../support/monotonic.mjs';
 import { answerCalls } from '../support/worker.mjs';
 import { cpuSecondsByName } from './processes.mjs';
-import { systems } from './systems/index.mjs';
 import { PROBE, Tally } from './tally.mjs';
 
 const BYTES = 300;
@@ -54,7 +53,8 @@ async function timedSend({ processes, ...shape }) {
 
 answerCalls({
   /** Creates a queue for `count` messages. The other calls use it. */
-  async open({ name, target, count, shape }) {
+  async open({ name, from, target, count, shape }) {
+    const { systems } = await import(from);
     queue = await systems[name].open(target, `bench-${Date.now()}`, shape);
     tally = new Tally(count);
   },

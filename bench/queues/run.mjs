@@ -11,6 +11,7 @@ import { formatTable, rowsOf } from '../webhooks/table.mjs';
 import { backlog } from './backlog.mjs';
 import { comparisons } from './comparisons.mjs';
 import { Contender } from './contender.mjs';
+import { choose, positive } from './options.mjs';
 import { systems } from './systems/index.mjs';
 
 const WARM_UP_SECONDS = 2;
@@ -30,21 +31,8 @@ const { positionals, values } = parseArgs({
   },
 });
 
-/** The named ones, or all if none is named. */
-function choose(all, named = []) {
-  const unknown = named.find((name) => !all.includes(name));
-  if (unknown !== undefined) throw new Error(`There is no ${unknown}: ${all.join(', ')}`);
-  return named.length === 0 ? all : named;
-}
-
-function positive(option) {
-  const number = Number(values[option]);
-  if (number > 0) return number;
-  throw new Error(`--${option} must be a positive number`);
-}
-
 const [messages, seconds, waiting, rounds] = ['messages', 'seconds', 'backlog', 'rounds'].map(
-  positive,
+  (option) => positive(values, option),
 );
 const scenarios = choose([...Object.keys(comparisons), 'backlog'], positionals);
 const compared = scenarios.filter((name) => name in comparisons);

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bundlePackages } from '../../../scripts/bundle-packages.mjs';
 import { Platform } from '../../webhooks/platform.mjs';
-import { JsonClient } from '../clients.mjs';
+import { JsonClient, pull } from '../clients.mjs';
 
 const BATCH = 'application/cloudevents-batch+json';
 
@@ -48,6 +48,18 @@ async function throughLibrary({ origin, apiKey }, name) {
   };
 }
 
+/** Receives and acknowledges in two calls, as a client of SQS must. */
+const separateCalls = (call, name, max) => ({
+  receive: async () =>
+    (await call('POST', `/v1/queues/${name}/receive`, { max, waitSeconds: 1 })).messages,
+  dataOf: ({ event }) => event.data,
+  async ack(messages) {
+    const receipts = messages.map(({ receipt }) => receipt);
+    const { results } = await call('POST', `/v1/queues/${name}/ack`, { receipts });
+    if (!results.every(({ ok }) => ok)) throw new Error(`ack: ${JSON.stringify(results)}`);
+  },
+});
+
 /** Millrace as `npm start` runs it: a topic of four partitions, and a queue with default settings. */
 export const millrace = {
   async start() {
@@ -63,7 +75,11 @@ export const millrace = {
     };
   },
 
-  async open({ origin, authorization, apiKey }, name, { viaLibrary }) {
+  async open(
+    { origin, authorization, apiKey },
+    name,
+    { viaLibrary, partitions = 4, separateAcks },
+  ) {
     const client = new JsonClient(origin);
     const call = (method, path, body, type = 'application/json') =>
       client.send(method, path, { authorization, 'content-type': type }, JSON.stringify(body));
@@ -81,14 +97,14 @@ export const millrace = {
         held = messages;
       }
     }
-    await call('PUT', topic, { partitions: 4 });
+    await call('PUT', topic, { partitions });
     await call('POST', '/v1/subscriptions', { id: name, topic: name, kind: 'queue' });
     return {
       send: (messages) =>
         messages.length === 1
           ? call('POST', `${topic}/events`, messages[0])
           : call('POST', `${topic}/events`, messages.map(eventOf), BATCH),
-      work,
+      work: separateAcks ? (max, tally) => pull(tally, separateCalls(call, name, max)) : work,
       ...(viaLibrary && (await throughLibrary({ origin, apiKey }, name))),
       async remove() {
         await client.send('DELETE', `/v1/subscriptions/${name}`, { authorization });
