@@ -99,6 +99,106 @@ describe('a queue', () => {
   });
 });
 
+describe('a queue with a dead-letter topic', () => {
+  const createTopic = (more = {}) => millrace().createTopic({ partitions: 1, ...more });
+  const workerOf = async (topic: string, queue = {}) =>
+    new QueueWorker(millrace(), await millrace().createQueue(topic, { queue }));
+  const moveErrorOf = async (worker: QueueWorker) =>
+    (
+      await eventually(
+        () => deadLetters(worker, 1),
+        ([letter]) => letter!.moveError !== undefined,
+      )
+    )[0]!.moveError;
+
+  it('moves a dead letter there, but not in a circle', async () => {
+    const [topic, target] = await Promise.all([createTopic(), createTopic()]);
+    const first = await workerOf(topic, { deadLetterTopic: target });
+    const second = await workerOf(target, { deadLetterTopic: topic });
+    const event = {
+      specversion: '1.0',
+      id: '1',
+      source: '/test',
+      type: 'test',
+      time: '2026-01-01T00:00:00Z',
+      tenant: 'red',
+      partitionkey: 'k',
+      colour: 'blue',
+      datacontenttype: 'application/json',
+      data: { total: 1 },
+    };
+    await millrace().call('POST', `/v1/topics/${topic}/events`, {
+      json: { ...event, delayseconds: 0 },
+      headers: { 'content-type': 'application/cloudevents+json' },
+    });
+    await first.settle('reject', await first.lease(1));
+    const moved = await second.lease(1);
+    expect(moved[0]!.event).toEqual({
+      ...event,
+      deadlettersource: first.id,
+      deadletterdeliveries: '1',
+    });
+    await deadLetters(first, 0);
+    await second.settle('reject', moved);
+    expect(await moveErrorOf(second)).toMatchObject({ code: 'QUEUES.DEAD_LETTER_LOOP' });
+    const fate = await eventually(
+      () =>
+        millrace().must<{ data: { state: string }[] }>(
+          'GET',
+          `/v1/topics/${topic}/events/0/0/fate`,
+        ),
+      ({ data }) => !['unavailable', 'pending'].includes(data[0]!.state),
+    );
+    expect(fate.data).toMatchObject([{ state: 'passed', deliveredAt: null }]);
+  });
+
+  it('keeps a letter that the topic refuses, says why, and moves it later', async () => {
+    const target = await createTopic({ maxEventBytes: 1_024 });
+    const reader = await workerOf(target);
+    const topic = await createTopic();
+    const worker = await workerOf(topic, { deadLetterTopic: target });
+    const large = 'x'.repeat(2_000);
+    for (const json of [large, 'small'])
+      await millrace().call('POST', `/v1/topics/${topic}/events?type=test`, { json });
+    await worker.settle('reject', await worker.lease(2));
+    expect(labelsOf(await reader.lease(1))).toEqual(['small']);
+    expect(await moveErrorOf(worker)).toMatchObject({ code: 'INGEST.EVENT_TOO_LARGE' });
+    await millrace().must('PUT', `/v1/topics/${target}`, {
+      json: { partitions: 1, maxEventBytes: 4_096 },
+    });
+    expect(labelsOf(await reader.lease(1))).toEqual([large]);
+    await deadLetters(worker, 0);
+  });
+
+  it('needs a fitting topic, and the right to publish there unless the topic stays', async () => {
+    const [topic, target, deduplicating] = await Promise.all([
+      createTopic(),
+      createTopic(),
+      createTopic({ deduplicationSeconds: 60 }),
+    ]);
+    const manager = millrace().as(await millrace().createKey({ scopes: ['manage'] }));
+    const limited = millrace().as(
+      await millrace().createKey({ scopes: ['manage', 'publish'], topics: [topic] }),
+    );
+    const { id } = await workerOf(topic);
+    const put = (client: typeof manager, deadLetterTopic: string, name = id) =>
+      client.call('PUT', `/v1/subscriptions/${name}`, {
+        json: { topic, kind: 'queue', queue: { deadLetterTopic } },
+      });
+    for (const [client, wanted, code] of [
+      [manager, target, 'AUTH.SCOPE_MISSING'],
+      [limited, target, 'AUTH.TOPIC_FORBIDDEN'],
+      [millrace(), topic, 'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_INVALID'],
+      [millrace(), deduplicating, 'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_INVALID'],
+      [millrace(), 'no-such-topic', 'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING'],
+    ] as const)
+      for (const name of [id, uniqueName('queue')])
+        expect((await put(client, wanted, name)).body).toMatchObject({ code });
+    for (const client of [millrace(), manager])
+      expect((await put(client, target)).status).toBe(200);
+  });
+});
+
 describe('a queue that gets bad input', () => {
   let given: Awaited<ReturnType<typeof leasedQueue>>;
   beforeAll(async () => {
@@ -127,7 +227,7 @@ describe('a queue that gets bad input', () => {
     ['a number as a receipt', 'reject', { receipts: [1] }],
     ['a negative delay', 'nack', { receipts: ['r'], delaySeconds: -1 }],
     ['a lease of more than 12 h', 'extend', { receipts: ['r'], leaseSeconds: 43_201 }],
-    ['a lease of no time', 'receive', { leaseSeconds: 0 }],
+    ['a lease of no time', 'extend', { receipts: ['r'], leaseSeconds: 0 }],
     ['a wait of 21 s', 'receive', { waitSeconds: 21 }],
     ['no messages', 'receive', { max: 0 }],
     ['1,001 messages', 'receive', { max: 1_001 }],

@@ -1,6 +1,6 @@
 /**
  * Long because `npm run client:types` generates it from the OpenAPI document. Do not edit it.
- * Source: e57901a7c255275fc28512049a2ab7e50ef821bd0d6a1dd57cc287d5c7bb7b54
+ * Source: f3eae17476e683f4f1dda47f3cc1e9c66371597a76d614be1ba58e7b03c18d91
  */
 export interface paths {
     "/livez": {
@@ -4361,6 +4361,8 @@ export interface components {
             deadAt: string;
             /** @description Error of the last attempt. */
             error: components["schemas"]["AttemptFaultView"];
+            /** @description Why the last move to the queue's `deadLetterTopic` failed. */
+            moveError?: components["schemas"]["AttemptFaultView"];
         };
         DeadLetterSummaryPageView: {
             data: components["schemas"]["DeadLetterSummaryView"][];
@@ -4395,6 +4397,8 @@ export interface components {
             deadAt: string;
             /** @description Error of the last attempt. */
             error: components["schemas"]["AttemptFaultView"];
+            /** @description Why the last move to the queue's `deadLetterTopic` failed. */
+            moveError?: components["schemas"]["AttemptFaultView"];
             /** @description Headers of the Kafka record that are not attributes of the event. */
             headers: components["schemas"]["RecordHeaderView"][];
             /** @description The event in CloudEvents JSON format. */

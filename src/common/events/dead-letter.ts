@@ -3,5 +3,14 @@
 /** The id of the queue. */
 export const DEAD_LETTER_SOURCE = 'deadlettersource';
 
-/** How often that queue has delivered the message. Kafka's headers return it as text. */
+/** How often the message was delivered, in all queues so far. Kafka's headers return it as text. */
 export const DEAD_LETTER_DELIVERIES = 'deadletterdeliveries';
+
+/** Why a topic cannot take dead letters; undefined: it can. */
+export const deadLetterTopicProblem = (topic: {
+  readonly name: string;
+  readonly deduplicationSeconds?: number;
+}): string | undefined =>
+  topic.deduplicationSeconds
+    ? `The topic "${topic.name}" has deduplicationSeconds, so it would drop an event that fails a second time. Choose a topic without it.`
+    : undefined;

@@ -83,6 +83,10 @@ export const deadLetterSchema = s.named('DeadLetterSummaryView', {
   attempts: s.integer(),
   deadAt: s.time(),
   error: { ...attemptFaultSchema, description: 'Error of the last attempt.' },
+  moveError: s.optional({
+    ...attemptFaultSchema,
+    description: "Why the last move to the queue's `deadLetterTopic` failed.",
+  }),
 });
 export type DeadLetterSummary = s.Infer<typeof deadLetterSchema>;
 

@@ -44,6 +44,8 @@ const definitionErrors = [
   'FILES.URL_INVALID',
   'REQUEST.ALL_TENANTS_CONFLICT',
   'SUBSCRIPTIONS.BATCH_LIMIT_INVALID',
+  'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_INVALID',
+  'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING',
   'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID',
   'SUBSCRIPTIONS.QUEUE_DELAY_INVALID',
   'SUBSCRIPTIONS.RECORD_HEADERS_FORBIDDEN',
@@ -112,7 +114,7 @@ export const updateSubscription = defineChange({
   exactNumbers: true,
   replySchema: subscriptionSchema,
   twin: ['PATCH /v1/subscriptions/{id}'],
-  errors: [...definitionErrors, ...changeErrors],
+  errors: [...definitionErrors, ...changeErrors, 'AUTH.TOPIC_FORBIDDEN'],
   example: {
     request: { id: 'mail', patch: { webhook: { timeoutSeconds: 10 } } },
     reply: subscriptionExample,

@@ -12,6 +12,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { DeliveryModule } from '#shared/delivery/delivery.module.js';
 import type { DeliveryPolicies, PullPolicy } from '#shared/delivery/engine/ports.js';
+import { ingestClientFor } from '#shared/ingest/ingest-client.js';
 import { queuePolicy } from './domain/queue-policy.js';
 import { Receipts } from './domain/receipt.js';
 import { PurgeController } from './http/purge.controller.js';
@@ -21,6 +22,7 @@ import { QueuesHandlers } from './kafka/queues.handlers.js';
 import { QueueAccess } from './owners/queue-access.js';
 import { QueueOwners } from './owners/queue-owners.js';
 import { CountMessages } from './use-cases/count-messages.js';
+import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
 import { PeekMessages } from './use-cases/peek-messages.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
 import { ReceiveMessages } from './use-cases/receive-messages.js';
@@ -57,6 +59,8 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
           useFactory: (keys: ConfigType<typeof keysConfig>) => new Receipts(...keyRingOf(keys)),
           inject: [keysConfig.KEY],
         },
+        ingestClientFor('queues'),
+        MoveDeadLetters,
         PeekMessages,
         PurgeQueue,
         QueueAccess,

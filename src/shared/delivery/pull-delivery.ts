@@ -39,6 +39,8 @@ export const pullLimits: DeliveryLimits = {
 @Injectable()
 export class PullDelivery implements DeliveryMode {
   readonly wholeTopics = true;
+  /** See `PullServices.onDeadLetters`. The module may set it. */
+  onDeadLetters: ((subscriptionUid: string) => void) | undefined;
   private engine: DeliveryEngine | undefined;
   private readonly stalls = new StallReporter((stalls) => this.stallStore.put(stalls));
   private readonly reporting = new PeriodicTask({
@@ -63,7 +65,8 @@ export class PullDelivery implements DeliveryMode {
     const { policies, delayedRows, store: deadLetters } = this;
     const counts = this.metrics.of(state.topic);
     const { recorder } = this.reporter;
-    const own = { policies, delayedRows, deadLetters, counts, recorder };
+    const onDeadLetters = (uid: string): void => this.onDeadLetters?.(uid);
+    const own = { policies, onDeadLetters, delayedRows, deadLetters, counts, recorder };
     return new PullSubscriber(state, { ...services, ...own });
   };
 
@@ -82,6 +85,11 @@ export class PullDelivery implements DeliveryMode {
     if (!(subscriber instanceof PullSubscriber)) return undefined;
     const { topic } = subscriber.state;
     return this.engine?.isAssigned({ topic, partition: 0 }) ? subscriber : undefined;
+  }
+
+  /** See `DeliveryEngine.rowsRemoved`. */
+  rowsRemoved(subscriptionUid: string): void {
+    this.engine?.rowsRemoved(subscriptionUid);
   }
 
   private reportStalls(): Promise<void> {

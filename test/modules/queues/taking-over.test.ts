@@ -68,6 +68,18 @@ describe('the next owner of a queue', () => {
     expect(await app.receive(queue, 1)).toMatchObject([{ alone: true, leaseSeconds: 3_600 }]);
   });
 
+  it('knows the first delivery of a message, and its ended lease', async () => {
+    await app.publish(queue, 'a');
+    const first = await app.receive(queue, 1, { leaseSeconds: 0 });
+    expect(first[0]).not.toHaveProperty('firstDeliveredAt');
+    await restart();
+    for (const verb of ['extend', 'nack'])
+      expect(await app.settle(queue, verb, first)).toEqual(['ok']);
+    expect(await app.receive(queue, 1)).toMatchObject([
+      { deliveryCount: 2, firstDeliveredAt: first[0]!.leaseExpiresAt },
+    ]);
+  });
+
   it('accepts the ack of an expired event, and records a gap for a returned one', async () => {
     await app.publish(queue, 'ab');
     const [a, b] = await app.receive(queue, 2);

@@ -239,6 +239,21 @@ describe('the plan', () => {
     expect(planned(file, { topics: [], rehearsals }).refused).toContain('for 90 s');
   });
 
+  it.each([
+    ['failed', true],
+    ['other', false],
+  ])(
+    'with the new topic %s, accepts a queue that lacks its dead-letter topic: %s',
+    (name, accepts) => {
+      const file = {
+        topics: { [name]: {} },
+        subscriptions: { jobs: { ...jobs, queue: { deadLetterTopic: 'failed' } } },
+      };
+      const rehearsals = { jobs: { code: 'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING' } };
+      expect(planned(file, { rehearsals }).refused === '').toBe(accepts);
+    },
+  );
+
   it('adds partitions once that is allowed', () => {
     expect(
       planned({ topics: { orders: { partitions: 8 } } }, {}, { allowReorder: true }),

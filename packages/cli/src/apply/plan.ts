@@ -16,6 +16,7 @@ import {
   type TenantDefinition,
   type TopicDefinition,
 } from './definitions.js';
+import { getsRoom, getsTarget } from './prerequisites.js';
 import { missingTenants } from './tenant-rule.js';
 
 type Views = components['schemas'];
@@ -236,16 +237,6 @@ function isCured(body: SubscriptionDefinition, code: string, ofTopic: Change | u
   return code === 'SUBSCRIPTIONS.QUEUE_DELAY_INVALID' && seconds >= longestWaitOf(body);
 }
 
-/** Whether the plan raises the limit of endpoints because of which a subscription was rejected. */
-const getsRoom = ({ tenant }: SubscriptionDefinition, code: string, earlier: readonly Change[]) =>
-  code === 'SUBSCRIPTIONS.TOO_MANY_ENDPOINTS' &&
-  earlier
-    .flatMap((each) => (each.kind === 'tenant' && each.name === tenant && each.differences) || [])
-    .some(
-      ({ field, from, to }) =>
-        field === 'limits.endpoints' && Number(to ?? Infinity) > Number(from),
-    );
-
 /** A dry run knows only the present retention, so only the plan can compare with the new one. */
 function clashWithRetention(body: SubscriptionDefinition, ofTopic: Change | undefined) {
   const seconds = newRetentionOf(ofTopic) ?? Infinity;
@@ -270,6 +261,7 @@ function planSubscription(
   if (
     'code' in rehearsal &&
     !isCured(body, rehearsal.code, ofTopic) &&
+    !getsTarget(body, rehearsal.code, earlier) &&
     !getsRoom(body, rehearsal.code, earlier)
   )
     return refused(`${rehearsal.message} (${rehearsal.code})`);

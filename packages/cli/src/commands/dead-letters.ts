@@ -32,13 +32,13 @@ export function addDeadLetters(program: Command, session: () => Session): void {
 const list = (session: Session, subscription: string) =>
   session.list(
     (query) => session.request('GET', PATH, { params: { id: subscription }, query }),
-    ({ id, deadAt, type, attempts, error, ...letter }) => ({
+    ({ id, deadAt, type, attempts, error, moveError, ...letter }) => ({
       id,
       deadAt,
       type,
       key: keyCellOf(letter),
       attempts,
-      error: error.message,
+      error: moveError ? `${error.message} (Not moved: ${moveError.message})` : error.message,
     }),
   );
 

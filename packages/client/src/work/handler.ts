@@ -5,6 +5,8 @@ import type { Message } from '../events.js';
 export interface QueueMessage<Data = unknown> extends Message<Data> {
   /** 1 for the first delivery. */
   readonly deliveryCount: number;
+  /** RFC 3339. The first delivery does not have it. */
+  readonly firstDeliveredAt?: string;
   readonly receipt: string;
   readonly leaseSeconds: number;
   /** Its lease has expired twice, so it may crash workers. No other handler runs beside it. */

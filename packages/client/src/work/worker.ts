@@ -77,6 +77,8 @@ export class Worker<Data> {
     const { concurrency = 1, timeoutSeconds = Infinity, signal } = this.#options;
     requireThat(typeof this.#handler === 'function', 'Pass a handler as the second argument.');
     requireThat(Number.isInteger(concurrency) && concurrency > 0, 'Set concurrency to 1 or more.');
+    // Millrace accepts 0, but every worker would then run the same message.
+    requireThat(this.#options.leaseSeconds !== 0, 'Set leaseSeconds to 1 or more.');
     requireThat(
       timeoutSeconds === Infinity || (timeoutSeconds > 0 && timeoutSeconds <= MAX_TIMEOUT_SECONDS),
       `Set timeoutSeconds above 0 and up to ${MAX_TIMEOUT_SECONDS}, or to Infinity.`,

@@ -53,3 +53,18 @@ export class OwnerUnavailable extends errorClass('QUEUES.OWNER_UNAVAILABLE', 'un
     super('No process serves this queue at present. Try again.', {}, options);
   }
 }
+
+/** The dead-letter topic could drop the event. */
+export class DeadLetterTopicInvalid extends errorClass(
+  'QUEUES.DEAD_LETTER_TOPIC_INVALID',
+  'conflict',
+) {}
+
+/** A dead letter would go round in a circle of queues. */
+export class DeadLetterLoop extends errorClass('QUEUES.DEAD_LETTER_LOOP', 'invalid') {
+  constructor() {
+    super(
+      'The event was moved before, and the dead-letter topic leads back to this queue. Redrive or delete it.',
+    );
+  }
+}

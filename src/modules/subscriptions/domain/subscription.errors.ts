@@ -124,6 +124,22 @@ export class QueueBackoffInvalid extends errorClass(
 /** A queue's delay, or a pause of its backoff, outlasts the topic's retention. */
 export class QueueDelayInvalid extends errorClass('SUBSCRIPTIONS.QUEUE_DELAY_INVALID', 'invalid') {}
 
+/** A queue's dead-letter topic is its own, or could drop dead letters. */
+export class DeadLetterTopicUnfit extends errorClass(
+  'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_INVALID',
+  'invalid',
+) {}
+
+/** A queue's dead-letter topic does not exist. */
+export class DeadLetterTopicMissing extends errorClass(
+  'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING',
+  'invalid',
+) {
+  constructor(topic: string) {
+    super(`The dead-letter topic "${topic}" does not exist. Create it first.`, { topic });
+  }
+}
+
 /** A limit that closes batches is out of its range. */
 export class BatchLimitInvalid extends errorClass('SUBSCRIPTIONS.BATCH_LIMIT_INVALID', 'invalid') {
   constructor(field: string, minimum: number, maximum: number) {

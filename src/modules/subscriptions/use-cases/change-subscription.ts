@@ -9,6 +9,7 @@ import {
   subscriptionUpdated,
   type FilterExpression,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
@@ -28,6 +29,7 @@ import {
   type SubscriptionChange,
 } from '../domain/subscription.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
+import { requireDeadLetterTopic, requireRightToMove } from '../kinds/dead-letter-topic.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
 import { requireVisible, SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
@@ -77,18 +79,23 @@ function changedFields(before: Subscription, after: Subscription): readonly stri
  */
 @Injectable()
 export class ChangeSubscription {
+  private readonly topicsByName: StateIndex<TopicState>;
+
   constructor(
     private readonly store: SubscriptionStore,
     private readonly positions: LogPositions,
     private readonly writer: SubscriptionWriter,
     private readonly settings: SubscriptionSettings,
     @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
-  ) {}
+  ) {
+    this.topicsByName = topics.indexBy(({ name }) => name);
+  }
 
   /**
    * @throws SubscriptionNotFound, PreconditionFailed, FieldImmutable, FilterInvalid,
    * RecordHeadersForbidden, QueueDelayInvalid, TenantRequired, AllTenantsConflict, LogUnavailable,
-   * and the errors of SubscriptionSettings.requirePermitted
+   * and the errors of SubscriptionSettings.requirePermitted, requireRightToMove and
+   * requireDeadLetterTopic
    */
   async execute(
     principal: Principal,
@@ -131,6 +138,8 @@ export class ChangeSubscription {
     const revised = this.settings.revise(named, revision.settingsOf, principal);
     if (revised.kind === 'queue' && present.kind === 'queue')
       requireWithinRetention(revised.settings, topic?.retentionSeconds, present.settings);
+    // Again, because another request may have changed the setting before the lock.
+    requireRightToMove(principal, revised, present);
     requireAudience(revised, topic);
     const filter = revision.filterOf(present);
     const filtered = changesFilter(present, filter) ? withFilter(revised, filter, from) : revised;
@@ -158,6 +167,11 @@ export class ChangeSubscription {
     const filter = revision.filterOf(seen);
     compileFilter(filter);
     await this.settings.requirePermitted(seen, revision.settingsOf, principal);
+    if (seen.kind === 'queue') {
+      const wanted = this.settings.revise(seen, revision.settingsOf, principal);
+      const target = requireRightToMove(principal, wanted, seen);
+      if (target !== undefined) await requireDeadLetterTopic(this.topicsByName, target, seen.topic);
+    }
     const keepsFilter = seen.status === 'broken' || !changesFilter(seen, filter);
     if (keepsFilter) return { from: {} };
     const { offsets, leaderEpochs } = await this.positions.fixStart(seen.topic, 'latest');

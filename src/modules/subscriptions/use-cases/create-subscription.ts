@@ -33,6 +33,7 @@ import { requireKind, type SubscriptionInput } from '../domain/subscription-inpu
 import { SubscriptionIdTaken, TooManyEndpoints } from '../domain/subscription.errors.js';
 import { appendRevision, type Subscription } from '../domain/subscription.js';
 import { requireNoHeadersInBatches } from '../domain/webhook/webhook-batch.js';
+import { requireDeadLetterTopic, requireRightToMove } from '../kinds/dead-letter-topic.js';
 import { SubscriptionSettings } from '../kinds/subscription-settings.js';
 import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
@@ -64,7 +65,7 @@ export class CreateSubscription {
    * @throws SubscriptionIdTaken, TooManyEndpoints, IdForbidden, UnknownKind, PositionInvalid,
    * TopicNotFound, TenantForbidden, TenantRequired, AllTenantsConflict, FilterInvalid,
    * RecordHeadersForbidden, QueueDelayInvalid, LogUnavailable, and the errors of
-   * SubscriptionSettings.create
+   * SubscriptionSettings.create, requireRightToMove and requireDeadLetterTopic
    */
   async execute(
     principal: Principal,
@@ -139,6 +140,7 @@ export class CreateSubscription {
       principal,
     );
     requireNoHeadersInBatches(kindAndSettings, recordHeaders);
+    const target = requireRightToMove(principal, kindAndSettings);
     // The topic may just have got `requireTenant`, through another process.
     if (lacksTenant(audience)) await this.table.caughtUp();
     // Last, so that a dry run checks the definition also for a topic that does not exist yet.
@@ -147,6 +149,7 @@ export class CreateSubscription {
     if (topic === undefined) throw new TopicNotFound(input.topic);
     if (kindAndSettings.kind === 'queue')
       requireWithinRetention(kindAndSettings.settings, topic.retentionSeconds);
+    if (target !== undefined) await requireDeadLetterTopic(this.topics, target, topic.name);
     const { kafkaTopicId, offsets, leaderEpochs } = await this.positions.fixStart(
       topic.name,
       requestedStart,

@@ -66,6 +66,16 @@ export interface LeaseId {
   readonly number: number;
 }
 
+/** The newest lease of an event that waits again. Its worker may still extend it, or nack. */
+export interface EndedLease {
+  readonly id: LeaseId;
+  /** `receive`: the worker asked for a lease of no time. */
+  readonly by: 'expiry' | 'nack' | 'receive';
+  /** The counts while it ran. */
+  readonly attempts: number;
+  readonly expiredLeases: number;
+}
+
 /** The new state of a pending record. */
 export interface PendingWrite extends PendingName {
   readonly state: PendingState;
@@ -82,6 +92,7 @@ export interface PendingWrite extends PendingName {
   readonly expiredLeases?: number | undefined;
   /** When the first lease that counts began. */
   readonly firstDeliveredAt?: number | undefined;
+  readonly endedLease?: EndedLease | undefined;
   /** Null keeps the stored record. If there is none, the log has it. */
   readonly record: KeptRecord | null;
   /** Null keeps the stored summary. The same applies to `error`. */
@@ -182,6 +193,7 @@ export interface PendingRecord extends PendingName {
   readonly lease?: LeaseId | undefined;
   readonly expiredLeases?: number | undefined;
   readonly firstDeliveredAt?: number | undefined;
+  readonly endedLease?: EndedLease | undefined;
   /** Null: it has not failed. */
   readonly pause: RetryPause | null;
   readonly operationId: string | null;

@@ -1,6 +1,6 @@
 import type { AttemptFault, EventSummary } from '#kafka/contracts/delivery-shapes.js';
 import type { Batch } from './batch.js';
-import type { PendingName, KeptRecord, LeaseId } from './checkpoint.js';
+import type { EndedLease, PendingName, KeptRecord, LeaseId } from './checkpoint.js';
 import type { Keyed } from './key-table.js';
 import type { RetryPause } from './retry-schedule.js';
 
@@ -131,6 +131,8 @@ export class Delivery implements Keyed {
   lease: LeaseId | null = null;
   /** Acks of leases before this one do not count; null: all do. */
   lastLease: LeaseId | null = null;
+  /** Null: it is leased, was released, or no worker has had it. */
+  endedLease: EndedLease | null = null;
   /** How many of its failed attempts ended without a word from the worker. */
   expiredLeases = 0;
   /** When the first lease that counts began, in Unix milliseconds; null: unknown. */

@@ -246,6 +246,7 @@ export class LaneJournal {
       lease: delivery.lease ?? undefined,
       expiredLeases: delivery.expiredLeases || undefined,
       firstDeliveredAt: delivery.firstDeliveredAt ?? undefined,
+      endedLease: delivery.endedLease ?? undefined,
       record: isStored ? record : null,
       summary: state === 'dead' || record !== null ? summarise(delivery) : delivery.summary,
       error: delivery.error,

@@ -704,7 +704,6 @@ export class Lane {
     delivery.rowState = 'stored';
     delivery.rowHasRecord = this.keepsRecords ? stored.state !== 'parked' : redriven;
     delivery.attempts = stored.attempts;
-    delivery.firstDeliveredAt = stored.firstDeliveredAt ?? null;
     if (stored.state !== 'redrive') delivery.expiredLeases = stored.expiredLeases ?? 0;
     delivery.due = stored.state === 'retry' || stored.state === 'delayed' ? stored.due : null;
     delivery.pause = stored.pause;

@@ -1,5 +1,5 @@
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
-import type { LeaseId, PendingRecord } from './checkpoint.js';
+import type { EndedLease, LeaseId, PendingRecord } from './checkpoint.js';
 import { Delivery } from './delivery.js';
 import { LaneDelays, type DelayKeeper } from './lane-delays.js';
 import type { LaneChanges } from './lane-journal.js';
@@ -37,12 +37,14 @@ export class LeasingLane extends Lane {
   /**
    * @param onFault called for each event that becomes a dead letter when it is read
    * @param wantedReady how many ready deliveries the present requests need
+   * @param onDeadLetters called when a checkpoint has stored dead letters
    */
   constructor(
     options: LaneOptions,
     keeper: DelayKeeper,
     private readonly onFault: () => void,
     private readonly wantedReady: () => number,
+    private readonly onDeadLetters: () => void,
   ) {
     super(options);
     this.delays = new LaneDelays(this.queue, this.rows, this.journal, keeper);
@@ -156,6 +158,7 @@ export class LeasingLane extends Lane {
   lease(delivery: Delivery, id: LeaseId, until: number): void {
     delivery.lease = id;
     delivery.lastLease = id;
+    delivery.endedLease = null;
     delivery.pause = null;
     delivery.due = until;
     this.leases.set(delivery, until);
@@ -168,6 +171,21 @@ export class LeasingLane extends Lane {
     const delivery = this.leases.take(now);
     if (delivery !== undefined) delivery.lease = null;
     return delivery;
+  }
+
+  /** Remembers the lease that has just ended, before its end changes the counts. */
+  noteEnd(delivery: Delivery, by: EndedLease['by']): void {
+    const { lastLease: id, attempts, expiredLeases } = delivery;
+    delivery.endedLease = id && { id, by, attempts, expiredLeases };
+  }
+
+  /** Takes a waiting delivery, as if this lease had not ended. The caller decides what becomes of it. */
+  undoEnd(delivery: Delivery, { id, attempts, expiredLeases }: EndedLease): void {
+    this.withdraw(delivery);
+    delivery.lastLease = id;
+    delivery.endedLease = null;
+    delivery.attempts = attempts;
+    delivery.expiredLeases = expiredLeases;
   }
 
   /** Ends the lease or the wait of a delivery. The caller decides what becomes of it. */
@@ -279,7 +297,10 @@ export class LeasingLane extends Lane {
     super.restore(stored, readAt);
     const delivery = this.find(stored);
     const { lease, due, state } = stored;
-    if (state === 'redrive' && delivery?.lease === null) delivery.lastLease = REDRIVEN;
+    if (state === 'redrive' && delivery?.lease === null) {
+      delivery.lastLease = REDRIVEN;
+      delivery.endedLease = null;
+    }
     if (state !== 'retry' || delivery?.state !== 'retrying') return;
     if (lease === undefined) return this.delays.admit(delivery);
     if (lease.seek !== this.seek) return this.queue.wait(delivery, 0);
@@ -309,6 +330,7 @@ export class LeasingLane extends Lane {
 
   override stored(changes: LaneChanges): void {
     super.stored(changes);
+    if (changes.writes.some(({ state }) => state === 'dead')) this.onDeadLetters();
     for (const delivery of changes.ended) this.leave(delivery);
     for (const [index, delivery] of changes.written.entries()) {
       if (this.delays.stored(delivery, changes.writes[index]?.state)) this.endDeferred(delivery);
@@ -322,6 +344,13 @@ export class LeasingLane extends Lane {
   /** Until `rematch`, the lane's position says nothing about the missed events. */
   protected override releaseHeld(): void {
     if (this.isMatching) super.releaseHeld();
+  }
+
+  protected override deliveryOf(stored: PendingRecord, readAt: number): Delivery {
+    const delivery = super.deliveryOf(stored, readAt);
+    delivery.firstDeliveredAt = stored.firstDeliveredAt ?? null;
+    delivery.endedLease = stored.endedLease ?? null;
+    return delivery;
   }
 
   protected override isOrdered(): boolean {

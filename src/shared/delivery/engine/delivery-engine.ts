@@ -110,6 +110,7 @@ export class DeliveryEngine implements PartitionGroupListener {
   private readonly mirrored = new WeakMap<PartitionOwner, number>();
   /** Subscriptions that have reached their limit on rows, in the order of their next recounts. */
   private readonly full = new Set<Subscriber>();
+  private readonly withRemovedRows = new Set<string>();
 
   constructor(private readonly options: DeliveryEngineOptions) {
     const { store, eventLog, log } = options;
@@ -192,6 +193,11 @@ export class DeliveryEngine implements PartitionGroupListener {
   /** Polls for requested redrives, retries and seeks now, instead of at the next interval. */
   wake(): void {
     void this.pollRequests();
+  }
+
+  /** Counts a subscription's rows again at the next poll, so that removed ones make room. */
+  rowsRemoved(subscriptionUid: string): void {
+    this.withRemovedRows.add(subscriptionUid);
   }
 
   onAssigned(partitions: readonly TopicPartition[]): void {
@@ -450,7 +456,8 @@ export class DeliveryEngine implements PartitionGroupListener {
       this.full.delete(each);
       this.full.add(each);
     }
-    const uids = turn.map(({ state }) => state.uid);
+    const uids = [...turn.map(({ state }) => state.uid), ...this.withRemovedRows];
+    this.withRemovedRows.clear();
     return [...new Set([...uids, ...redriven.map(({ subscriptionUid }) => subscriptionUid)])];
   }
 

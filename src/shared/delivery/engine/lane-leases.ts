@@ -10,7 +10,7 @@ import type {
 import type { ReportedSubscription } from '#shared/attempt-log/ports.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
-import type { LeaseId } from '../core/checkpoint.js';
+import type { EndedLease, LeaseId } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import { LeasingLane } from '../core/leasing-lane.js';
 import { backoffAfter, comesAlone } from '../core/redelivery.js';
@@ -54,10 +54,17 @@ const EXPIRED_ALONE: AttemptFault = {
   message:
     'Its leases expired, also when the message ran alone. It may crash the worker, or need more than leaseSeconds.',
 };
+const NO_LEASE: AttemptFault = {
+  ...EXPIRED,
+  message: 'The worker asked for a lease of 0 seconds.',
+};
 const RETURNED: AttemptFault = {
   code: 'QUEUES.RETURNED',
   message: 'The worker returned the message.',
 };
+
+/** On a last delivery, a lease of no time lasts this long, because a dead letter takes no ack. */
+const LAST_LEASE_MS = 1_000;
 
 const returnedFor = (reason: string | undefined): AttemptFault =>
   reason ? { ...RETURNED, message: reason } : RETURNED;
@@ -65,6 +72,21 @@ const returnedFor = (reason: string | undefined): AttemptFault =>
 /** Above 0: the first lease came later. */
 const compare = (one: LeaseId, other: LeaseId): number =>
   one.ownerEpoch - other.ownerEpoch || one.number - other.number;
+
+/** Whether a worker may still say this about a delivery whose newest lease has ended. */
+function maySettleLate(
+  { state, due }: Delivery,
+  { by }: EndedLease,
+  { verb }: Settlement,
+  now: number,
+): boolean {
+  // In other states, another delivery has its key, or it is on its way to a worker.
+  if (state !== 'retrying' && state !== 'ready') return false;
+  // An extension that a nack has overtaken must not replace the pause.
+  if (verb === 'extend') return by !== 'nack' || (due ?? 0) <= now;
+  // Messages that do not fit into the response are released, and must not count.
+  return verb === 'nack' || (verb === 'release' && by === 'receive');
+}
 
 const fitOneRun = (one: Delivery, other: Delivery): boolean =>
   one.attempts === other.attempts &&
@@ -164,6 +186,7 @@ export class LaneLeases {
   expire(moment: Moment): void {
     const { now } = moment;
     for (let ended; (ended = this.lane.takeExpired(now));) {
+      this.lane.noteEnd(ended, 'expiry');
       // A worker that could not settle must not cost its message a delivery.
       const wasOwned = this.owned.mayDeliver && (ended.due ?? now) > this.ownedSince;
       if (wasOwned && this.services.saves()) {
@@ -192,7 +215,8 @@ export class LaneLeases {
       if (delivery?.lease && compare(delivery.lease, lease) === 0) {
         return this.apply(delivery, delivery.lease, settlement, moment);
       }
-      if (settlement.verb !== 'ack') return 'ended';
+      if (settlement.verb !== 'ack')
+        return delivery ? this.applyLate(delivery, lease, settlement, moment) : 'ended';
       return this.mayBeTruncatedSince(lease)
         ? this.ackIfSame(lease, offset, marks[index])
         : this.ackLate(lease, offset);
@@ -219,7 +243,22 @@ export class LaneLeases {
     const name = { incarnation, topicId, partition: partitionName.partition, ...id };
     const alone = comesAlone(first, this.policy());
     const deliveryCount = attempts + 1;
+    if (leaseMs === 0) this.endAtOnce(deliveries, id);
     return { name, events, deliveryCount, firstDeliveredAt, endsAt, leaseMs, alone, isKept };
+  }
+
+  /** Ends leases of no time. They count, but cause no pause and say nothing about a crash. */
+  private endAtOnce(deliveries: readonly Delivery[], id: LeaseId): void {
+    const { moment } = this;
+    for (const delivery of deliveries) {
+      if (delivery.attempts + 1 >= this.policy().maxDeliveries) {
+        this.lane.lease(delivery, id, moment.now + LAST_LEASE_MS);
+        continue;
+      }
+      this.lane.withdraw(delivery);
+      this.lane.noteEnd(delivery, 'receive');
+      void this.fail(delivery, NO_LEASE, 0, moment);
+    }
   }
 
   /** Why this lane takes no settlement under a lease; undefined: it does. */
@@ -239,11 +278,19 @@ export class LaneLeases {
     id: LeaseId,
     settlement: Settlement,
     moment: Moment,
+    isLogged = false,
   ): Verdict | Promise<Verdict> {
     this.lane.withdraw(delivery);
     switch (settlement.verb) {
       case 'nack':
-        return this.fail(delivery, returnedFor(settlement.reason), settlement.delayMs, moment);
+        this.lane.noteEnd(delivery, 'nack');
+        return this.fail(
+          delivery,
+          returnedFor(settlement.reason),
+          settlement.delayMs,
+          moment,
+          isLogged,
+        );
       case 'reject':
         return this.deadLetter(delivery, { code: 'QUEUES.REJECTED', message: settlement.reason });
       case 'extend':
@@ -257,6 +304,21 @@ export class LaneLeases {
         this.lane.delivered(delivery);
         return 'done';
     }
+  }
+
+  /** Applies a settlement other than an ack under a lease that has ended. */
+  private applyLate(
+    delivery: Delivery,
+    lease: LeaseId,
+    settlement: Settlement,
+    moment: Moment,
+  ): Verdict | Promise<Verdict> {
+    const ended = delivery.endedLease;
+    if (ended?.id.seek !== lease.seek || compare(ended.id, lease) !== 0) return 'ended';
+    if (!maySettleLate(delivery, ended, settlement, moment.now)) return 'ended';
+    const isLogged = delivery.attempts > ended.attempts;
+    this.lane.undoEnd(delivery, ended);
+    return this.apply(delivery, ended.id, settlement, moment, isLogged);
   }
 
   /** The log may have been truncated since a former owner's lease. Its ack must not end another event. */
@@ -298,17 +360,23 @@ export class LaneLeases {
     this.entryOf(delivery, moment)?.record();
   }
 
-  /** Counts a delivery. The event waits, or becomes a dead letter. */
+  /**
+   * Counts a delivery. The event waits, or becomes a dead letter.
+   * @param isLogged whether the attempt log and the metrics have this failure already
+   */
   private fail(
     delivery: Delivery,
     error: AttemptFault,
     delayMs: number | null,
     moment: Moment,
+    isLogged = false,
   ): Verdict | Promise<Verdict> {
     const pauseMs = backoffAfter(this.policy(), delivery.attempts + 1, Math.random());
     if (pauseMs === undefined) return this.deadLetter(delivery, error);
-    this.services.counts.failedAttempts += 1;
-    this.entryOf(delivery, moment, error)?.record();
+    if (!isLogged) {
+      this.services.counts.failedAttempts += 1;
+      this.entryOf(delivery, moment, error)?.record();
+    }
     this.lane.retryAfter(delivery, delayMs ?? pauseMs, moment.now, error);
     return 'done';
   }

@@ -120,8 +120,8 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     return ReadEvent.at(record, { topic, partition, topicId, offset });
   }
 
-  dropStaleRecord(delivery: Delivery, now: number): void {
-    if (hasStaleRecord(delivery, now)) {
+  dropStaleRecord(delivery: Delivery, now: number, alsoFailed?: boolean): void {
+    if (hasStaleRecord(delivery, now, alsoFailed)) {
       delivery.summary = this.eventOf(delivery).summary;
       delivery.unloadedBytes = delivery.bytes;
       delivery.record = undefined;

@@ -48,6 +48,8 @@ export interface PullServices extends SubscriberServices {
   };
   readonly delayedRows: DelayedRows;
   readonly counts: DeliveryCounts;
+  /** Called when a subscription may have new stored dead letters, also those of a former owner. */
+  readonly onDeadLetters?: (subscriptionUid: string) => void;
 }
 
 /** Deliveries that were taken out of one lane for a worker. */
@@ -144,7 +146,8 @@ export class PullSubscriber extends Subscriber {
     // One response, and the next one while the lane reads again.
     const wantedReady = (): number => (this.readingAhead > 0 ? Infinity : 2 * this.largestDemand);
     const onFault = (): void => void (this.services.counts.deadLetters += 1);
-    return new LeasingLane(options, this.delayed, onFault, wantedReady);
+    const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
+    return new LeasingLane(options, this.delayed, onFault, wantedReady, onDeadLetters);
   }
 
   override attach(owned: SubscriberLane): void {
@@ -152,6 +155,7 @@ export class PullSubscriber extends Subscriber {
     const leases = new LaneLeases(owned, this.services, () => this.policy, this.state);
     this.partitions.set(owned.owner.name.partition, leases);
     this.delayed.lookAgain();
+    this.services.onDeadLetters?.(this.state.uid);
   }
 
   override detach(owned: SubscriberLane): void {
@@ -238,6 +242,11 @@ export class PullSubscriber extends Subscriber {
     const dead = await this.services.deadLetters.deadAmong(this.state.uid, [...ended.values()]);
     for (const [place, position] of ended) if (dead.has(position)) results[place] = 'dead';
     return results;
+  }
+
+  /** Stores the present state. @returns whether that succeeded */
+  save(): Promise<boolean> {
+    return this.services.save();
   }
 
   /** Counts the unfinished events. @throws LogUnavailable, or an error of the store */
@@ -384,7 +393,8 @@ export class PullSubscriber extends Subscriber {
           break;
         }
         delivery.startedAt = mono;
-        leases.owned.dropStaleRecord(delivery, mono);
+        // Without a limit, only the retention ends a message that always fails.
+        leases.owned.dropStaleRecord(delivery, mono, this.policy.maxDeliveries === Infinity);
         bytes += delivery.bytes || delivery.unloadedBytes;
         this.rate.started(mono);
         this.taken += 1;

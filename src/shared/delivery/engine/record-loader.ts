@@ -29,9 +29,11 @@ const READ_TIMEOUT_MS = 5_000;
 /**
  * Whether a delivery has kept its record so long that Kafka may have erased it since.
  * @param now monotonic milliseconds
+ * @param alsoFailed whether that matters after a failed attempt too
  */
-export const hasStaleRecord = (delivery: Delivery, now: number): boolean =>
-  now - delivery.loadedAt > FRESH_MS && delivery.hasCachedRecord;
+export const hasStaleRecord = (delivery: Delivery, now: number, alsoFailed = false): boolean =>
+  now - delivery.loadedAt > FRESH_MS &&
+  (alsoFailed ? delivery.record !== undefined && !delivery.rowHasRecord : delivery.hasCachedRecord);
 
 /** The lane of a delivery whose record is loaded. */
 export interface LoadingLane {

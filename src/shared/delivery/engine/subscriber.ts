@@ -45,7 +45,7 @@ export interface SubscriberLane extends LoadingLane {
    * Makes a delivery that starts now load its record again, if Kafka may have erased it.
    * @param now monotonic milliseconds
    */
-  dropStaleRecord(delivery: Delivery, now: number): void;
+  dropStaleRecord(delivery: Delivery, now: number, alsoFailed?: boolean): void;
   /** Counts an attempt whose deliveries did not come from `next`. */
   attemptStarted(): void;
   attemptEnded(): void;

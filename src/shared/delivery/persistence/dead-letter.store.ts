@@ -1,4 +1,4 @@
-import type { DataSource, EntityManager } from 'typeorm';
+import type { DataSource } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import type { InTransaction } from '#common/database/in-transaction.js';
@@ -55,6 +55,27 @@ export class DeadLetterStore {
     return rows.map(summaryOf);
   }
 
+  /** Like `list`, with the events. The page ends with the letter that reaches `bytes`. */
+  async listWithRecords(
+    subscriptionUid: string,
+    limit: { readonly letters: number; readonly bytes: number },
+    after: DeadLetterPosition,
+  ): Promise<readonly StoredDeadLetter[]> {
+    const rows = await this.dataSource.query<DeadLetterRow[]>(
+      `SELECT ${DEAD_COLUMNS}, e.topic, e.topic_id, ${RECORD_COLUMNS} FROM (
+         SELECT *, sum(bytes) OVER (ORDER BY dead_at, id) - bytes AS bytes_before FROM (
+           SELECT *, coalesce(octet_length(record_value), 0)
+             + octet_length(record_headers::text) AS bytes
+           FROM pending_records
+           WHERE subscription_uid = $1 AND state = 'dead' AND record_headers IS NOT NULL
+             AND (dead_at, id) > ($2::timestamptz, $3::bigint)
+           ORDER BY dead_at, id LIMIT $4) AS page) AS e
+       WHERE e.bytes_before < $5 ORDER BY e.dead_at, e.id`,
+      [subscriptionUid, after.deadAt, after.id, limit.letters, limit.bytes],
+    );
+    return rows.flatMap((row) => letterOf(row) ?? []);
+  }
+
   /** Those of these events that are dead letters, or were until a redrive just now. */
   async deadAmong<Name extends Pick<RecordPosition, 'topicId' | 'partition' | 'offset'>>(
     subscriptionUid: string,
@@ -79,8 +100,7 @@ export class DeadLetterStore {
        WHERE e.subscription_uid = $1 AND e.state = 'dead' AND e.id = $2::bigint`,
       [subscriptionUid, id],
     );
-    const record = row && recordOf(row);
-    return record && { summary: summaryOf(row), position: positionOf(row), record };
+    return row && letterOf(row);
   }
 
   /**
@@ -91,35 +111,52 @@ export class DeadLetterStore {
   async remove(subscriptionUid: string, id: string, onRemoved?: InTransaction): Promise<boolean> {
     if (!isRowId(id)) return false;
     return this.dataSource.transaction(async (manager) => {
-      const isRemoved = await this.removeRow(manager, subscriptionUid, id);
+      const [{ removed }] = await manager.query<[{ removed: number }]>(
+        removing('e.id = $2::bigint'),
+        [subscriptionUid, id],
+      );
+      const isRemoved = removed > 0;
       if (isRemoved) await onRemoved?.(manager);
       return isRemoved;
     });
   }
 
-  private async removeRow(
-    manager: EntityManager,
-    subscriptionUid: string,
-    id: string,
-  ): Promise<boolean> {
-    const [row] = await manager.query<{ removed: number }[]>(
-      `WITH target AS (
-         SELECT e.id, ${PASSED} AS passed FROM ${WITH_POSITIONS}
-         WHERE e.subscription_uid = $1 AND e.id = $2::bigint AND e.state = 'dead' FOR UPDATE OF e
-       ), dropped AS (
-         DELETE FROM pending_records e USING target t WHERE e.id = t.id AND t.passed RETURNING e.id
-       ), settled AS (
-         UPDATE pending_records e SET ${SETTLED} FROM target t
-         WHERE e.id = t.id AND t.passed IS NOT TRUE RETURNING e.id
-       )
-       SELECT (SELECT count(*) FROM dropped)::int + (SELECT count(*) FROM settled)::int AS removed`,
-      [subscriptionUid, id],
+  /** Like `remove`, for those of these letters that have stayed dead since they were read. */
+  async removeMoved(subscriptionUid: string, letters: readonly DeadLetterSummary[]): Promise<void> {
+    if (letters.length === 0) return;
+    await this.dataSource.query(
+      removing(`e.id = ANY ($2::bigint[])
+        AND e.dead_at = ($3::timestamptz[])[array_position($2::bigint[], e.id)]`),
+      [subscriptionUid, ...columnsOf(letters, 'id', 'deadAt')],
     );
-    return row!.removed > 0;
+  }
+
+  /** Stores why dead letters were not moved. It skips those that somebody is changing. */
+  async setMoveErrors(errorsById: ReadonlyMap<string, AttemptFault>): Promise<void> {
+    if (errorsById.size === 0) return;
+    await this.dataSource.query(
+      `UPDATE pending_records SET move_error = ($2::json[])[array_position($1::bigint[], id)]
+       WHERE id IN (SELECT id FROM pending_records
+         WHERE id = ANY ($1::bigint[]) AND state = 'dead' FOR UPDATE SKIP LOCKED)`,
+      [[...errorsById.keys()], Array.from(errorsById.values(), (error) => JSON.stringify(error))],
+    );
   }
 }
 
-const DEAD_COLUMNS = `e.id, e.partition, e."offset", e.attempts, e.dead_at, e.error`;
+/** The statement that removes the dead letters `e` of the subscription $1 that meet a condition. */
+const removing = (condition: string): string => `
+  WITH target AS (
+    SELECT e.id, ${PASSED} AS passed FROM ${WITH_POSITIONS}
+    WHERE e.subscription_uid = $1 AND e.state = 'dead' AND ${condition} FOR UPDATE OF e
+  ), dropped AS (
+    DELETE FROM pending_records e USING target t WHERE e.id = t.id AND t.passed RETURNING e.id
+  ), settled AS (
+    UPDATE pending_records e SET ${SETTLED} FROM target t
+    WHERE e.id = t.id AND t.passed IS NOT TRUE RETURNING e.id
+  )
+  SELECT (SELECT count(*) FROM dropped)::int + (SELECT count(*) FROM settled)::int AS removed`;
+
+const DEAD_COLUMNS = `e.id, e.partition, e."offset", e.attempts, e.dead_at, e.error, e.move_error`;
 
 interface SummaryRow {
   readonly id: string;
@@ -129,6 +166,7 @@ interface SummaryRow {
   readonly dead_at: Date;
   readonly summary: EventSummary;
   readonly error: AttemptFault;
+  readonly move_error: AttemptFault | null;
 }
 
 interface DeadLetterRow extends SummaryRow, Omit<RecordColumns, 'summary'> {
@@ -144,7 +182,13 @@ const summaryOf = (row: SummaryRow): DeadLetterSummary => ({
   attempts: row.attempts,
   deadAt: row.dead_at.toISOString(),
   error: row.error,
+  ...(row.move_error && { moveError: row.move_error }),
 });
+
+function letterOf(row: DeadLetterRow): StoredDeadLetter | undefined {
+  const record = recordOf(row);
+  return record && { summary: summaryOf(row), position: positionOf(row), record };
+}
 
 const positionOf = (row: DeadLetterRow): RecordPosition => ({
   topic: row.topic,

@@ -7,6 +7,7 @@ import { CountExpiredLeases1798243250000 } from './migrations/1798243250000-coun
 import { DefaultFirstEpoch1798243370000 } from './migrations/1798243370000-default-first-epoch.js';
 import { TimeFailingEndpoints1798243470000 } from './migrations/1798243470000-time-failing-endpoints.js';
 import { TimeFirstDeliveries1798243560000 } from './migrations/1798243560000-time-first-deliveries.js';
+import { AddEndedLeasesAndMoves1798243560001 } from './migrations/1798243560001-add-ended-leases-and-moves.js';
 
 /** The migrations of the engine's tables. */
 export const deliveryMigrations = [
@@ -19,4 +20,5 @@ export const deliveryMigrations = [
   DefaultFirstEpoch1798243370000,
   TimeFailingEndpoints1798243470000,
   TimeFirstDeliveries1798243560000,
+  AddEndedLeasesAndMoves1798243560001,
 ];

@@ -40,14 +40,19 @@ export class FindDeadLetter {
     const found = await this.deadLetters.find(subscriptionUid, id);
     if (found === undefined) throw new DeliveryDeadLetterNotFound(id);
     const { summary, position, record } = found;
-    // A dead letter can be read while Kafka is away, so this waits only for an unknown subscription.
-    const { directory, decoder } = this;
-    const subscription =
-      directory.find(subscriptionUid) ?? (await directory.require(subscriptionUid));
-    const read = await asDelivered(decoder, subscription, ReadEvent.at(record, position));
+    const read = await this.asDelivered(subscriptionUid, ReadEvent.at(record, position));
     const event = toJsonEvent(read.event);
     const headers = showHeaders(applicationHeaders(record));
     if (!fitsReply({ event, headers })) throw new DeadLetterTooLarge(id, position);
     return { deadLetter: summary, event, headers };
+  }
+
+  /** An event in the form that its subscription gets. @throws SubscriptionNotFound, RegistryUnavailable */
+  async asDelivered(subscriptionUid: string, read: ReadEvent): Promise<ReadEvent> {
+    // A dead letter can be read while Kafka is away, so this waits only for an unknown subscription.
+    const { directory, decoder } = this;
+    const subscription =
+      directory.find(subscriptionUid) ?? (await directory.require(subscriptionUid));
+    return asDelivered(decoder, subscription, read);
   }
 }

@@ -215,6 +215,7 @@ const stored = ({ subscriptionUid, topicId, offset, ...row }: ModelRow): Pending
   pause: row.pause,
   lease: row.lease,
   expiredLeases: row.expiredLeases,
+  endedLease: row.endedLease,
   firstDeliveredAt: row.firstDeliveredAt,
   operationId: row.operationId,
 });

@@ -20,7 +20,18 @@ interface Message extends Pick<SimulatedEvent, 'key' | 'tenant'> {
   count: number;
   /** Those of them whose lease expired. */
   expired: number;
-  lease?: { readonly of: LeasedEvent; readonly since: number; endsAt: number } | undefined;
+  lease?:
+    | {
+        readonly of: LeasedEvent;
+        readonly since: number;
+        endsAt: number;
+        readonly isResumed?: true;
+      }
+    | undefined;
+  /** The last lease that has counted, and the counts before that. */
+  ended?:
+    { readonly of: LeasedEvent; readonly count: number; readonly expired: number } | undefined;
+  firstDeliveredAt?: number;
 }
 
 /** A plain queue in memory. It checks what the real one answers. Times are Unix milliseconds. */
@@ -67,6 +78,11 @@ export class QueueModel {
         other.fate === 'open' && other.isWanted && (knowsFilter || !other.hasStaleFilter);
       promise(at >= offset || !isOwed, `${offset} came before ${at}, of its key`);
     }
+    if (leased.deliveryCount === 1) message.firstDeliveredAt = now;
+    promise(
+      leased.firstDeliveredAt === message.firstDeliveredAt,
+      `${offset} has a wrong first time`,
+    );
     message.fate = 'open';
     // After an ack that did not count, the lease has gone on and may have expired.
     message.expired += leased.deliveryCount - 1 - count;
@@ -82,6 +98,8 @@ export class QueueModel {
     now: number,
   ): void {
     const message = this.messages[leased.offset]!;
+    if (result === 'done' && (settlement.verb === 'extend' || settlement.verb === 'nack'))
+      this.resume(message, leased, now);
     const expected = this.expected(leased, message, settlement);
     // The owner may have forgotten a later lease that has ended.
     const newest = this.receipts.findLast(({ offset }) => offset === leased.offset);
@@ -96,6 +114,8 @@ export class QueueModel {
       if (message.lease) message.lease.endsAt = now + settlement.leaseMs!;
       return;
     }
+    if (settlement.verb === 'nack') this.noteEnd(message);
+    else message.ended = undefined;
     message.lease = undefined;
     if (settlement.verb === 'ack') message.fate = 'finished';
     if (settlement.verb === 'reject') message.fate = 'dead';
@@ -108,6 +128,7 @@ export class QueueModel {
     if (message.fate !== 'open' || this.expected(leased, message, { verb: 'ack' }) !== 'done')
       return;
     message.fate = 'unsure';
+    this.noteEnd(message);
     message.lease = undefined;
   }
 
@@ -115,6 +136,7 @@ export class QueueModel {
   expire(now: number): void {
     for (const message of this.messages) {
       if (message.lease === undefined || message.lease.endsAt > now) continue;
+      this.noteEnd(message);
       message.expired += 1;
       this.fail(message, now);
     }
@@ -140,6 +162,7 @@ export class QueueModel {
         expired: 0,
         due: message.firstDue,
         lease: undefined,
+        ended: undefined,
       };
     }
   }
@@ -154,6 +177,24 @@ export class QueueModel {
     if (verb !== 'ack') return 'ended';
     if (lease !== undefined) return 'leased-again';
     return fate === 'dead' ? 'dead' : 'done';
+  }
+
+  private noteEnd(message: Message): void {
+    const { lease, count, expired } = message;
+    if (lease !== undefined) message.ended = { of: lease.of, count, expired };
+  }
+
+  /** The owner may let an ended lease go on, if no worker has its message or its key. */
+  private resume(message: Message, leased: LeasedEvent, now: number): void {
+    const { ended, lease, fate, key, tenant } = message;
+    if (ended?.of !== leased || lease !== undefined || fate === 'dead') return;
+    const hasKey = (other: Message) => other.lease && other.key === key && other.tenant === tenant;
+    promise(
+      !this.ordered || key === undefined || !this.messages.some(hasKey),
+      `two workers have the key of ${leased.offset}`,
+    );
+    Object.assign(message, { fate: 'open', count: ended.count, expired: ended.expired, due: now });
+    message.lease = { of: leased, since: now, endsAt: now, isResumed: true };
   }
 
   private fail(message: Message, due: number): void {

@@ -65,7 +65,7 @@ export class QueueRun {
     const given = eventsOf(runs);
     promise(given.length <= 1 || !given.some(({ alone }) => alone), 'a message did not come alone');
     for (const leased of given) this.model.received(leased, this.simulation.now, this.knowsFilter);
-    const { length } = this.model.messages.filter(({ lease }) => lease !== undefined);
+    const { length } = this.model.messages.filter(({ lease }) => lease && !lease.isResumed);
     promise(length <= this.options.maxOutstanding, `${length} messages are leased`);
     return given;
   }

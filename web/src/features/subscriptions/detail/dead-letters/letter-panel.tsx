@@ -28,6 +28,11 @@ function Contents({ letter }: { letter: Letter }) {
       <Section title="Payload">
         <Payload event={letter.event} />
       </Section>
+      {letter.moveError && (
+        <Section title="Not moved to the dead-letter topic">
+          <FaultView fault={letter.moveError} />
+        </Section>
+      )}
       <Section title="Last error">
         <FaultView fault={letter.error} />
         <Facts

@@ -33,6 +33,7 @@ const webhookFacts = (webhook: Schemas['WebhookView'], tenant: string | null) =>
 const queueFacts = (queue: Schemas['QueueView']) => ({
   Lease: formatSeconds(queue.leaseSeconds),
   Deliveries: queue.maxDeliveries ?? 'No limit',
+  'Dead-letter topic': queue.deadLetterTopic,
   Order: ORDER[queue.ordering],
   Delay: queue.delaySeconds > 0 && formatSeconds(queue.delaySeconds),
   'Retries after': pauses(queue.backoffSeconds) || 'None',

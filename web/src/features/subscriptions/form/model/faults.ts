@@ -16,6 +16,8 @@ const PATHS: Record<string, string> = {
   FILTER: 'filter',
   'SUBSCRIPTIONS.BATCH_LIMIT_INVALID': 'batch.',
   'SUBSCRIPTIONS.ID_TAKEN': 'id',
+  'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_INVALID': 'queue.deadLetterTopic',
+  'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING': 'queue.deadLetterTopic',
   'SUBSCRIPTIONS.QUEUE_BACKOFF_INVALID': 'queue.backoffSeconds',
   'SUBSCRIPTIONS.RECORD_HEADERS_FORBIDDEN': 'recordHeaders',
   'SUBSCRIPTIONS.WEBHOOK_BATCH_CONFLICT': 'webhook.batch',

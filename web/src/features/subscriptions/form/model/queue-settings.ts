@@ -47,6 +47,11 @@ export const QUEUE: readonly Group[] = [
         hint: 'Empty: no limit.',
         type: 'number',
       },
+      {
+        path: 'queue.deadLetterTopic',
+        label: 'Move dead letters to',
+        hint: 'The name of another topic. Empty: they stay in the queue.',
+      },
       RECORD_HEADERS,
       RAW,
     ],

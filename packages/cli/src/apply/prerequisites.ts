@@ -1,0 +1,35 @@
+/** What a subscription lacks in its dry run, but gets from an earlier step of the plan. Pure. */
+import type { SubscriptionDefinition } from './definitions.js';
+
+interface Step {
+  readonly kind: string;
+  readonly name: string;
+  readonly action: string;
+  readonly differences?: readonly { field: string; from?: unknown; to?: unknown }[];
+}
+
+/** Whether the plan raises the limit of endpoints because of which a subscription was rejected. */
+export const getsRoom = (
+  { tenant }: SubscriptionDefinition,
+  code: string,
+  earlier: readonly Step[],
+) =>
+  code === 'SUBSCRIPTIONS.TOO_MANY_ENDPOINTS' &&
+  earlier
+    .flatMap((each) => (each.kind === 'tenant' && each.name === tenant && each.differences) || [])
+    .some(
+      ({ field, from, to }) =>
+        field === 'limits.endpoints' && Number(to ?? Infinity) > Number(from),
+    );
+
+/** Whether the plan creates the dead-letter topic without which a subscription was rejected. */
+export const getsTarget = (
+  { queue }: SubscriptionDefinition,
+  code: string,
+  earlier: readonly Step[],
+) =>
+  code === 'SUBSCRIPTIONS.DEAD_LETTER_TOPIC_MISSING' &&
+  earlier.some(
+    ({ kind, name, action }) =>
+      kind === 'topic' && action === 'create' && name === queue?.deadLetterTopic,
+  );

@@ -1,0 +1,40 @@
+/** The rules for moving a dead letter to a topic. See ADR 202. */
+import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
+import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-letter.js';
+
+/** A publisher may have set the count to anything. With nine digits, the sum is still an Integer. */
+const COUNT = /^\d{1,9}$/;
+
+/** The event that the dead-letter topic gets. @param deliveries those of this queue */
+export function movedEvent(event: CloudEvent, queueId: string, deliveries: number): CloudEvent {
+  const extensions = { ...event.extensions };
+  const earlier = String(extensions[DEAD_LETTER_DELIVERIES]);
+  delete extensions['delayseconds'];
+  extensions[DEAD_LETTER_SOURCE] = queueId;
+  extensions[DEAD_LETTER_DELIVERIES] = deliveries + (COUNT.test(earlier) ? Number(earlier) : 0);
+  return { ...plainEvent(event), extensions };
+}
+
+/** A queue that moves dead letters from its topic to a target. */
+export interface Route {
+  readonly topic: string;
+  readonly target: string;
+  readonly tenant: string | null;
+}
+
+/**
+ * Whether an event that was moved before could return to its topic if it takes this route.
+ * @param routesFrom the routes of a topic's queues
+ */
+export function wouldLoop(
+  { extensions, tenant }: CloudEvent,
+  route: Route,
+  routesFrom: (topic: string) => readonly Route[],
+): boolean {
+  if (extensions[DEAD_LETTER_SOURCE] === undefined) return false;
+  const reached = new Set([route.target]);
+  for (const topic of reached)
+    for (const next of routesFrom(topic))
+      if (next.tenant === null || next.tenant === tenant) reached.add(next.target);
+  return reached.has(route.topic);
+}

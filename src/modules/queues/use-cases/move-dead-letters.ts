@@ -1,0 +1,161 @@
+import {
+  Inject,
+  Injectable,
+  Logger,
+  type OnApplicationBootstrap,
+  type OnModuleDestroy,
+} from '@nestjs/common';
+import { Counter } from 'prom-client';
+
+import { PeriodicTask } from '#common/async/periodic-task.js';
+import { groupBy } from '#common/collections/group-by.js';
+import { messageOf } from '#common/errors/message-of.js';
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import { deadLetterTopicProblem } from '#common/events/dead-letter.js';
+import { TopicNotFound } from '#common/events/topic.errors.js';
+import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import {
+  MAX_DEDUPLICATION_SECONDS,
+  topicsState,
+  type TopicState,
+} from '#kafka/contracts/catalog.contracts.js';
+import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
+import type { StateIndex } from '#kafka/transport/state/state-index.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
+import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
+import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
+import { PullDelivery } from '#shared/delivery/pull-delivery.js';
+import { QueueMover, type MoverPorts } from '#shared/delivery/queue-mover.js';
+import { FindDeadLetter } from '#shared/delivery/use-cases/find-dead-letter.js';
+import { IngestClient } from '#shared/ingest/ingest-client.js';
+import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { movedEvent, wouldLoop, type Route } from '../domain/moved-event.js';
+import { DeadLetterLoop, DeadLetterTopicInvalid } from '../domain/queues.errors.js';
+
+/** How often a mover checks, in memory, whether a retry is due. */
+const CHECK_EVERY_MS = 1_000;
+
+type Queue = SubscriptionOf<'queue'>;
+
+interface Move extends Route {
+  readonly mover: QueueMover;
+  readonly task: PeriodicTask;
+}
+
+/** Runs a mover for each queue with a `deadLetterTopic`. It works while this process owns the queue. */
+@Injectable()
+export class MoveDeadLetters implements OnApplicationBootstrap, OnModuleDestroy {
+  private readonly logger = new Logger(MoveDeadLetters.name);
+  private readonly moves = new Map<string, Move>();
+  private byTopic: ReadonlyMap<string, readonly Route[]> | undefined;
+  private readonly topics: StateIndex<TopicState>;
+  private readonly outcomes: Counter<'outcome'>;
+  private stopListening = (): void => undefined;
+
+  constructor(
+    private readonly directory: SubscriptionDirectory<'queue'>,
+    private readonly delivery: PullDelivery,
+    private readonly store: DeadLetterStore,
+    private readonly ingest: IngestClient,
+    private readonly letters: FindDeadLetter,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @InjectStateTable(topicsState) topics: StateTable<TopicState>,
+    registry: MetricsRegistry,
+  ) {
+    this.topics = topics.indexBy(({ name }) => name);
+    this.outcomes = new Counter({
+      name: 'millrace_dead_letter_moves_total',
+      help: "Attempts to move a dead letter to its queue's dead-letter topic.",
+      labelNames: ['outcome'],
+      registers: [registry],
+    });
+    this.count(0, 0);
+  }
+
+  onApplicationBootstrap(): void {
+    this.delivery.onDeadLetters = (uid) => {
+      const move = this.moves.get(uid);
+      move?.mover.notify();
+      move?.task.wake();
+    };
+    this.stopListening = this.directory.onChange((uid, queue) => this.follow(uid, queue));
+    for (const queue of this.directory.values()) this.follow(queue.uid, queue);
+  }
+
+  async onModuleDestroy(): Promise<void> {
+    this.stopListening();
+    await Promise.all(Array.from(this.moves.values(), ({ task }) => task.abandon()));
+  }
+
+  private follow(uid: string, queue: Queue | undefined): void {
+    const former = this.moves.get(uid);
+    const target = queue?.settings.deadLetterTopic ?? undefined;
+    if (former?.target === target) return;
+    const formerEnded = former?.task.stop();
+    this.moves.delete(uid);
+    this.byTopic = undefined;
+    if (queue === undefined || target === undefined) return;
+    const route = { topic: queue.topic, tenant: queue.tenant, target };
+    const ports = this.portsOf(queue, route);
+    const mover = new QueueMover(uid, ports);
+    const task = new PeriodicTask({
+      pauseMs: () => CHECK_EVERY_MS,
+      run: async (stopped) => {
+        // Otherwise both topics could get a letter.
+        await formerEnded;
+        if (this.delivery.find(uid)?.saves) await mover.run(stopped);
+      },
+      onError: (error, failures) => {
+        if (failures === 1) ports.warn(messageOf(error));
+      },
+    });
+    this.moves.set(uid, { ...route, mover, task });
+    task.start({ now: true });
+  }
+
+  private portsOf({ uid, id, tenant }: Queue, route: Route): MoverPorts {
+    const { target: topic } = route;
+    const principal = { keyUid: uid, tenant, publishTopics: [topic] };
+    const windowSeconds = MAX_DEDUPLICATION_SECONDS;
+    return {
+      store: this.store,
+      save: async () => (await this.delivery.find(uid)?.save()) ?? false,
+      eventOf: async (read, { attempts }) =>
+        movedEvent(await this.movable(uid, route, read), id, attempts),
+      publish: (event, key) =>
+        this.ingest.publish({ topic, principal, event, deduplication: { key, windowSeconds } }),
+      count: (moved, failed) => {
+        this.count(moved, failed);
+        if (moved > 0) this.delivery.rowsRemoved(uid);
+      },
+      warn: (reason) =>
+        this.logger.warn(`Dead letters of ${id} cannot be moved to ${topic} yet: ${reason}`),
+      monotonicMs: () => this.clock.monotonicMs(),
+    };
+  }
+
+  /**
+   * The event as the queue's workers get it.
+   * @throws TopicNotFound, DeadLetterTopicInvalid, DeadLetterLoop, RegistryUnavailable
+   */
+  private async movable(uid: string, route: Route, read: ReadEvent): Promise<CloudEvent> {
+    const topic = this.topics.get(route.target);
+    if (topic === undefined) throw new TopicNotFound(route.target);
+    const problem = deadLetterTopicProblem(topic);
+    if (problem !== undefined) throw new DeadLetterTopicInvalid(problem);
+    if (wouldLoop(read.event, route, (name) => this.routesFrom(name))) throw new DeadLetterLoop();
+    return (await this.letters.asDelivered(uid, read)).event;
+  }
+
+  private routesFrom(name: string): readonly Route[] {
+    this.byTopic ??= groupBy([...this.moves.values()], ({ topic }) => topic);
+    return this.byTopic.get(name) ?? [];
+  }
+
+  private count(moved: number, failed: number): void {
+    this.outcomes.inc({ outcome: 'moved' }, moved);
+    this.outcomes.inc({ outcome: 'failed' }, failed);
+  }
+}
