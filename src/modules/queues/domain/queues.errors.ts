@@ -47,13 +47,6 @@ export class ResultsNotSaved extends errorClass('QUEUES.RESULTS_NOT_SAVED', 'una
   }
 }
 
-/** The process that owns the queue does not respond, or another one takes over. */
-export class OwnerUnavailable extends errorClass('QUEUES.OWNER_UNAVAILABLE', 'unavailable') {
-  constructor(options?: ErrorOptions) {
-    super('No process serves this queue at present. Try again.', {}, options);
-  }
-}
-
 /** The dead-letter topic could drop the event. */
 export class DeadLetterTopicInvalid extends errorClass(
   'QUEUES.DEAD_LETTER_TOPIC_INVALID',

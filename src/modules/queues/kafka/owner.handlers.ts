@@ -4,7 +4,7 @@ import { Payload } from '@nestjs/microservices';
 import { callOwner, type OwnerRequest } from '#kafka/contracts/queues.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { NO_REPLY } from '#kafka/transport/server/special-replies.js';
-import { OwnerUnavailable } from '../domain/queues.errors.js';
+import { OwnerUnavailable } from '#shared/queue-owners/owner-directory.js';
 import { QueueOwners } from '../owners/queue-owners.js';
 import type { SentMessages } from '../owners/remote-owner.js';
 

@@ -10,7 +10,7 @@ import type {
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
-import type { OwnerCall } from '#kafka/contracts/queues.contracts.js';
+import type { SendCall } from '#shared/queue-owners/owner-directory.js';
 import { noMessages, type LeasedMessages } from '../domain/message-list.js';
 import type { QueueOwner } from './queue-owner.js';
 
@@ -27,8 +27,7 @@ export class RemoteOwner implements QueueOwner {
   private readonly polls = new WaitQueue<null, { readonly error?: unknown }>();
   private watches = false;
 
-  /** @param send sends a call to the owner, and returns its reply */
-  constructor(private readonly send: <Reply>(call: OwnerCall) => Promise<Reply>) {}
+  constructor(private readonly send: SendCall) {}
 
   async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
     if (!this.watches || demand.waitMs === 0) {

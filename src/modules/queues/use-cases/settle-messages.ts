@@ -15,13 +15,13 @@ import type { SettleReply, SettleRequest } from '#kafka/contracts/queues.contrac
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { OwnerUnavailable } from '#shared/queue-owners/owner-directory.js';
 import { pauseProblem, settlementOf } from '../domain/queue-policy.js';
 import {
   DelayInvalid,
   LeasedAgain,
   LeaseEnded,
   MessageDead,
-  OwnerUnavailable,
   ReceiptInvalid,
   ReceiptOutdated,
   ResultsNotSaved,

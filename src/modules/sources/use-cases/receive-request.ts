@@ -7,6 +7,7 @@ import { messageOf } from '#common/errors/message-of.js';
 import type { MillraceError } from '#common/errors/millrace-error.js';
 import type { PlainEvent } from '#common/events/cloud-event.js';
 import { problemOf } from '#common/http/problem.js';
+import { readBody, type BodyFault } from '#common/http/read-body.js';
 import {
   MethodNotAllowed,
   RequestTimedOutArriving,
@@ -22,7 +23,6 @@ import type { InboundRequest, ProviderResponse, Reception, Verified } from '../d
 import type { Reason } from '../domain/source-activity.js';
 import { BudgetUsedUp, NotStored, NotVerified } from '../domain/source.errors.js';
 import type { OpenSource } from '../receiving/open-sources.js';
-import { readBody, type BodyFault } from '../receiving/read-body.js';
 import { SourceMetrics, type Outcome } from '../receiving/source-metrics.js';
 import { RecordActivity } from './record-activity.js';
 
