@@ -30,6 +30,7 @@ interface HttpRequest extends BrowserRequest {
 
 interface KafkaCall {
   readonly authorization?: string;
+  readonly onBehalfOf?: string | undefined;
 }
 
 /**
@@ -62,7 +63,10 @@ export class AuthGuard implements CanActivate {
       return this.admit(access ?? DEFAULT_ACCESS, request, () => this.callerOf(context, request));
     }
     const call = context.switchToRpc().getContext<KafkaCall>();
-    const verify = () => this.verifier.verify(call.authorization);
+    const verify = () =>
+      call.onBehalfOf === undefined
+        ? this.verifier.verify(call.authorization)
+        : this.verifier.verifyUid(call.onBehalfOf);
     return access === undefined || this.admit(access, call, verify);
   }
 

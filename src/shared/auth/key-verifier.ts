@@ -9,6 +9,7 @@ import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
+import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { bearerToken, hashOf } from './api-key.js';
 import { KeyInvalid, KeyMissing, TooManyUnknownKeys } from './auth.errors.js';
 import { hasExpired, requireUnexpired } from './expiry.js';
@@ -57,7 +58,7 @@ export class KeyVerifier {
 
   constructor(
     @Inject(keysConfig.KEY) { adminKey }: ConfigType<typeof keysConfig>,
-    @InjectStateTable(keysState) keys: StateTable<KeyState>,
+    @InjectStateTable(keysState) private readonly keys: StateTable<KeyState>,
     @Inject(CLOCK) private readonly clock: Clock,
   ) {
     this.index = keys.indexBy(({ hash }) => hash);
@@ -90,7 +91,25 @@ export class KeyVerifier {
     if (known) return known;
     if (bearerToken(header) === undefined) throw new KeyMissing();
     const hash = hashIn(header);
-    const key = hash === undefined ? undefined : await this.pending.lookup(hash);
+    return this.requireValid(hash === undefined ? undefined : await this.pending.lookup(hash));
+  }
+
+  /**
+   * The present rights of a key whose holder was verified earlier, or by another process.
+   * @throws KeyInvalid, KeyExpired, TransportUnavailable
+   */
+  async verifyUid(uid: string): Promise<Principal> {
+    if (this.keys.get(uid) === undefined && !(await this.keys.caughtUp()))
+      throw new TransportUnavailable('Kafka cannot confirm now whether the key exists.');
+    return this.verifyUidNow(uid);
+  }
+
+  /** Like `verifyUid`, for a key that this process has seen. @throws KeyInvalid, KeyExpired */
+  verifyUidNow(uid: string): Principal {
+    return this.requireValid(this.keys.get(uid));
+  }
+
+  private requireValid(key: KeyState | undefined): Principal {
     if (!key) throw new KeyInvalid();
     const principal = this.principal(key);
     requireUnexpired(principal, this.clock);

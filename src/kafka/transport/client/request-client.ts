@@ -70,6 +70,8 @@ export interface RequestOptions {
   readonly timeoutMs?: number;
   /** `Bearer mr_…` of the caller in whose name a public command is sent. */
   readonly authorization?: string;
+  /** Instead of `authorization`: the uid of a key whose holder this module has verified. */
+  readonly onBehalfOf?: string;
   /** For a contract with `carriesEvents`: bytes that the handler gets joined and unchanged. */
   readonly attachment?: readonly Buffer[];
 }
@@ -120,7 +122,7 @@ export class RequestClient {
     payload: Request,
     options: RequestOptions = {},
   ): Promise<Reply> {
-    const { timeoutMs = contract.timeoutMs ?? DEFAULT_TIMEOUT_MS, authorization } = options;
+    const { timeoutMs = contract.timeoutMs ?? DEFAULT_TIMEOUT_MS } = options;
     assertFits(contract.name, contract.schema, payload);
     const begun = performance.now();
     const ended = (outcome: RequestOutcome): void => {
@@ -144,7 +146,7 @@ export class RequestClient {
           joinValue(JSON.stringify(payload), options.attachment),
           correlationId,
           deadline,
-          authorization,
+          options,
           span?.traceparent,
         ).then(() => reply),
       ]);
@@ -167,7 +169,7 @@ export class RequestClient {
     value: Buffer,
     correlationId: string,
     deadline: number,
-    authorization: string | undefined,
+    { authorization, onBehalfOf }: RequestOptions,
     traceparent: string | undefined,
   ): Promise<void> {
     const headers: Record<string, string> = {
@@ -176,6 +178,7 @@ export class RequestClient {
       [headerNames.deadline]: String(deadline),
     };
     if (authorization !== undefined) headers[headerNames.authorization] = authorization;
+    if (onBehalfOf !== undefined) headers[headerNames.onBehalfOf] = onBehalfOf;
     if (traceparent !== undefined) headers[headerNames.traceparent] = traceparent;
     await this.replies.listener.listening();
     await writeRequest(this.core, contract, value, headers);

@@ -14,6 +14,8 @@ export interface MessageInfo {
   readonly deadline?: number;
   /** `Bearer …` of a public command. */
   readonly authorization?: string;
+  /** The uid of the key for which a module has signed a public command. */
+  readonly onBehalfOf?: string | undefined;
   /** The bytes that a request has beside its JSON. */
   readonly attachment?: Buffer | undefined;
   readonly transaction?: UnitOfWorkTransaction;
@@ -39,6 +41,9 @@ export class MessageContext extends BaseRpcContext<[MessageInfo]> {
   }
   get authorization(): string | undefined {
     return this.info.authorization;
+  }
+  get onBehalfOf(): string | undefined {
+    return this.info.onBehalfOf;
   }
   /** Empty if the request has none. */
   get attachment(): Buffer {

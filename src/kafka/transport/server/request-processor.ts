@@ -172,6 +172,7 @@ export class RequestProcessor {
       deadline,
       attachment,
       authorization: headers[headerNames.authorization],
+      onBehalfOf: isSigned ? headers[headerNames.onBehalfOf] : undefined,
       claim: () => this.claim(record),
     });
     const reply = await within(leftMs, invokeHandler(handler, payload, context), late);

@@ -39,6 +39,8 @@ export const headerNames = {
   contract: 'millrace-contract',
   /** `Bearer mr_…`, for public commands. */
   authorization: 'authorization',
+  /** The uid of the key for which a module sends a public command. It counts only if signed. */
+  onBehalfOf: 'millrace-on-behalf-of',
   /** W3C Trace Context: the span that has sent a request. */
   traceparent: 'traceparent',
   /** HMAC of a module's request, a report or an authenticated state record. */

@@ -52,4 +52,5 @@ export const signedRequestParts = (
   headers[headerNames.correlationId],
   headers[headerNames.deadline],
   value === null ? null : createHash('sha256').update(value).digest('base64url'),
+  ...(headers[headerNames.onBehalfOf] === undefined ? [] : [headers[headerNames.onBehalfOf]]),
 ];
