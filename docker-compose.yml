@@ -158,6 +158,9 @@ services:
   queues:
     <<: *module
     environment: { <<: *settings, MILLRACE_MODULES: queues }
+  sqs:
+    <<: *module
+    environment: { <<: *settings, MILLRACE_MODULES: sqs }
   webhooks:
     <<: *module
     environment: { <<: *settings, MILLRACE_MODULES: webhooks }
@@ -186,6 +189,7 @@ services:
       subscriptions: { condition: service_healthy }
       streams: { condition: service_healthy }
       queues: { condition: service_healthy }
+      sqs: { condition: service_healthy }
       webhooks: { condition: service_healthy }
       batches: { condition: service_healthy }
       activity: { condition: service_healthy }

@@ -25,6 +25,7 @@ const domainModules: Readonly<Record<ModuleName, () => Promise<Type>>> = {
     (await import('#modules/subscriptions/subscriptions.module.js')).SubscriptionsModule,
   streams: async () => (await import('#modules/streams/streams.module.js')).StreamsModule,
   queues: async () => (await import('#modules/queues/queues.module.js')).QueuesModule,
+  sqs: async () => (await import('#modules/sqs/sqs.module.js')).SqsModule,
   webhooks: async () => (await import('#modules/webhooks/webhooks.module.js')).WebhooksModule,
   batches: async () => (await import('#modules/batches/batches.module.js')).BatchesModule,
   activity: async () => (await import('#modules/activity/activity.module.js')).ActivityModule,

@@ -1,4 +1,6 @@
 /** Long because it has one row for each route and command. */
+import type { Scope } from '#kafka/contracts/access.contracts.js';
+import type { Action } from '#modules/sqs/domain/requests.js';
 import type { CallOptions } from './client.js';
 
 /** What an entry point is asked about: one subscription of each kind, and their topic. */
@@ -408,4 +410,29 @@ export const commands: Readonly<Record<string, Access<unknown>>> = {
   })),
   'subscriptions.subscription.resume.v1': ofWebhook(),
   'subscriptions.subscription.update.v1': ofWebhook(() => ({ patch: {} })),
+};
+
+/** The scopes that each action of the SQS front needs together. All have the limit `subscription`. */
+export const sqsActions: Readonly<Record<Action, readonly Scope[]>> = {
+  GetQueueUrl: [],
+  ListQueues: [],
+  GetQueueAttributes: [],
+  SendMessage: ['publish'],
+  SendMessageBatch: ['publish'],
+  ReceiveMessage: ['consume'],
+  DeleteMessage: ['consume'],
+  DeleteMessageBatch: ['consume'],
+  ChangeMessageVisibility: ['consume'],
+  ChangeMessageVisibilityBatch: ['consume'],
+  PurgeQueue: ['consume'],
+  StartMessageMoveTask: ['consume', 'publish'],
+  ListMessageMoveTasks: ['consume'],
+  CancelMessageMoveTask: ['consume'],
+  CreateQueue: ['manage'],
+  SetQueueAttributes: ['manage'],
+  TagQueue: ['manage'],
+  UntagQueue: ['manage'],
+  ListQueueTags: ['manage'],
+  ListDeadLetterSourceQueues: ['manage'],
+  DeleteQueue: ['manage'],
 };

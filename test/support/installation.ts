@@ -19,7 +19,7 @@ const ENCRYPTION_KEY = Buffer.alloc(32, 7).toString('base64');
 export type Layout = 'together' | 'split';
 
 /** These modules send each other nothing, so one process proves as much as three, and costs less. */
-const STRANGERS: readonly ModuleName[] = ['scheduler', 'sources', 'cluster'];
+const STRANGERS: readonly ModuleName[] = ['scheduler', 'sources', 'sqs', 'cluster'];
 const SPLIT_PROCESSES = [
   ...moduleNames.filter((module) => !STRANGERS.includes(module)),
   STRANGERS.join(),

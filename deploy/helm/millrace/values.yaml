@@ -49,6 +49,7 @@ modules:
   subscriptions: {}
   streams: {}
   queues: {}
+  sqs: {}
   webhooks: {}
   batches: {}
   activity: {}

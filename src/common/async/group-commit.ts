@@ -12,8 +12,8 @@ interface Waiting<Call, Result> {
 }
 
 /**
- * Work in Postgres that concurrent callers share. Those that arrive while it runs share its next
- * run. So it takes one connection, however many call it.
+ * Work that concurrent callers share. Those that arrive while it runs share its next run. So it
+ * takes one connection or request, however many call it.
  */
 export class GroupCommit<Call, Result> {
   private readonly waiting: Waiting<Call, Result>[] = [];

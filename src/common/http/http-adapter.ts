@@ -101,6 +101,10 @@ class CrossOrigin {
   }
 }
 
+/** The SQS front at `POST /` has its own answers: an error would end some of its workers. */
+const answersWhileDraining = ({ method, url }: FastifyRequest): boolean =>
+  url === '/livez' || (url === '/' && method === 'POST');
+
 /** TCP probes start after this time without traffic, and end a dead connection 10 s later. */
 const PROBE_AFTER_MS = 10_000;
 
@@ -171,7 +175,7 @@ class MillraceHttpAdapter extends FastifyAdapter {
 
   /** Checks a request before its body is read. Synchronous, because it runs for every request. */
   private faultOf(request: FastifyRequest): Error | undefined {
-    if (this.draining && request.url !== '/livez') {
+    if (this.draining && !answersWhileDraining(request)) {
       return new ShuttingDown();
     }
     const fault = headerFault(request) ?? urlFault(request.url);

@@ -16,6 +16,7 @@ import * as incidents from './incidents.contracts.js';
 import * as ingest from './ingest.contracts.js';
 import * as queues from './queues.contracts.js';
 import * as sources from './sources.contracts.js';
+import * as sqs from './sqs.contracts.js';
 import * as streams from './streams.contracts.js';
 import * as subscriptionCommands from './subscription-commands.contracts.js';
 import * as subscriptions from './subscriptions.contracts.js';
@@ -38,6 +39,7 @@ export const allContracts: readonly Contract[] = [
   ingest,
   queues,
   sources,
+  sqs,
   streams,
   subscriptionCommands,
   subscriptions,

@@ -27,6 +27,23 @@ export interface LeasedOffsets {
   readonly marks: readonly string[];
 }
 
+/** A leased message for another module, which presents it in its own format. */
+export interface LeasedMessage {
+  readonly receipt: string;
+  readonly deliveryCount: number;
+  /** Unix milliseconds. */
+  readonly firstDeliveredAt: number;
+  /** Of its Kafka record, Unix milliseconds. */
+  readonly timestamp: number;
+  readonly partition: number;
+  readonly offset: number;
+  /** CloudEvents attributes, with the extensions. */
+  readonly attributes: Readonly<Record<string, unknown>>;
+  /** The exact payload; missing: the event has none. */
+  readonly data?: string | undefined;
+  readonly encoding: 'utf8' | 'base64';
+}
+
 /** The unfinished messages of a queue that its owner has read. */
 export interface MessageCounts {
   /** They wait for a worker. */

@@ -8,6 +8,7 @@ export const moduleNames = [
   'subscriptions',
   'streams',
   'queues',
+  'sqs',
   'webhooks',
   'batches',
   'activity',

@@ -1,4 +1,5 @@
 import * as s from '#common/json/schema.js';
+import type { AuditEntry } from './audit.contracts.js';
 import { defineCommand, defineQuery, defineRequest } from './contract.js';
 import {
   deliveryRequests,
@@ -238,7 +239,11 @@ export type OwnerCall =
       readonly leases: readonly LeasedOffsets[];
       readonly settlement: Settlement;
     }
-  | { readonly name: 'peek'; readonly limit: number };
+  | { readonly name: 'peek'; readonly limit: number }
+  // For another module, which has checked its caller's rights.
+  | { readonly name: 'lease'; readonly demand: Demand }
+  | { readonly name: 'settle-receipts'; readonly request: SettleRequest }
+  | { readonly name: 'purge'; readonly actor: AuditEntry['actor'] };
 
 /** A call for the owner of a queue. */
 export interface OwnerRequest extends AboutSubscription {

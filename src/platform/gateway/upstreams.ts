@@ -18,7 +18,13 @@ const PAGES = ['/console', '/console/*', '/portal', '/portal/*'].map((path) => (
   path,
 }));
 
-/** The routes of a running process: those of its OpenAPI document, and its pages. */
+/** The routes of each module that are no part of the REST interface. */
+const BESIDE_REST: Readonly<Record<string, readonly ModuleRoute[]>> = {
+  activity: PAGES,
+  sqs: [{ method: 'POST', path: '/' }],
+};
+
+/** The routes of a running process: those of its OpenAPI document, and the others. */
 export async function routesOfProcess({ module, url }: Upstream): Promise<readonly ModuleRoute[]> {
   const response = await fetch(`${url}/openapi.json`);
   if (!response.ok) throw new Error(`/openapi.json of ${module} returned ${response.status}.`);
@@ -27,7 +33,7 @@ export async function routesOfProcess({ module, url }: Upstream): Promise<readon
     const path = template.replace('{module}', module).replaceAll(/\{(\w+)\}/g, ':$1');
     return Object.keys(operations).map((method) => ({ method: method.toUpperCase(), path }));
   });
-  return module === 'activity' ? [...routes, ...PAGES] : routes;
+  return [...routes, ...(BESIDE_REST[module] ?? [])];
 }
 
 /** Returns the processes that can respond to a request; at least one. */

@@ -6,7 +6,6 @@ import type {
   AuditEntry,
   AuditSubject,
 } from '#kafka/contracts/audit.contracts.js';
-import type { Principal } from '../auth/principal.js';
 
 /** The entry about what a caller does now. A session or a read token acts as its key. */
 export const auditEntry = (
@@ -31,12 +30,12 @@ export const subjectOf = (
 
 /** The entry about the start of an operation on a subscription. */
 export const operationEntry = (
-  principal: Principal,
+  actor: AuditEntry['actor'],
   action: AuditAction,
   subscription: Omit<AuditSubject, 'type'>,
   operationId: string,
 ): AuditEntry =>
-  auditEntry(principal, action, subjectOf('subscription', subscription), { operationId });
+  auditEntry(actor, action, subjectOf('subscription', subscription), { operationId });
 
 /** A topic as a subject. It belongs to no tenant. */
 export const topicSubject = ({

@@ -8,3 +8,4 @@ import '../topics.test.js';
 import '../publishing.test.js';
 import '../streams.test.js';
 import '../queues.test.js';
+import '../sqs.test.js';

@@ -3,13 +3,14 @@ import { writeEnvelope } from '#common/events/event-envelope.js';
 import { markOf } from '#common/events/message-id.js';
 import { headersNamed } from '#common/events/record-headers.js';
 import { Fragment, JsonWriter } from '#common/json/json-writer.js';
-import type { Hold, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
+import type { Hold, LeasedMessage, LeasedOffsets } from '#kafka/contracts/lease-shapes.js';
 import type {
   SubscriptionState,
   SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { LeasedRun } from '#shared/delivery/engine/lane-leases.js';
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
+import { attachedEventOf } from '#shared/ingest/attached-events.js';
 import type { Receipts } from './receipt.js';
 
 /** Bytes of the messages in one response, which leaves space for the rest of 4 MiB. */
@@ -78,6 +79,36 @@ export function leasedMessages(
     [given, surplus] = splitAt(runs, count);
   }
   return { count, list, leases: given.map(offsetsOf), surplus: surplus.map(offsetsOf) };
+}
+
+/** The messages of a run as objects, for another module. */
+export function messagesOfRun(
+  queueUid: string,
+  run: LeasedRun,
+  receipts: Receipts,
+): LeasedMessage[] {
+  const { name, events, isKept, deliveryCount } = run;
+  const writeReceipt = receipts.writer(queueUid, name, offsetsOf(run).offsets);
+  const writer = new JsonWriter();
+  for (const event of events) {
+    writeReceipt(writer, event.offset, markOf(event), isKept ? -1 : event.timestamp);
+    writer.ascii(' ');
+  }
+  const written = writer.take().toString('latin1').split(' ');
+  return events.map(({ event, offset, timestamp }, index) => {
+    const encoding = event.data?.kind === 'bytes' ? 'base64' : 'utf8';
+    return {
+      receipt: written[index]!,
+      deliveryCount,
+      firstDeliveredAt: run.firstDeliveredAt[index]!,
+      timestamp,
+      partition: name.partition,
+      offset,
+      attributes: attachedEventOf(event).attributes,
+      data: event.data?.bytes.toString(encoding),
+      encoding,
+    };
+  });
 }
 
 /** Adds a message without a lease. @returns false if it does not fit, and so was not added */

@@ -4,14 +4,21 @@ import { Payload } from '@nestjs/microservices';
 import { callOwner, type OwnerRequest } from '#kafka/contracts/queues.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { NO_REPLY } from '#kafka/transport/server/special-replies.js';
+import { toErrorOnWire } from '#kafka/transport/wire/wire-error.js';
 import { OwnerUnavailable } from '#shared/queue-owners/owner-directory.js';
 import { QueueOwners } from '../owners/queue-owners.js';
 import type { SentMessages } from '../owners/remote-owner.js';
+import { PurgeQueue } from '../use-cases/purge-queue.js';
+import { SettleMessages } from '../use-cases/settle-messages.js';
 
-/** Serves other processes whose workers use the queues of this one. */
+/** Serves other processes and modules whose workers use the queues of this one. */
 @Controller()
 export class OwnerHandlers {
-  constructor(private readonly owners: QueueOwners) {}
+  constructor(
+    private readonly owners: QueueOwners,
+    private readonly settling: SettleMessages,
+    private readonly purging: PurgeQueue,
+  ) {}
 
   @HandlesRequest(callOwner)
   async call(@Payload() { subscriptionUid, processId, call }: OwnerRequest): Promise<unknown> {
@@ -36,6 +43,14 @@ export class OwnerHandlers {
         return [await owner.hold()];
       case 'counts':
         return owner.counts();
+      case 'lease':
+        return owner.lease(call.demand);
+      case 'settle-receipts': {
+        const errors = await this.settling.apply(owner.queue, call.request);
+        return errors.map((error) => (error === undefined ? null : toErrorOnWire(error)));
+      }
+      case 'purge':
+        return this.purging.start(call.actor, owner.queue);
     }
   }
 }

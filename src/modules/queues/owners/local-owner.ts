@@ -4,15 +4,18 @@ import type {
   QueueCounts,
   Demand,
   Hold,
+  LeasedMessage,
   LeasedOffsets,
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { PullSubscriber } from '#shared/delivery/engine/pull-subscriber.js';
 import {
   addPeeked,
   endList,
   leasedMessages,
+  messagesOfRun,
   startList,
   type LeasedMessages,
 } from '../domain/message-list.js';
@@ -32,6 +35,10 @@ export class LocalOwner implements QueueOwner {
     private readonly spans?: QueueSpans,
   ) {}
 
+  get queue(): SubscriptionState {
+    return this.subscriber.state;
+  }
+
   async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
     if (!this.subscriber.saves) throw new ResultsNotSaved();
     const runs = await this.subscriber.receive(demand, signal);
@@ -41,6 +48,16 @@ export class LocalOwner implements QueueOwner {
     if (surplus.length > 0) await this.subscriber.settle(surplus, { verb: 'release' });
     this.counter.inc({ verb: 'receive' }, count);
     this.spans?.received(this.subscriber.state, runs, count);
+    return messages;
+  }
+
+  /** Like `receive`, for another module. @throws ResultsNotSaved */
+  async lease(demand: Demand): Promise<readonly LeasedMessage[]> {
+    if (!this.subscriber.saves) throw new ResultsNotSaved();
+    const runs = await this.subscriber.receive(demand);
+    const messages = runs.flatMap((run) => messagesOfRun(this.queue.uid, run, this.receipts));
+    this.counter.inc({ verb: 'receive' }, messages.length);
+    this.spans?.received(this.queue, runs, messages.length);
     return messages;
   }
 

@@ -1,7 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import type { StartedSeek } from '#kafka/contracts/delivery-shapes.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { operationEntry } from '#shared/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
@@ -24,8 +26,12 @@ export class PurgeQueue {
 
   /** @throws SubscriptionNotFound, SubscriptionBroken, LogUnavailable, DatabaseUnavailable */
   async execute(principal: Principal, id: string): Promise<StartedSeek> {
-    const queue = await this.access.require(principal, id);
-    const { uid, topic, filters } = queue;
+    return this.start(principal, await this.access.require(principal, id));
+  }
+
+  /** Like `execute`, for a caller whose rights are checked. */
+  async start(actor: AuditEntry['actor'], queue: SubscriptionState): Promise<StartedSeek> {
+    const { uid, id, topic, filters } = queue;
     const description = await this.log.admin.describeTopic(topic);
     if (description === undefined) throw new SubscriptionBroken(id, null);
     const operationId = newOperationId('queue');
@@ -37,7 +43,7 @@ export class PurgeQueue {
       offsets: Object.fromEntries(await this.log.admin.offsets(topic, 'latest')),
       leaderEpochs: await leaderEpochsOf(this.log, topic),
       filterRevision: filters.at(-1)?.number ?? 0,
-      audit: operationEntry(principal, 'subscription.purged', queue, operationId),
+      audit: operationEntry(actor, 'subscription.purged', queue, operationId),
     });
   }
 }

@@ -12,6 +12,7 @@ import type {
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { SettleReply, SettleRequest } from '#kafka/contracts/queues.contracts.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
@@ -60,7 +61,14 @@ export class SettleMessages {
     id: string,
     request: SettleRequest,
   ): Promise<readonly (MillraceError | undefined)[]> {
-    const { uid, topicUid } = await this.access.require(principal, id);
+    return this.apply(await this.access.require(principal, id), request);
+  }
+
+  /** Like `execute`, for a caller whose rights are checked. */
+  async apply(
+    { uid, topicUid }: SubscriptionState,
+    request: SettleRequest,
+  ): Promise<readonly (MillraceError | undefined)[]> {
     const retentionSeconds = this.topics.get(topicUid)?.retentionSeconds;
     const delaySeconds = request.delaySeconds ?? 0;
     const problem = delayProblem(delaySeconds, retentionSeconds);

@@ -1,0 +1,170 @@
+import { Injectable, Logger, type OnModuleDestroy } from '@nestjs/common';
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { GroupCommit } from '#common/async/group-commit.js';
+import type { MillraceError } from '#common/errors/millrace-error.js';
+import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import type { LeasedMessage } from '#kafka/contracts/lease-shapes.js';
+import {
+  queueRequests,
+  type OwnerCall,
+  type QueueStats,
+  type SettleRequest,
+} from '#kafka/contracts/queues.contracts.js';
+import {
+  subscriptionsState,
+  type SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
+import type { RequestClient } from '#kafka/transport/client/request-client.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectRequestClient, InjectStateTable } from '#kafka/transport/tokens.js';
+import { RemoteError, type ErrorOnWire } from '#kafka/transport/transport.errors.js';
+import type { Principal } from '#shared/auth/principal.js';
+import {
+  OwnerDirectory,
+  OwnerUnavailable,
+  type SendCall,
+} from '#shared/queue-owners/owner-directory.js';
+import { Polls, type Poll } from './polls.js';
+
+const MAX_REPLY_BYTES = 4 * 1024 * 1024;
+const PURGED_WITHIN_MS = 5_000;
+const ASK_AGAIN_MS = 25;
+
+/** A settlement without its receipts. */
+export type Verdict = Omit<SettleRequest, 'receipts' | 'reason'>;
+
+/** The receipts for which a settlement does not count, each with the reason. */
+type Refusals = ReadonlyMap<string, MillraceError>;
+
+/**
+ * The module `queues`, over Kafka. Concurrent calls for one queue share a request to its owner, and
+ * wait for the next owner during a handover. The caller checks all rights.
+ */
+@Injectable()
+export class QueuesClient implements OnModuleDestroy {
+  private readonly logger = new Logger('SQS');
+  private readonly owners: OwnerDirectory<SendCall>;
+  private readonly polls = new Map<string, Polls>();
+  private readonly settlements = new Map<string, GroupCommit<string, Refusals>>();
+
+  constructor(
+    @InjectRequestClient('sqs') private readonly requests: RequestClient,
+    @InjectStateTable(subscriptionsState) subscriptions: StateTable<SubscriptionState>,
+  ) {
+    this.owners = new OwnerDirectory(requests, (send) => send);
+    subscriptions.onChange((uid, state) => state === undefined && this.owners.forget(uid));
+  }
+
+  /** Whether this process is shutting down. */
+  get isEnding(): boolean {
+    return this.owners.isEnding;
+  }
+
+  onModuleDestroy(): void {
+    this.owners.end();
+    for (const polls of this.polls.values()) polls.end();
+  }
+
+  /** Leases messages. At a shutdown, it returns none. @throws the errors of `Polls.receive` */
+  async receive(
+    queueUid: string,
+    leaseSeconds: number,
+    poll: Poll,
+  ): Promise<readonly LeasedMessage[]> {
+    if (this.isEnding) return [];
+    const key = `${queueUid} ${leaseSeconds}`;
+    let polls = this.polls.get(key);
+    if (polls === undefined) {
+      const demand = { maxBytes: MAX_REPLY_BYTES, waitMs: 0, leaseMs: leaseSeconds * 1_000 };
+      polls = new Polls({
+        lease: (maxEvents) =>
+          this.call(queueUid, { name: 'lease', demand: { ...demand, maxEvents } }),
+        watch: () => this.call(queueUid, { name: 'watch' }),
+        release: (messages) => this.release(queueUid, messages),
+        onIdle: () => this.polls.delete(key),
+      });
+      this.polls.set(key, polls);
+    }
+    return polls.receive(poll);
+  }
+
+  /**
+   * Ends or extends one lease, and waits until that is saved.
+   * @returns why it does not count; undefined: it does
+   * @throws OwnerUnavailable, RemoteError
+   */
+  async settle(
+    queueUid: string,
+    receipt: string,
+    verdict: Verdict,
+  ): Promise<MillraceError | undefined> {
+    const key = `${queueUid} ${verdict.verb} ${verdict.leaseSeconds ?? verdict.delaySeconds}`;
+    let group = this.settlements.get(key);
+    if (group === undefined) {
+      group = new GroupCommit((receipts) => this.settleAll(queueUid, receipts, verdict));
+      this.settlements.set(key, group);
+    }
+    try {
+      return (await group.run(receipt, 1)).get(receipt);
+    } finally {
+      if (group.isIdle && this.settlements.get(key) === group) this.settlements.delete(key);
+    }
+  }
+
+  /** Returns messages uncounted. Never rejects. */
+  async release(queueUid: string, messages: readonly LeasedMessage[]): Promise<void> {
+    try {
+      await this.settleAll(
+        queueUid,
+        messages.map(({ receipt }) => receipt),
+        { verb: 'release' },
+      );
+    } catch (error) {
+      this.logger.warn(`Unsent messages return when their leases end: ${String(error)}`);
+    }
+  }
+
+  /** Counts messages. @param ownEventsOnly for a tenant @throws the errors of a request */
+  stats(subscriptionUid: string, ownEventsOnly = false): Promise<QueueStats> {
+    return this.requests.request(queueRequests.stats, { subscriptionUid, ownEventsOnly });
+  }
+
+  /** Empties a queue. A purge that takes over 5 s goes on afterwards. @throws the errors of a request */
+  async purge({ keyId, keyUid, tenant }: Principal, queueUid: string): Promise<void> {
+    const actor = { keyId, keyUid, tenant };
+    let operation = await this.call<OperationState>(queueUid, { name: 'purge', actor });
+    const until = performance.now() + PURGED_WITHIN_MS;
+    while (operation.status !== 'done' && performance.now() < until) {
+      await pause(ASK_AGAIN_MS);
+      operation = await this.requests.request(queueRequests.operation, {
+        operationId: operation.id,
+      });
+    }
+  }
+
+  private call<Reply>(queueUid: string, call: OwnerCall): Promise<Reply> {
+    return this.owners.with(queueUid, (send) => send<Reply>(call));
+  }
+
+  private async settleAll(
+    queueUid: string,
+    receipts: readonly string[],
+    verdict: Verdict,
+  ): Promise<Refusals> {
+    const refusals = new Map<string, MillraceError>();
+    let open = [...new Set(receipts)];
+    await this.owners.with(queueUid, async (send) => {
+      const request = { ...verdict, receipts: open };
+      const errors = await send<(ErrorOnWire | null)[]>({ name: 'settle-receipts', request });
+      open = [];
+      for (const [index, error] of errors.entries()) {
+        const receipt = request.receipts[index]!;
+        if (error?.code === 'QUEUES.OWNER_UNAVAILABLE') open.push(receipt);
+        else if (error !== null) refusals.set(receipt, new RemoteError(error));
+      }
+      if (open.length > 0) throw new OwnerUnavailable();
+    });
+    return refusals;
+  }
+}

@@ -1,0 +1,138 @@
+import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
+import { HttpAdapterHost } from '@nestjs/core';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { IncomingMessage } from 'node:http';
+
+import { READS_OWN_BODY } from '#common/http/body-parsers.js';
+import { readBody, type BodyFault } from '#common/http/read-body.js';
+import type { Holder, Quota } from '#common/quota/quota.js';
+import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import { holderOf } from '#shared/auth/holder.js';
+import { attribute } from '#shared/auth/slow-clients.js';
+import { MAX_MESSAGE_BYTES } from '../domain/queue-attributes.js';
+import type { Action } from '../domain/requests.js';
+import { readSignature } from '../domain/signature.js';
+import { invalid, SqsError } from '../domain/sqs.errors.js';
+import { AccessKeys } from '../front/access-keys.js';
+import { SqsMetrics } from '../front/sqs-metrics.js';
+import { Actions } from './actions.js';
+import { actionIn, sqsErrorOf } from './aws-json.js';
+
+/** JSON may spend six bytes on each byte of a message. */
+const MAX_BODY_BYTES = 7 * MAX_MESSAGE_BYTES;
+/** Such a body costs about as much as its connection does, so no quota counts it. */
+const SMALL_BODY_BYTES = 16_384;
+const BODY_WITHIN_MS = 30_000;
+
+const BODY_ERRORS: Readonly<Record<BodyFault, () => Error>> = {
+  'too-large': () => invalid(`Message must be shorter than ${MAX_MESSAGE_BYTES} bytes.`),
+  'too-slow': () => new SqsError('RequestTimeoutException', 'The body did not arrive in time.'),
+  aborted: () => new SqsError('RequestTimeoutException', 'The body is incomplete.'),
+  'not-admitted': () => new ShareUsedUp('body_bytes'),
+};
+
+/**
+ * `POST /`, the one route of SQS. It answers in Fastify's first hook, because the signature covers
+ * the exact bytes of the body, and every error needs SQS's form.
+ */
+@Injectable()
+export class SqsHttpRoute implements OnModuleInit {
+  private readonly memory: Quota;
+
+  constructor(
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly host: HttpAdapterHost,
+    private readonly keys: AccessKeys,
+    private readonly actions: Actions,
+    private readonly metrics: SqsMetrics,
+    quotas: Quotas,
+  ) {
+    this.memory = quotas.of('body_bytes');
+  }
+
+  onModuleInit(): void {
+    const handler = (request: FastifyRequest, reply: FastifyReply): void =>
+      void this.respond(request, reply);
+    this.host.httpAdapter
+      .getInstance<FastifyInstance>()
+      .route({ method: 'POST', url: '/', config: READS_OWN_BODY, onRequest: handler, handler });
+  }
+
+  private async respond({ id, raw, headers }: FastifyRequest, reply: FastifyReply): Promise<void> {
+    const action = actionIn(headers['x-amz-target']?.toString());
+    let outcome = 'ok';
+    let body: object;
+    try {
+      body = await this.execute(action, raw);
+    } catch (thrown) {
+      const { type, code, status, message } = sqsErrorOf(thrown);
+      outcome = type;
+      body = { __type: `com.amazonaws.sqs#${type}`, message };
+      reply
+        .code(status)
+        .header('x-amzn-query-error', `${code};${status < 500 ? 'Sender' : 'Receiver'}`);
+    }
+    this.metrics.requests.inc({ action: action ?? 'other', outcome });
+    // Node reads and drops the rest of a body, so that its sender gets the error. That needs an end.
+    if (!raw.complete && !(Number(headers['content-length']) <= MAX_BODY_BYTES))
+      reply.header('connection', 'close');
+    reply.header('x-amzn-requestid', id).header('content-type', 'application/x-amz-json-1.0');
+    reply.send(Buffer.from(JSON.stringify(body)));
+  }
+
+  private async execute(action: Action | undefined, request: IncomingMessage): Promise<object> {
+    const { headers, socket } = request;
+    if (headers['x-amz-target'] === undefined)
+      throw new SqsError(
+        'UnsupportedOperation',
+        "X-Amz-Target is missing. Millrace speaks SQS's JSON protocol, which SDKs use since November 2023.",
+      );
+    const signature = readSignature(request.headersDistinct, this.clock.now().getTime());
+    const key = await this.keys.find(signature);
+    // A key's id is no secret, so this is not the key's own share.
+    const body = await this.read(request, ['unverified SQS requests', signature.accessKeyId]);
+    const principal = this.keys.verify(key, signature, body);
+    const holder = holderOf(principal);
+    attribute(request, holder);
+    if (action === undefined)
+      throw new SqsError(
+        'UnsupportedOperation',
+        `Millrace does not support ${String(headers['x-amz-target'])}.`,
+      );
+    const release = body.length > SMALL_BODY_BYTES ? this.memory.take(holder, body.length) : null;
+    if (release === undefined) throw new ShareUsedUp('body_bytes');
+    const scheme = String(headers['x-forwarded-proto']).startsWith('https') ? 'https' : 'http';
+    const caller = {
+      principal,
+      region: signature.region,
+      origin: `${scheme}://${headers.host}`,
+      isGone: () => !socket.writable,
+    };
+    try {
+      return await this.actions.execute(action, caller, body);
+    } finally {
+      release?.();
+    }
+  }
+
+  /** Counts only the bytes that have arrived, so a stranger cannot reserve memory with a header. */
+  private async read(request: IncomingMessage, holder: Holder): Promise<Buffer> {
+    let held = 0;
+    const admits = (bytes: number): boolean => {
+      if (bytes <= SMALL_BODY_BYTES) return true;
+      if (!this.memory.allows(holder, bytes - held)) return false;
+      this.memory.add(holder, bytes - held);
+      held = bytes;
+      return true;
+    };
+    const body = await readBody(request, {
+      maxBytes: MAX_BODY_BYTES,
+      withinMs: BODY_WITHIN_MS,
+      admits,
+    });
+    if (held > 0) this.memory.add(holder, -held);
+    if (typeof body === 'string') throw BODY_ERRORS[body]();
+    return body;
+  }
+}

@@ -1,0 +1,44 @@
+import { Controller } from '@nestjs/common';
+import { Ctx, Payload } from '@nestjs/microservices';
+
+import { topicDeleted } from '#kafka/contracts/catalog.contracts.js';
+import {
+  subscriptionDeleted,
+  type SubscriptionLifecycle,
+} from '#kafka/contracts/subscriptions.contracts.js';
+import { HandlesEvent } from '#kafka/transport/server/handles.decorators.js';
+import { MessageContext } from '#kafka/transport/server/message-context.js';
+import { MetadataStore } from '../persistence/metadata.store.js';
+import { MoveTaskStore } from '../persistence/move-task.store.js';
+
+/** Deletes the rows of queues that are gone, however they were deleted. */
+@Controller()
+export class DeletionHandlers {
+  constructor(
+    private readonly metadata: MetadataStore,
+    private readonly tasks: MoveTaskStore,
+  ) {}
+
+  /** A row stays as long as the topic that CreateQueue has made, which a new queue may use again. */
+  @HandlesEvent(subscriptionDeleted, 'sqs')
+  async onSubscriptionDeleted(
+    @Payload() { uid, id, kind }: SubscriptionLifecycle,
+    @Ctx() { transaction }: MessageContext,
+  ): Promise<void> {
+    if (kind !== 'queue') return;
+    await this.tasks.removeAll(transaction.manager, uid);
+    await this.metadata.removeIf(
+      transaction,
+      id,
+      (row) => row.subscriptionUid === uid && row.topicUid === null,
+    );
+  }
+
+  @HandlesEvent(topicDeleted, 'sqs')
+  onTopicDeleted(
+    @Payload() { uid, name }: { uid: string; name: string },
+    @Ctx() { transaction }: MessageContext,
+  ): Promise<void> {
+    return this.metadata.removeIf(transaction, name, (row) => row.topicUid === uid);
+  }
+}

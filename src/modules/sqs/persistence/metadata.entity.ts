@@ -1,0 +1,42 @@
+import { Column, Entity, PrimaryColumn } from 'typeorm';
+
+import type { QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
+import type { Attributes } from '../domain/queue-attributes.js';
+
+/** A row of `queue_metadata`. */
+@Entity({ name: 'queue_metadata' })
+export class MetadataEntity {
+  @PrimaryColumn('uuid')
+  uid!: string;
+
+  @Column('text', { unique: true })
+  id!: string;
+
+  @Column('text')
+  name!: string;
+
+  @Column('text', { name: 'subscription_uid', nullable: true })
+  subscriptionUid!: string | null;
+
+  @Column('text', { name: 'topic_uid', nullable: true })
+  topicUid!: string | null;
+
+  @Column('json')
+  attributes!: Attributes;
+
+  @Column('json')
+  tags!: Attributes;
+
+  @Column('timestamptz', { name: 'modified_at' })
+  modifiedAt!: Date;
+
+  @Column('int')
+  version!: number;
+}
+
+/** A row as every process knows it. */
+export function metadataOf(row: MetadataEntity): QueueMetadata {
+  const { uid, id, name, subscriptionUid, topicUid, attributes, tags } = row;
+  const modifiedAt = row.modifiedAt.toISOString();
+  return { uid, id, name, subscriptionUid, topicUid, attributes, tags, modifiedAt };
+}

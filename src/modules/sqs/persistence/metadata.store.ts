@@ -1,0 +1,80 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { EntityManager } from 'typeorm';
+
+import { newUid } from '#common/entities/ids.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import { sqsQueuesState, type QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { ownsTopic, queueOf, type Queue } from '../domain/queue.js';
+import { MetadataEntity, metadataOf } from './metadata.entity.js';
+
+type Content = Omit<QueueMetadata, 'uid' | 'id' | 'modifiedAt'>;
+type Labels = Pick<QueueMetadata, 'attributes' | 'tags'>;
+
+/** Stores the metadata of queues, and publishes it to every process in the same transaction. */
+@Injectable()
+export class MetadataStore {
+  constructor(
+    @InjectUnitOfWork('sqs') private readonly unitOfWork: UnitOfWork,
+    @Inject(CLOCK) private readonly clock: Clock,
+  ) {}
+
+  /** Creates or replaces the row of an id. @param contentOf gets the present row, which is locked */
+  put(id: string, contentOf: (stored: QueueMetadata | undefined) => Content): Promise<void> {
+    return this.unitOfWork.run(async (tx) => {
+      const stored = await lock(tx.manager, id);
+      const row: MetadataEntity = {
+        ...contentOf(stored && metadataOf(stored)),
+        uid: stored?.uid ?? newUid(),
+        id,
+        modifiedAt: this.clock.now(),
+        version: (stored?.version ?? 0) + 1,
+      };
+      await tx.manager.upsert(MetadataEntity, row, ['uid']);
+      tx.publishState(sqsQueuesState, row.uid, row.version, metadataOf(row));
+    });
+  }
+
+  /** Changes a queue's attributes or tags. Those of a former queue with its id do not count. */
+  change(
+    { subscription, topic }: Queue,
+    changeOf: (present: Labels) => Partial<Labels>,
+  ): Promise<void> {
+    return this.put(subscription.id, (stored) => {
+      const { name, metadata } = queueOf(subscription, topic, stored);
+      const present = { attributes: metadata?.attributes ?? {}, tags: metadata?.tags ?? {} };
+      const topicUid = ownsTopic(stored, topic) ? subscription.topicUid : null;
+      return {
+        name,
+        subscriptionUid: subscription.uid,
+        topicUid,
+        ...present,
+        ...changeOf(present),
+      };
+    });
+  }
+
+  /** Deletes the row of an id, if it meets a condition. */
+  async removeIf(
+    tx: UnitOfWorkTransaction,
+    id: string,
+    isObsolete: (stored: Content) => boolean,
+  ): Promise<void> {
+    const stored = await lock(tx.manager, id);
+    if (stored === undefined || !isObsolete(stored)) return;
+    await tx.manager.delete(MetadataEntity, { uid: stored.uid });
+    tx.publishState(sqsQueuesState, stored.uid, stored.version + 1, null);
+  }
+}
+
+/** Locks an id, whether it has a row or not. */
+async function lock(manager: EntityManager, id: string): Promise<MetadataEntity | undefined> {
+  await manager.query(`SELECT pg_advisory_xact_lock(hashtext('sqs.id'), hashtext($1))`, [id]);
+  const row = await manager.findOne(MetadataEntity, {
+    where: { id },
+    lock: { mode: 'pessimistic_write' },
+  });
+  return row ?? undefined;
+}

@@ -1,0 +1,89 @@
+import { Injectable } from '@nestjs/common';
+import { InjectDataSource } from '@nestjs/typeorm';
+import { DataSource, type EntityManager } from 'typeorm';
+
+import { KEPT_TASKS, type MoveStep, type MoveTask } from '../domain/move-task.js';
+
+const COLUMNS = `uid, key_uid AS "keyUid", source_uid AS "sourceUid",
+  destination_arn AS "destinationArn", max_per_second AS "maxPerSecond", status,
+  failure_reason AS "failureReason", moved::float8, to_move::float8 AS "toMove",
+  max_moved::float8 AS "maxMoved", started_at AS "startedAt"`;
+
+/** The move tasks. A running one has the time at which any process may take its next step. */
+@Injectable()
+export class MoveTaskStore {
+  constructor(@InjectDataSource('sqs') private readonly database: DataSource) {}
+
+  /** Adds a running task, and drops those that no list shows. @returns false if its queue has one */
+  async start(
+    task: Omit<MoveTask, 'status' | 'failureReason' | 'moved' | 'startedAt'>,
+  ): Promise<boolean> {
+    const { uid, keyUid, sourceUid, destinationArn, maxPerSecond, toMove, maxMoved } = task;
+    const rows = await this.database.query<unknown[]>(
+      `WITH dropped AS (
+         DELETE FROM move_tasks WHERE uid IN (
+           SELECT uid FROM move_tasks WHERE source_uid = $3 ORDER BY started_at DESC OFFSET $8)
+       )
+       INSERT INTO move_tasks
+         (uid, key_uid, source_uid, destination_arn, max_per_second, to_move, max_moved)
+       VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT DO NOTHING RETURNING uid`,
+      [uid, keyUid, sourceUid, destinationArn, maxPerSecond, toMove, maxMoved, KEPT_TASKS],
+    );
+    return rows.length > 0;
+  }
+
+  async find(uid: string): Promise<MoveTask | undefined> {
+    const [task] = await this.database.query<MoveTask[]>(
+      `SELECT ${COLUMNS} FROM move_tasks WHERE uid = $1`,
+      [uid],
+    );
+    return task;
+  }
+
+  /** Newest first. */
+  list(sourceUid: string, limit: number): Promise<readonly MoveTask[]> {
+    return this.database.query(
+      `SELECT ${COLUMNS} FROM move_tasks WHERE source_uid = $1 ORDER BY started_at DESC LIMIT $2`,
+      [sourceUid, limit],
+    );
+  }
+
+  /** Takes the tasks that have been due longest. Other processes leave them alone for `seconds`. */
+  async claim(limit: number, seconds: number): Promise<readonly MoveTask[]> {
+    const [tasks] = await this.database.query<[MoveTask[], number]>(
+      `UPDATE move_tasks SET due_at = now() + make_interval(secs => $2) WHERE uid = ANY(ARRAY(
+         SELECT uid FROM move_tasks WHERE status = 'RUNNING' AND due_at <= now()
+         ORDER BY due_at LIMIT $1 FOR UPDATE SKIP LOCKED))
+       RETURNING ${COLUMNS}`,
+      [limit, seconds],
+    );
+    return tasks;
+  }
+
+  /** Milliseconds until a task is due; Infinity: none runs. */
+  async untilDue(): Promise<number> {
+    const [row] = await this.database.query<{ ms: number | null }[]>(
+      `SELECT extract(epoch FROM min(due_at) - now())::float8 * 1000 AS ms
+       FROM move_tasks WHERE status = 'RUNNING'`,
+    );
+    return row?.ms ?? Infinity;
+  }
+
+  /** Counts a step. A task that has ended meanwhile keeps its status. */
+  async record(
+    uid: string,
+    { moved, status, failureReason, pauseMs = 0 }: MoveStep,
+  ): Promise<void> {
+    await this.database.query(
+      `UPDATE move_tasks SET moved = moved + $2, due_at = now() + make_interval(secs => $5),
+         status = CASE status WHEN 'RUNNING' THEN $3 ELSE status END,
+         failure_reason = CASE status WHEN 'RUNNING' THEN $4 ELSE failure_reason END
+       WHERE uid = $1`,
+      [uid, moved, status, failureReason?.replaceAll('\0', ' ') ?? null, pauseMs / 1_000],
+    );
+  }
+
+  async removeAll(manager: EntityManager, sourceUid: string): Promise<void> {
+    await manager.query(`DELETE FROM move_tasks WHERE source_uid = $1`, [sourceUid]);
+  }
+}

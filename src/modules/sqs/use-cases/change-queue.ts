@@ -1,0 +1,78 @@
+import { Injectable } from '@nestjs/common';
+
+import { putTopic } from '#kafka/contracts/catalog.contracts.js';
+import { updateSubscription } from '#kafka/contracts/subscription-commands.contracts.js';
+import { requireTopic } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import {
+  checkAttributes,
+  checkTags,
+  invalidAttribute,
+  requireDelayWithin,
+  settingsFor,
+  withChanges,
+  type Attributes,
+} from '../domain/queue-attributes.js';
+import { ownsTopic } from '../domain/queue.js';
+import { invalid, missing } from '../domain/sqs.errors.js';
+import { Commands } from '../front/commands.js';
+import { QueueDirectory } from '../front/queue-directory.js';
+import { MetadataStore } from '../persistence/metadata.store.js';
+
+/** Changes a queue's attributes and tags. Every method throws SqsError for wrong input. */
+@Injectable()
+export class ChangeQueue {
+  constructor(
+    private readonly directory: QueueDirectory,
+    private readonly commands: Commands,
+    private readonly store: MetadataStore,
+  ) {}
+
+  /** It checks all attributes first. After an outage some may be set: a repeat sets the rest. */
+  async setAttributes(principal: Principal, url: string, given: Attributes): Promise<void> {
+    const queue = await this.directory.requireCurrent(principal, url);
+    const { id, topic, tenant, settings } = queue.subscription;
+    const changes = checkAttributes(given, queue.isFifo);
+    const target = this.directory.requireTarget(principal, { ...queue, topic, tenant }, changes);
+    const patch = { queue: settingsFor(changes, target) };
+    const present = queue.topic?.retentionSeconds ?? -1;
+    const retentionSeconds = Number(changes['MessageRetentionPeriod'] ?? present);
+    requireDelayWithin(patch.queue.delaySeconds ?? settings.delaySeconds, retentionSeconds);
+    if (retentionSeconds !== present) {
+      if (!ownsTopic(queue.metadata, queue.topic))
+        throw invalidAttribute(
+          'MessageRetentionPeriod',
+          `It would apply to all readers of the topic "${topic}". Change that topic's retentionSeconds.`,
+        );
+      requireTopic(principal, topic);
+    }
+    const setRetention = () =>
+      this.commands.send(principal, putTopic, { name: topic, topic: { retentionSeconds } });
+    // The delay must fit into the retention at each moment.
+    if (retentionSeconds > present) await setRetention();
+    if (Object.keys(patch.queue).length > 0)
+      await this.commands.send(principal, updateSubscription, { id, patch });
+    if (retentionSeconds < present) await setRetention();
+    await this.store.change(queue, ({ attributes }) => ({
+      attributes: withChanges(attributes, changes),
+    }));
+    await this.directory.catchUp();
+  }
+
+  async tag(principal: Principal, url: string, added: Attributes = {}): Promise<void> {
+    const queue = await this.directory.requireCurrent(principal, url);
+    if (Object.keys(added).length === 0) throw missing('Tags');
+    await this.store.change(queue, ({ tags }) => ({
+      tags: checkTags(queue.name, { ...tags, ...added }),
+    }));
+  }
+
+  async untag(principal: Principal, url: string, keys: readonly string[] = []): Promise<void> {
+    const queue = await this.directory.requireCurrent(principal, url);
+    if (keys.length === 0)
+      throw invalid('Tag keys must be between 1 and 128 characters in length.');
+    await this.store.change(queue, ({ tags }) => ({
+      tags: Object.fromEntries(Object.entries(tags).filter(([key]) => !keys.includes(key))),
+    }));
+  }
+}
