@@ -265,6 +265,24 @@ describe('requests between modules', () => {
     expect(authorization).toBe('Bearer mr_key');
   });
 
+  it('act on behalf of a key only if the signature covers its uid', async () => {
+    toy.script.onTell = async (_, { onBehalfOf }) => ({ text: onBehalfOf ?? 'nobody' });
+    expect(await toy.client.request(tell, { text: 'x' }, { onBehalfOf: 'a' })).toEqual({
+      text: 'a',
+    });
+    const { signer } = toy.app.get(TransportCore, { strict: false });
+    const sendAsA = async (signedFor?: string) => {
+      const signed = { kafka_correlationId: 'c1', 'millrace-on-behalf-of': signedFor };
+      const signature = signer.sign(signedRequestParts(tell.name, signed, '{"text":"x"}'));
+      return (
+        await sendPlainly(tell, { 'millrace-on-behalf-of': 'a', 'millrace-signature': signature })
+      ).value;
+    };
+    expect(await Promise.all(['a', 'b', undefined].map(sendAsA))).toEqual(
+      ['a', 'nobody', 'nobody'].map((text) => JSON.stringify({ text })),
+    );
+  });
+
   it("are answered to each of several instances, through the module's one reply topic", async () => {
     toy.script.onAsk = async ({ text }) => ({ text });
     const options = { databaseUrl: database.url, prefix, modules: [beta] };
