@@ -349,3 +349,16 @@ tests:
       - eval_time: 55m
         expr: ALERTS
         exp_samples: []
+
+  - name: SQS workers that stay unserved, but not those of a restart
+    interval: 1m
+    input_series:
+      - series: 'millrace_sqs_unserved_receives_total{job="outage"}'
+        values: '0+9x20'
+      - series: 'millrace_sqs_unserved_receives_total{job="restart"}'
+        values: '0x5 9x15'
+    promql_expr_test:
+      - eval_time: 12m
+        expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { value: 1, labels: '{alertname="MillraceSqsWorkersUnserved",job="outage"}' }

@@ -434,6 +434,17 @@ groups:
             GET /v1/sources/{{ $labels.source }}/refusals names the events and the cause. Remove it.
             Then ask the provider to send them again, unless it does so by itself.
 
+      # These workers get no error, so their own logs show nothing.
+      - alert: MillraceSqsWorkersUnserved
+        expr: sum by (namespace, job) (rate(millrace_sqs_unserved_receives_total[2m])) > 0
+        for: 5m
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'SQS workers get empty responses, because their queues cannot be served.'
+          description: >-
+            The log of `sqs` names the cause. Check Postgres, Kafka, and that a process runs `queues`.
+
   - name: millrace-modules
     rules:
       - alert: MillraceKeysExpireSoon

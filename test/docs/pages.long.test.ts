@@ -1,7 +1,13 @@
 import { execSync, spawnSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 
-import { fileReaders, hasMicromamba, hasPython, postgres18 } from '../kafka/cached-tools.mjs';
+import {
+  fileReaders,
+  hasMicromamba,
+  hasPython,
+  postgres18,
+  sqsPython,
+} from '../kafka/cached-tools.mjs';
 import { emptyInstallation } from '../support/empty-installation.js';
 import { KAFKA_PAGE, readPages, ROOT, START_SCRIPT, type Block } from './support/blocks.js';
 import { runPage } from './support/run-page.js';
@@ -13,7 +19,7 @@ const isPythonHere = await hasPython();
 const isMicromambaHere = await hasMicromamba();
 
 function canRun({ notes: { needs } }: Block): boolean {
-  if (needs === 'python') return isPythonHere;
+  if (needs === 'python' || needs === 'boto3') return isPythonHere;
   if (needs === 'postgres-18') return isMicromambaHere;
   return needs === undefined || spawnSync('sh', ['-c', `command -v ${needs}`]).status === 0;
 }
@@ -24,6 +30,7 @@ async function variablesFor(
 ): Promise<Record<string, string>> {
   const uses = (program: string) => blocks.some(({ notes }) => notes['needs'] === program);
   const python = uses('python') ? [join(await fileReaders(), 'bin')] : [];
+  if (uses('boto3')) python.push(join(await sqsPython(), 'bin'));
   const postgres = uses('postgres-18') ? [await postgres18()] : [];
   return {
     PATH: [...python, ...postgres, process.env['PATH']].join(delimiter),

@@ -60,7 +60,7 @@ describe('the cluster', () => {
     });
   });
 
-  it('gets at most 65 topics with 100 partitions from Millrace', async () => {
+  it('gets at most 70 topics with 100 partitions from Millrace', async () => {
     const { brokers, prefix } = millrace().installation.kafka;
     const ids = await Promise.all([
       millrace().createStream(topic),
@@ -83,7 +83,7 @@ describe('the cluster', () => {
       expect(own).toEqual(expect.arrayContaining(ofContracts));
       return admin.fetchTopicMetadata({ topics: own });
     }).finally(() => admin.disconnect());
-    expect(topics.length).toBeLessThanOrEqual(65);
+    expect(topics.length).toBeLessThanOrEqual(70);
     expect(topics.flatMap(({ partitions }) => partitions).length).toBeLessThanOrEqual(100);
     const sizes = Object.fromEntries(
       topics.map(({ name, partitions }) => [name.slice(prefix.length), partitions.length]),

@@ -9,6 +9,7 @@ import { describeSessions } from '../e2e/support/sessions.js';
 import { MillraceClient } from '../support/client.js';
 import { eventually } from '../support/eventually.js';
 import { startInstallation, type StartedInstallation } from '../support/installation.js';
+import { sqsClient } from '../support/sqs.js';
 import { SseConnection } from '../support/sse.js';
 import { hasNginx, moduleInConfig, startNginx } from './support/nginx.js';
 
@@ -83,7 +84,18 @@ describe('A process per module', () => {
       next.close();
     });
 
+    it("passes an SQS client's signed request unchanged", async () => {
+      const { url } = gateways.get(name)!;
+      const json = { scopes: ['manage'], sqs: true };
+      const sqs = sqsClient(url, await behind(name).must('POST', '/v1/keys', { json }));
+      const { QueueUrl } = await sqs
+        .createQueue({ QueueName: 'jobs' })
+        .finally(() => sqs.destroy());
+      expect(QueueUrl).toBe(`${url}/000000000000/jobs`);
+    });
+
     it.each([
+      ['GET', '/', 200],
       ['GET', '/console/topics/a.b', 200],
       ['GET', '/v1/portal/attempts', 401],
       ['GET', '/v1/transport/queues/dead-letters', 200],

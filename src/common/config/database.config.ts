@@ -3,7 +3,7 @@ import { SettingInvalid } from './start-refused.js';
 import { required, Variables, type Environment } from './variables.js';
 
 /** One for each module that has a schema, and two spare ones. */
-const MIN_DATABASE_CONNECTIONS = 13;
+const MIN_DATABASE_CONNECTIONS = 14;
 
 /** How to reach Postgres. */
 export interface DatabaseSettings {

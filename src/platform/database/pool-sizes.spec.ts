@@ -20,7 +20,7 @@ describe('the pools of the modules', () => {
     ['a user who may have 20', { allowedToUser: 20 }, 18],
     ['a user who may serve other processes', { allowedToUser: 20, modules: ['queues'] }, 18],
     ["one module's own user", { allowedToUser: 3, modules: ['queues'] }, 1],
-    ['such a user who may have more than its share', { allowedToUser: 10, modules: ['queues'] }, 5],
+    ['such a user who may have more than its share', { allowedToUser: 10, modules: ['queues'] }, 4],
     ["one module's own small database", { allowed: 5, modules: ['queues'] }, 3],
     ['a pooler', { isPooled: true }, 18],
     ['a pooler and a setting', { isPooled: true, wanted: 40 }, 38],
