@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 
-import type { Holder, Quota } from '#common/quota/quota.js';
+import { GrowingHold, type Holder, type Quota } from '#common/quota/quota.js';
 import { TooManyBodies } from './request-errors.js';
 
 const tooMany = (): TooManyBodies =>
@@ -31,13 +31,9 @@ export class BodyBudget {
   }
 
   private count(body: IncomingMessage, holder: Holder): () => void {
-    let counted = 0;
+    const held = new GrowingHold(this.quota, holder);
     const onData = ({ length }: Buffer): void => {
-      if (this.quota.allows(holder, length)) {
-        this.quota.add(holder, length);
-        counted += length;
-        return;
-      }
+      if (held.growTo(held.amount + length)) return;
       body.off('data', onData);
       // The reader of the body gets this error and responds. `destroy` would prevent a response.
       body.emit('error', tooMany());
@@ -47,7 +43,7 @@ export class BodyBudget {
     body.on('data', onData);
     return () => {
       body.off('data', onData);
-      this.quota.add(holder, -counted);
+      held.release();
     };
   }
 }

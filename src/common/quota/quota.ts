@@ -103,3 +103,27 @@ export class Quota {
     return true;
   }
 }
+
+/** An amount that grows while it is held, such as a body that arrives. */
+export class GrowingHold {
+  /** The largest amount that it has had. */
+  amount = 0;
+
+  constructor(
+    private readonly quota: Quota,
+    private readonly holder: Holder,
+  ) {}
+
+  /** @returns false if the holder may not have that much */
+  growTo(amount: number): boolean {
+    if (!this.quota.allows(this.holder, amount - this.amount)) return false;
+    this.quota.add(this.holder, amount - this.amount);
+    this.amount = amount;
+    return true;
+  }
+
+  /** Call it once, at the end. */
+  release(): void {
+    if (this.amount > 0) this.quota.add(this.holder, -this.amount);
+  }
+}

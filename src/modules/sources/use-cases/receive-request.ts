@@ -14,7 +14,7 @@ import {
   RequestTooLarge,
   UnsupportedContentEncoding,
 } from '#common/http/request-errors.js';
-import type { Quota } from '#common/quota/quota.js';
+import { GrowingHold, type Quota } from '#common/quota/quota.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { IngestClient, isFinal, isRateLimited } from '#shared/ingest/ingest-client.js';
@@ -146,20 +146,17 @@ export class ReceiveRequest {
   /** Counts only the bytes that have arrived, so a stranger cannot reserve memory with a header. */
   private async read(source: OpenSource, stream: Readable): Promise<Buffer> {
     const { budget, unverified, forgedBytes } = source;
-    let held = 0;
+    const held = new GrowingHold(this.memory, unverified);
     const admits = (bytes: number): boolean => {
       if (bytes <= SMALL_BODY_BYTES) return true;
-      if (held === 0 && forgedBytes.isUsedUp(this.clock.monotonicMs())) return false;
-      if (!this.memory.allows(unverified, bytes - held)) return false;
-      this.memory.add(unverified, bytes - held);
-      held = bytes;
-      return true;
+      if (held.amount === 0 && forgedBytes.isUsedUp(this.clock.monotonicMs())) return false;
+      return held.growTo(bytes);
     };
     const withinMs = budget.timeoutSeconds * 1_000;
     const body = await readBody(stream, { maxBytes: budget.maxBodyBytes, withinMs, admits });
-    if (held > 0) this.memory.add(unverified, -held);
+    held.release();
     if (typeof body !== 'string') return body;
-    this.chargeForged(source, held);
+    this.chargeForged(source, held.amount);
     throw this.refuse(source, ...BODY_FAULTS[body]);
   }
 

@@ -5,7 +5,7 @@ import type { IncomingMessage } from 'node:http';
 
 import { READS_OWN_BODY } from '#common/http/body-parsers.js';
 import { readBody, type BodyFault } from '#common/http/read-body.js';
-import type { Holder, Quota } from '#common/quota/quota.js';
+import { GrowingHold, type Holder, type Quota } from '#common/quota/quota.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { holderOf } from '#shared/auth/holder.js';
@@ -118,20 +118,14 @@ export class SqsHttpRoute implements OnModuleInit {
 
   /** Counts only the bytes that have arrived, so a stranger cannot reserve memory with a header. */
   private async read(request: IncomingMessage, holder: Holder): Promise<Buffer> {
-    let held = 0;
-    const admits = (bytes: number): boolean => {
-      if (bytes <= SMALL_BODY_BYTES) return true;
-      if (!this.memory.allows(holder, bytes - held)) return false;
-      this.memory.add(holder, bytes - held);
-      held = bytes;
-      return true;
-    };
+    const held = new GrowingHold(this.memory, holder);
+    const admits = (bytes: number): boolean => bytes <= SMALL_BODY_BYTES || held.growTo(bytes);
     const body = await readBody(request, {
       maxBytes: MAX_BODY_BYTES,
       withinMs: BODY_WITHIN_MS,
       admits,
     });
-    if (held > 0) this.memory.add(holder, -held);
+    held.release();
     if (typeof body === 'string') throw BODY_ERRORS[body]();
     return body;
   }
