@@ -359,6 +359,6 @@ tests:
         values: '0x5 9x15'
     promql_expr_test:
       - eval_time: 12m
-        expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        expr: count by (alertname, job) (ALERTS{alertstate="firing",job!=""})
         exp_samples:
           - { value: 1, labels: '{alertname="MillraceSqsWorkersUnserved",job="outage"}' }

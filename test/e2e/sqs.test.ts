@@ -381,7 +381,9 @@ describe('the SQS front', () => {
 
     it('is named in the audit log, and stops working when it is revoked or expires', async () => {
       const expiring = connect(
-        await untilPasses(() => createKey({ expiresAt: new Date(Date.now() + 1_000) })),
+        await untilPasses(() =>
+          createKey({ expiresAt: new Date(Date.now() + 1_000).toISOString() }),
+        ),
       );
       const key = await createKey();
       const client = connect(key);
