@@ -17,6 +17,8 @@ export interface LoadPlan {
   readonly isAhead?: (count: number) => boolean;
   /** Length to which each event's data is padded; default none. */
   readonly bytes?: number;
+  /** Replaces the request over REST. @returns undefined if the events must be sent again */
+  readonly send?: (events: readonly Sent[]) => Promise<readonly Stored[] | undefined>;
 }
 
 interface Stored {
@@ -25,7 +27,8 @@ interface Stored {
   readonly offset: number;
 }
 
-interface Sent {
+/** An event, as its publisher knows it. */
+export interface Sent {
   readonly key: string;
   readonly sequence: number;
 }
@@ -68,20 +71,26 @@ async function storedOf(answer: Response): Promise<readonly Stored[]> {
   return 'events' in body ? body.events : [body];
 }
 
+async function sendOverRest(target: Target, plan: LoadPlan, events: readonly Sent[]) {
+  try {
+    const answer = await publishOnce(target, plan, events);
+    if (answer.status === 202) return await storedOf(answer);
+    if (answer.status !== 503 && answer.status !== 429)
+      throw new RefusedPublish(answer.status, await answer.text());
+  } catch (error) {
+    if (error instanceof RefusedPublish) throw error;
+  }
+  return undefined;
+}
+
 /**
  * Sends events of a key until all are acknowledged, always with the same ids, as a publisher must
  * after 503, 429 or a lost response. Any other error is a bug of the test.
  */
 async function publishUntilStored(target: Target, plan: LoadPlan, events: readonly Sent[]) {
   for (let sends = 1; ; sends += 1) {
-    try {
-      const answer = await publishOnce(target, plan, events);
-      if (answer.status === 202) return { stored: await storedOf(answer), sends };
-      if (answer.status !== 503 && answer.status !== 429)
-        throw new RefusedPublish(answer.status, await answer.text());
-    } catch (error) {
-      if (error instanceof RefusedPublish) throw error;
-    }
+    const stored = await (plan.send?.(events) ?? sendOverRest(target, plan, events));
+    if (stored !== undefined) return { stored, sends };
     await pause(Math.min(FIRST_RETRY_MS * sends, LONGEST_RETRY_MS));
   }
 }

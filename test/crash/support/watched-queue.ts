@@ -8,12 +8,21 @@ import { call } from './rest.js';
 export interface Leased extends Message {
   readonly receipt: string;
   readonly deliveryCount: number;
-  readonly leaseExpiresAt: string;
+}
+
+type RestLease = Leased & { readonly leaseExpiresAt: string };
+
+/** What workers need of a queue, over REST or another protocol. */
+export interface Watched extends Pick<
+  WatchedQueue,
+  'finished' | 'settle' | 'backlog' | 'faults' | 'toString'
+> {
+  receive(target: Target, max: number): Promise<{ status: number; messages: Leased[] }>;
 }
 
 interface Answer {
   readonly status: number;
-  readonly messages?: readonly (Omit<Leased, 'key'> & { event: { partitionkey: string } })[];
+  readonly messages?: readonly (Omit<RestLease, 'key'> & { event: { partitionkey: string } })[];
   readonly results?: readonly { readonly ok?: true; readonly problem?: { status: number } }[];
 }
 
@@ -64,7 +73,7 @@ export class WatchedQueue {
   }
 
   /** Waits up to a second for messages. */
-  async receive(target: Target, max: number): Promise<{ status: number; messages: Leased[] }> {
+  async receive(target: Target, max: number): Promise<{ status: number; messages: RestLease[] }> {
     const askedAt = this.tick();
     const answer = await this.post(target, 'receive', { max, waitSeconds: 1 });
     const cameAt = this.tick();

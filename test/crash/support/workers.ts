@@ -4,7 +4,7 @@ import { eventually } from '../../support/eventually.js';
 import { nameOf, type Message } from '../checker/check-queue.js';
 import { Load, type Target } from './load.js';
 import { call } from './rest.js';
-import { isUndecided, WatchedQueue, type Leased } from './watched-queue.js';
+import { isUndecided, WatchedQueue, type Leased, type Watched } from './watched-queue.js';
 
 const WORKERS = 4;
 const AGAIN_MS = 150;
@@ -22,7 +22,7 @@ export class Workers {
   private readonly running: Promise<void>[];
 
   constructor(
-    private readonly queue: WatchedQueue,
+    private readonly queue: Watched,
     private readonly targets: readonly Target[],
     private state: 'unreliable' | 'reliable' | 'stopped' = 'unreliable',
   ) {
@@ -30,8 +30,8 @@ export class Workers {
   }
 
   /** Resolves when more messages were finished. */
-  async flow(): Promise<void> {
-    const goal = this.queue.finished + ACKS_BETWEEN;
+  async flow(acks = ACKS_BETWEEN): Promise<void> {
+    const goal = this.queue.finished + acks;
     await eventually(
       () => this.queue.finished,
       (finished) => finished > goal,
