@@ -7,7 +7,7 @@ describe('message attributes in an event', () => {
   it('are a valid extension, and come back unchanged', () => {
     const texts = fc.string({ unit: 'binary', minLength: 1 }).filter(hasValidCharacters);
     const check = (StringValue: string): void => {
-      const attributes = { 'a.B': { DataType: 'String.x', StringValue } };
+      const attributes = { 'a.Größe': { DataType: 'String.x', StringValue } };
       const encoded = encodeAttributes(attributes);
       expect(attributeFault('sqsattributes', encoded)).toBeUndefined();
       expect(decodeAttributes(encoded)).toEqual(attributes);

@@ -12,7 +12,8 @@ import { invalid, orRefusal, SqsError } from './sqs.errors.js';
 export type MessageAttributes = Readonly<Record<string, AttributeValue>>;
 
 const MAX_ATTRIBUTES = 10;
-const NAME = /^(?!aws\.|amazon\.)[\w-]+(\.[\w-]+)*$/i;
+/** SQS documents only ASCII, but accepts other letters. */
+const NAME = /^(?!aws\.|amazon\.)[\p{L}\d_-]+(\.[\p{L}\d_-]+)*$/iu;
 const TYPE = /^(String|Number|Binary)(\.|$)/;
 const NUMBER = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 const NOT_IN_XML = /[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/u;

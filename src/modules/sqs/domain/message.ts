@@ -20,7 +20,7 @@ import {
 } from './message-attributes.js';
 import { MAX_MESSAGE_BYTES, maxMessageSizeOf, selectAttributes } from './queue-attributes.js';
 import { ACCOUNT, type Queue } from './queue.js';
-import { requireRange, type MessageInput } from './requests.js';
+import type { MessageInput } from './requests.js';
 import { invalid, invalidValue, missing, SqsError } from './sqs.errors.js';
 
 const SOURCE_PREFIX = '/sqs/';
@@ -96,7 +96,9 @@ function requireSendable(queue: Queue, input: MessageInput): void {
       'InvalidMessageContents',
       'Invalid characters found. Valid unicode characters are #x9 | #xA | #xD | #x20 to #xD7FF | #xE000 to #xFFFD | #x10000 to #x10FFFF',
     );
-  requireRange('DelaySeconds', input.DelaySeconds ?? 0, 0, 900);
+  const { DelaySeconds = 0 } = input;
+  if (DelaySeconds < 0 || DelaySeconds > 900)
+    throw invalidValue('DelaySeconds', DelaySeconds, 'DelaySeconds must be >= 0 and <= 900.');
   requireToken('MessageGroupId', input.MessageGroupId);
   requireToken('MessageDeduplicationId', input.MessageDeduplicationId);
   requireFitsType(queue, input);

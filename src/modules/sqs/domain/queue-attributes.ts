@@ -90,7 +90,7 @@ export const checkAttributes = (given: Attributes, isFifo: boolean): Attributes 
       if (value !== undefined) return [name, value];
       throw invalidAttribute(
         name,
-        name === 'FifoQueue' ? 'Modifying queue type is not supported.' : undefined,
+        name === 'FifoQueue' && flag(text) ? 'Modifying queue type is not supported.' : undefined,
       );
     }),
   );

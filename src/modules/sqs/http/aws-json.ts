@@ -71,5 +71,6 @@ export async function batch<Entry extends { readonly Id: string }>(
       });
     else Successful.push({ Id, ...outcome });
   }
-  return { Successful, Failed };
+  // As SQS does. Callers take the presence of `Failed` for a failure.
+  return Failed.length > 0 ? { Successful, Failed } : { Successful };
 }
