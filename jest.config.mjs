@@ -77,7 +77,7 @@ export const suites = {
   waiting: ['modules', 'conformance'],
   guardedKafka: ['e2e-grouped', 'split'],
   kafka: ['conformance', 'clients', 'sign-in'],
-  ownKafka: ['clients', 'generators', 'three-nodes'],
+  ownKafka: ['clients', 'generators', 'sqs-clients', 'three-nodes'],
 };
 
 export default {
@@ -131,6 +131,7 @@ export default {
       ...without('generated-clients'),
     }),
     project('generators', ['test/clients/generated-clients.test.ts']),
+    project('sqs-clients', ['test/sqs/*.test.ts'], withServers),
     project('sign-in', ['test/kafka/sign-in/*.test.ts'], withServers),
     project('three-nodes', ['test/kafka/*.test.ts'], withServers),
   ],

@@ -6,6 +6,7 @@ export function confluentKafka(): Promise<string>;
 export function motoAndDuckDb(): Promise<string>;
 export function fileReaders(): Promise<string>;
 export function hasPython(): Promise<boolean>;
+export function hasGo(): Promise<boolean>;
 
 /** A virtual environment with Schemathesis. */
 export function schemathesis(): Promise<string>;
@@ -30,3 +31,9 @@ export function postgres18(): Promise<string>;
 
 /** The path of pnpm. */
 export function pnpmProgram(): Promise<string>;
+
+/** Folders with the clients of SQS, and with moto's tests of it. */
+export function sqsPython(): Promise<string>;
+export function sqsNode(): Promise<string>;
+export function sqsJars(): Promise<string>;
+export function motoSqsTests(): Promise<string>;

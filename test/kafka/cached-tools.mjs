@@ -19,8 +19,20 @@ const CONFLUENT_KAFKA = [
   'grpcio-tools==1.86.0',
 ];
 const DUCKDB = 'duckdb==2.0.1';
+const MOTO = '5.2.7';
 /** Flask makes moto a server; `moto[server]` would add the libraries of all other services. */
-const MOTO_AND_DUCKDB = ['moto[s3]==5.2.7', 'flask~=3.1', 'flask-cors~=6.0', DUCKDB];
+const MOTO_AND_DUCKDB = [`moto[s3]==${MOTO}`, 'flask~=3.1', 'flask-cors~=6.0', DUCKDB];
+const SQS_PYTHON = [
+  'boto3==1.45.8',
+  'celery[sqs]==5.7.0',
+  'kombu==5.7.0',
+  `moto==${MOTO}`,
+  'pytest==9.2.0',
+  'freezegun==1.5.5',
+];
+/** npm adds Nest 11, the newest that @ssut/nestjs-sqs accepts. */
+const SQS_NODE = ['sqs-consumer@15.0.3', '@ssut/nestjs-sqs@3.0.1', '@aws-sdk/client-sqs@3.1193.0'];
+const SQS_JAVA = '2.59.7';
 const POSTGRES = 'postgresql=18.6';
 const NODE = { 20: '20.20.2', 24: '24.24.0' };
 const caches = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
@@ -146,3 +158,24 @@ export const motoAndDuckDb = () => environmentWith(...MOTO_AND_DUCKDB);
 
 /** A virtual environment with the readers of files that the docs show. */
 export const fileReaders = () => environmentWith(DUCKDB, 'pyarrow==27.0.0');
+
+/** A virtual environment with boto3, Celery, and what moto's tests import. Little of moto runs. */
+export const sqsPython = () => environmentWith(...SQS_PYTHON, '--no-compile');
+
+/** The folder of `node_modules` with sqs-consumer and @ssut/nestjs-sqs. */
+export const sqsNode = () => npmPackages(...SQS_NODE);
+
+/** A folder with the jars of AWS's SQS client for Java. */
+export const sqsJars = () =>
+  mavenJars(`aws-sqs-${SQS_JAVA}`, [`software.amazon.awssdk:sqs:${SQS_JAVA}`]);
+
+/** A folder with `tests/test_sqs` of moto. Only its source package has the tests. */
+export const motoSqsTests = () =>
+  once(`moto-tests-${MOTO}`, async (cwd) => {
+    const pip = join(await sqsPython(), 'bin/pip');
+    await run(pip, ['download', '--quiet', '--no-deps', '--no-binary=moto', `moto==${MOTO}`], {
+      cwd,
+    });
+    const paths = ['__init__.py', 'test_sqs'].map((path) => `moto-${MOTO}/tests/${path}`);
+    await run('tar', ['-xzf', `moto-${MOTO}.tar.gz`, '--strip-components=1', ...paths], { cwd });
+  });

@@ -5,7 +5,7 @@
  *    documented permissions. `npm run test:kafka -- e2e` runs only this pass.
  * 2. The conformance suite and the foreign clients, on Apache Kafka.
  * 3. The foreign clients on the embedded broker, with the same expectations. Beside them: generated
- *    clients, and three brokers of which one is stopped.
+ *    clients, the clients of SQS, and three brokers of which one is stopped.
  * 4. Some e2e tests again, on a Kafka with unusual defaults.
  *
  * `npm run test:kafka -- librdkafka` only compiles librdkafka for a later run.

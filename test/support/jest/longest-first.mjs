@@ -2,7 +2,7 @@ import Sequencer from '@jest/test-sequencer';
 
 /** Test files by how long they take, the longest first. */
 const ORDER = [
-  /\/(pages\.long\.test|groups\/deliveries\.test|three-brokers\.test|planted-webhook-bugs\.long\.test|power-cut\.spec)\.ts$/,
+  /\/(pages\.long\.test|groups\/deliveries\.test|three-brokers\.test|sqs\/clients\.test|planted-webhook-bugs\.long\.test|power-cut\.spec)\.ts$/,
   /\/(test\/(docs|crash)\/.*\.long|bad-peers\.long|publishing-and-reading)\.test\.ts$/,
   /\.long\.test\.ts$/,
   /\/test\/crash\/[^/]+$|(-package|\/boundaries|e2e\/(subscriptions|access-limits))\.test\.ts$/,
