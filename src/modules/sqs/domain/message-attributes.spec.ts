@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { attributeFault } from '#common/events/attribute-rules.js';
 import { decodeAttributes, encodeAttributes, hasValidCharacters } from './message-attributes.js';

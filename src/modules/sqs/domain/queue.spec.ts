@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ENTITY_ID } from '#common/entities/ids.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
