@@ -121,7 +121,7 @@ describe('the SQS front', () => {
       );
     });
 
-    it('keeps its place in a FIFO group, and is dropped as a repeat also after its delete', async () => {
+    it('keeps its place in a FIFO group, and is dropped as a repeat after a delete, but not after a purge', async () => {
       const QueueUrl = await createQueue({ FifoQueue: 'true', ContentBasedDeduplication: 'true' });
       const send = (MessageBody: string) =>
         sqs().sendMessage({ QueueUrl, MessageBody, MessageGroupId: MessageBody[0] });
@@ -134,6 +134,8 @@ describe('the SQS front', () => {
       expect(await send('a1')).toMatchObject({ MessageId, SequenceNumber });
       expect(await receive(QueueUrl)).toMatchObject([{ Body: 'a2' }]);
       await untilCounts(QueueUrl, 0, 2, 0);
+      await sqs().purgeQueue({ QueueUrl });
+      expect((await send('a1')).MessageId).not.toBe(MessageId);
     });
   });
 

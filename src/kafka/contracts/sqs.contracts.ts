@@ -10,6 +10,7 @@ const queueMetadataSchema = s.object({
   topicUid: s.nullable(s.string(), 'The topic that CreateQueue has made, if any.'),
   attributes: s.record(s.string()),
   tags: s.record(s.string()),
+  purges: s.integer('Of a FIFO queue. Each makes it forget its deduplication ids.'),
   modifiedAt: s.time(),
 });
 export type QueueMetadata = s.Infer<typeof queueMetadataSchema>;

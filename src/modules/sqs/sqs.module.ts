@@ -24,6 +24,7 @@ import { DeleteQueue } from './use-cases/delete-queue.js';
 import { DescribeQueues } from './use-cases/describe-queues.js';
 import { ManageMoveTasks } from './use-cases/manage-move-tasks.js';
 import { MoveMessages } from './use-cases/move-messages.js';
+import { PurgeQueue } from './use-cases/purge-queue.js';
 import { ReceiveMessages } from './use-cases/receive-messages.js';
 import { SendMessages } from './use-cases/send-messages.js';
 import { SettleMessages } from './use-cases/settle-messages.js';
@@ -46,6 +47,7 @@ import { SettleMessages } from './use-cases/settle-messages.js';
     DescribeQueues,
     ManageMoveTasks,
     MoveMessages,
+    PurgeQueue,
     ReceiveMessages,
     SendMessages,
     SettleMessages,

@@ -140,7 +140,7 @@ export function outgoingMessage(queue: Queue, input: MessageInput, id: string): 
       metadata?.attributes['DeduplicationScope'] === 'messageGroup' ? input.MessageGroupId : '';
     extensions[DEDUPLICATION_ID] = own;
     deduplication = {
-      key: `${subscription.uid} ${scope} ${own}`,
+      key: `${subscription.uid} ${metadata?.purges ?? 0} ${scope} ${own}`,
       windowSeconds: FIFO_WINDOW_SECONDS,
     };
   } else if (input.DelaySeconds !== undefined) extensions['delayseconds'] = input.DelaySeconds;

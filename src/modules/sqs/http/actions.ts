@@ -9,6 +9,7 @@ import { CreateQueue } from '../use-cases/create-queue.js';
 import { DeleteQueue } from '../use-cases/delete-queue.js';
 import { DescribeQueues } from '../use-cases/describe-queues.js';
 import { ManageMoveTasks } from '../use-cases/manage-move-tasks.js';
+import { PurgeQueue } from '../use-cases/purge-queue.js';
 import { ReceiveMessages, type Worker } from '../use-cases/receive-messages.js';
 import { SendMessages } from '../use-cases/send-messages.js';
 import { SettleMessages } from '../use-cases/settle-messages.js';
@@ -65,6 +66,7 @@ export class Actions {
     sending: SendMessages,
     receiving: ReceiveMessages,
     settling: SettleMessages,
+    purging: PurgeQueue,
     tasks: ManageMoveTasks,
   ) {
     this.handlers = {
@@ -123,7 +125,7 @@ export class Actions {
         batch('ChangeMessageVisibilityBatch', input, (entries) =>
           settling.changeVisibility(principal, input.QueueUrl, entries),
         ),
-      PurgeQueue: ({ principal }, { QueueUrl }) => settling.purge(principal, QueueUrl),
+      PurgeQueue: ({ principal }, { QueueUrl }) => purging.execute(principal, QueueUrl),
 
       StartMessageMoveTask: async ({ principal }, input) => ({
         TaskHandle: await tasks.start(principal, input),

@@ -27,6 +27,9 @@ export class MetadataEntity {
   @Column('json')
   tags!: Attributes;
 
+  @Column('int')
+  purges!: number;
+
   @Column('timestamptz', { name: 'modified_at' })
   modifiedAt!: Date;
 
@@ -36,7 +39,7 @@ export class MetadataEntity {
 
 /** A row as every process knows it. */
 export function metadataOf(row: MetadataEntity): QueueMetadata {
-  const { uid, id, name, subscriptionUid, topicUid, attributes, tags } = row;
+  const { uid, id, name, subscriptionUid, topicUid, attributes, tags, purges } = row;
   const modifiedAt = row.modifiedAt.toISOString();
-  return { uid, id, name, subscriptionUid, topicUid, attributes, tags, modifiedAt };
+  return { uid, id, name, subscriptionUid, topicUid, attributes, tags, purges, modifiedAt };
 }

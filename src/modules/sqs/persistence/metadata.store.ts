@@ -11,7 +11,7 @@ import { ownsTopic, queueOf, type Queue } from '../domain/queue.js';
 import { MetadataEntity, metadataOf } from './metadata.entity.js';
 
 type Content = Omit<QueueMetadata, 'uid' | 'id' | 'modifiedAt'>;
-type Labels = Pick<QueueMetadata, 'attributes' | 'tags'>;
+type Changeable = Pick<QueueMetadata, 'attributes' | 'tags' | 'purges'>;
 
 /** Stores the metadata of queues, and publishes it to every process in the same transaction. */
 @Injectable()
@@ -37,14 +37,15 @@ export class MetadataStore {
     });
   }
 
-  /** Changes a queue's attributes or tags. Those of a former queue with its id do not count. */
+  /** Changes a queue's metadata. That of a former queue with its id does not count. */
   change(
     { subscription, topic }: Queue,
-    changeOf: (present: Labels) => Partial<Labels>,
+    changeOf: (present: Changeable) => Partial<Changeable>,
   ): Promise<void> {
     return this.put(subscription.id, (stored) => {
       const { name, metadata } = queueOf(subscription, topic, stored);
-      const present = { attributes: metadata?.attributes ?? {}, tags: metadata?.tags ?? {} };
+      const { attributes = {}, tags = {}, purges = 0 } = metadata ?? {};
+      const present = { attributes, tags, purges };
       const topicUid = ownsTopic(stored, topic) ? subscription.topicUid : null;
       return {
         name,

@@ -94,7 +94,7 @@ export class CreateQueue {
     const retention = attributes['MessageRetentionPeriod'];
     const retentionSeconds = Number(retention ?? DEFAULT_RETENTION_SECONDS);
     requireDelayWithin(queue.delaySeconds ?? 0, retentionSeconds);
-    const content = { name, tags, attributes: withChanges({}, attributes) };
+    const content = { name, tags, purges: 0, attributes: withChanges({}, attributes) };
     await this.store.put(id, () => ({
       ...content,
       subscriptionUid: null,

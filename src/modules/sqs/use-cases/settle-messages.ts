@@ -53,12 +53,6 @@ export class SettleMessages {
     return Promise.all(entries.map((entry) => outcomeOf(this.changeOne(queue, entry))));
   }
 
-  /** Deletes all messages. @throws the errors of `QueueDirectory.require`, and of a request */
-  async purge(principal: Principal, url: string): Promise<void> {
-    const { subscription } = await this.directory.require(principal, url);
-    await this.queues.purge(principal, subscription.uid);
-  }
-
   /** As in SQS, only a FIFO queue reports that a handle is outdated. */
   private async deleteOne(queue: Queue, handle: string): Promise<void> {
     if (!(await this.settle(queue, handle, { verb: 'ack' })) && queue.isFifo)

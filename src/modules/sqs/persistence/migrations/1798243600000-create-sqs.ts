@@ -14,6 +14,7 @@ export class CreateSqs1798243600000 implements MigrationInterface {
         topic_uid text,
         attributes json NOT NULL,
         tags json NOT NULL,
+        purges integer NOT NULL,
         modified_at timestamptz NOT NULL,
         version integer NOT NULL
       )`);
