@@ -48,6 +48,8 @@ export function capacitiesOf(limits: ProcessLimits) {
     publish_bytes: 64 * MIB,
     /** A tenant's source gets 27/64 of it, which is enough for the largest body. */
     source_bytes: 64 * MIB,
+    /** Replies with many bytes of messages, which share the Kafka client and one topic. */
+    large_replies: 4,
     scans: between(16, mebibytes / 64, 64),
     /** Each has a connection, and the end of each scan looks at all of them. */
     waiting_scans: Math.min(files(limits, 1 / 48), 1_024),

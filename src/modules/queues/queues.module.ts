@@ -22,6 +22,7 @@ import { QueuesHandlers } from './kafka/queues.handlers.js';
 import { QueueAccess } from './owners/queue-access.js';
 import { QueueOwners } from './owners/queue-owners.js';
 import { CountMessages } from './use-cases/count-messages.js';
+import { LeaseForModule } from './use-cases/lease-for-module.js';
 import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
 import { PeekMessages } from './use-cases/peek-messages.js';
 import { PurgeQueue } from './use-cases/purge-queue.js';
@@ -60,6 +61,7 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
           inject: [keysConfig.KEY],
         },
         ingestClientFor('queues'),
+        LeaseForModule,
         MoveDeadLetters,
         PeekMessages,
         PurgeQueue,

@@ -265,6 +265,17 @@ describe('requests between modules', () => {
     expect(authorization).toBe('Bearer mr_key');
   });
 
+  it('let their handler know whether its result was sent', async () => {
+    const replies: Promise<boolean>[] = [];
+    toy.script.onTell = async ({ text }, { replied }) => {
+      replies.push(replied);
+      if (text === 'fail') throw new Error(text);
+      return { text };
+    };
+    for (const text of ['succeed', 'fail']) await sendPlainly(tell, {}, { text });
+    expect(await Promise.all(replies)).toEqual([true, false]);
+  });
+
   it('act on behalf of a key only if the signature covers its uid', async () => {
     toy.script.onTell = async (_, { onBehalfOf }) => ({ text: onBehalfOf ?? 'nobody' });
     expect(await toy.client.request(tell, { text: 'x' }, { onBehalfOf: 'a' })).toEqual({

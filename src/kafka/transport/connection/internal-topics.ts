@@ -76,8 +76,8 @@ const configsOf: Readonly<Record<TopicPurpose, Readonly<Record<string, string>>>
   'requests-with-events': keptBriefly(17 * MIB),
   'management-commands': keptBriefly(USUAL_BYTES),
   broadcasts: keptBriefly(USUAL_BYTES),
-  // A reply may contain an event, even in base64.
-  replies: keptBriefly(2 * MIB),
+  // A reply may contain an event, even in base64. Workers can receive the same ones without end.
+  replies: { ...keptBriefly(2 * MIB), 'retention.bytes': String(512 * MIB) },
   // Larger than the original message, because it also contains the error.
   'dead-letters': keptFor(90 * DAY_MS, 2 * MIB),
   // Only a buffer for the time in which `activity` or Postgres is down.

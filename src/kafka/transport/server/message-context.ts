@@ -19,6 +19,7 @@ export interface MessageInfo {
   /** The bytes that a request has beside its JSON. */
   readonly attachment?: Buffer | undefined;
   readonly transaction?: UnitOfWorkTransaction;
+  readonly replied?: Promise<boolean>;
   /** See `MessageContext.claim`. */
   readonly claim?: () => Promise<void>;
 }
@@ -48,6 +49,11 @@ export class MessageContext extends BaseRpcContext<[MessageInfo]> {
   /** Empty if the request has none. */
   get attachment(): Buffer {
     return this.info.attachment ?? Buffer.alloc(0);
+  }
+
+  /** Resolves after a request's handler: whether its result was sent. Never await it in there. */
+  get replied(): Promise<boolean> {
+    return this.info.replied ?? Promise.resolve(false);
   }
 
   /** Notes that a request has begun. @throws CommandRepeated, DatabaseUnavailable */

@@ -1,5 +1,6 @@
 import { Logger } from '@nestjs/common';
 import type { MessageHandler } from '@nestjs/microservices';
+import pDefer from 'p-defer';
 import type { DataSource } from 'typeorm';
 
 import { within } from '#common/async/wait.js';
@@ -61,6 +62,11 @@ export interface RequestRoute {
   readonly handler: MessageHandler;
 }
 
+interface OpenRequest extends ConsumedRecord {
+  /** See `MessageContext.replied`. */
+  readonly replied: Promise<boolean>;
+}
+
 /** Dependencies of a module's request processor. */
 export interface RequestProcessorParts {
   readonly addresses: ReplyAddresses;
@@ -85,6 +91,12 @@ export class RequestProcessor {
 
   /** Executes a request and sends the result or the error. Never rejects. */
   async process(route: RequestRoute, record: ConsumedRecord): Promise<void> {
+    const replied = pDefer<boolean>();
+    replied.resolve(await this.respond(route, { ...record, replied: replied.promise }));
+  }
+
+  /** @returns whether Kafka has the handler's result */
+  private async respond(route: RequestRoute, record: OpenRequest): Promise<boolean> {
     const { addresses, unanswered } = this.parts;
     const { contract } = route;
     const refuse = (error: unknown): ReplyContent => {
@@ -97,29 +109,31 @@ export class RequestProcessor {
       address = await addresses.of(contract, record, isSigned);
     } catch (error) {
       refuse(error);
-      return;
+      return false;
     }
     const outcome =
       address !== undefined && address.correlationId === undefined
         ? refuse(new ReplyAddressInvalid(`The header ${headerNames.correlationId} is missing.`))
         : await this.tracedOutcomeOf(route, record, isSigned);
     if ('error' in outcome) this.report(contract.name, outcome.error, address === undefined);
-    if (address === undefined || ('result' in outcome && outcome.result === NO_REPLY)) return;
+    if (address === undefined || ('result' in outcome && outcome.result === NO_REPLY)) return false;
     // A "too late" error may be late as well. Other replies are useless after the deadline.
     const deadline = Math.max(replyUntil(record), Date.now() + 1_000);
     try {
       await this.parts.replies.reply(address, outcome, deadline);
+      return 'result' in outcome;
     } catch (error) {
       addresses.forget(address.topic);
       const text = `was handled, but its reply could not be sent to ${address.topic}: ${String(error)}`;
       unanswered.note(contract.name, 'not-sent', text);
+      return false;
     }
   }
 
   /** A request begins no trace: most come from timers, or move events that have their own spans. */
   private tracedOutcomeOf(
     route: RequestRoute,
-    record: ConsumedRecord,
+    record: OpenRequest,
     isOwn: boolean,
   ): Promise<ReplyContent> {
     const { calls } = this.parts;
@@ -137,7 +151,7 @@ export class RequestProcessor {
 
   private async outcomeOf(
     route: RequestRoute,
-    record: ConsumedRecord,
+    record: OpenRequest,
     isSigned: boolean,
   ): Promise<ReplyContent> {
     try {
@@ -149,7 +163,7 @@ export class RequestProcessor {
 
   private async execute(
     { contract, handler }: RequestRoute,
-    record: ConsumedRecord,
+    record: OpenRequest,
     isSigned: boolean,
   ): Promise<unknown> {
     const { headers } = record;
@@ -173,6 +187,7 @@ export class RequestProcessor {
       attachment,
       authorization: headers[headerNames.authorization],
       onBehalfOf: isSigned ? headers[headerNames.onBehalfOf] : undefined,
+      replied: record.replied,
       claim: () => this.claim(record),
     });
     const reply = await within(leftMs, invokeHandler(handler, payload, context), late);

@@ -1,13 +1,15 @@
 import { Controller } from '@nestjs/common';
-import { Payload } from '@nestjs/microservices';
+import { Ctx, Payload } from '@nestjs/microservices';
 
 import { callOwner, type OwnerRequest } from '#kafka/contracts/queues.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
+import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { NO_REPLY } from '#kafka/transport/server/special-replies.js';
 import { toErrorOnWire } from '#kafka/transport/wire/wire-error.js';
 import { OwnerUnavailable } from '#shared/queue-owners/owner-directory.js';
 import { QueueOwners } from '../owners/queue-owners.js';
 import type { SentMessages } from '../owners/remote-owner.js';
+import { LeaseForModule } from '../use-cases/lease-for-module.js';
 import { PurgeQueue } from '../use-cases/purge-queue.js';
 import { SettleMessages } from '../use-cases/settle-messages.js';
 
@@ -16,12 +18,16 @@ import { SettleMessages } from '../use-cases/settle-messages.js';
 export class OwnerHandlers {
   constructor(
     private readonly owners: QueueOwners,
+    private readonly leasing: LeaseForModule,
     private readonly settling: SettleMessages,
     private readonly purging: PurgeQueue,
   ) {}
 
   @HandlesRequest(callOwner)
-  async call(@Payload() { subscriptionUid, processId, call }: OwnerRequest): Promise<unknown> {
+  async call(
+    @Payload() { subscriptionUid, processId, call }: OwnerRequest,
+    @Ctx() context: MessageContext,
+  ): Promise<unknown> {
     const owner = this.owners.local(subscriptionUid);
     const isMeant = processId === null ? owner !== undefined : processId === this.owners.processId;
     if (!isMeant) return NO_REPLY;
@@ -44,7 +50,7 @@ export class OwnerHandlers {
       case 'counts':
         return owner.counts();
       case 'lease':
-        return owner.lease(call.demand);
+        return this.leasing.execute(owner, call.demand, context);
       case 'settle-receipts': {
         const errors = await this.settling.apply(owner.queue, call.request);
         return errors.map((error) => (error === undefined ? null : toErrorOnWire(error)));

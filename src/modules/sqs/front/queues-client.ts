@@ -27,7 +27,8 @@ import {
 } from '#shared/queue-owners/owner-directory.js';
 import { Polls, type Poll } from './polls.js';
 
-const MAX_REPLY_BYTES = 4 * 1024 * 1024;
+/** A reply ends with the message that reaches this size. */
+const MAX_REPLY_BYTES = 1024 * 1024;
 const PURGED_WITHIN_MS = 5_000;
 const ASK_AGAIN_MS = 25;
 
