@@ -208,6 +208,10 @@ describe('the SQS front', () => {
       await sqs().sendMessage({ QueueUrl, MessageBody: 'typed', MessageAttributes });
       expect(await receive(QueueUrl)).toMatchObject([{ Body: 'typed' }]);
 
+      await sqs().setQueueAttributes({ QueueUrl, Attributes: { RedrivePolicy: '' } });
+      expect(await millrace().must('GET', `/v1/subscriptions/${QueueUrl}`)).toMatchObject({
+        queue: { maxDeliveries: 10 },
+      });
       const Attributes = { MessageRetentionPeriod: '60' };
       await expect(sqs().setQueueAttributes({ QueueUrl, Attributes })).rejects.toThrow(
         /all readers/,
@@ -293,6 +297,13 @@ describe('the SQS front', () => {
         FailureReason: expect.stringContaining('AUTH.KEY_INVALID'),
       });
       await untilCounts(dead, 0, 1, 0);
+    });
+
+    it('is not deleted while its topic would take dead letters that no queue gets', async () => {
+      const dead = await createQueue();
+      await createQueue(redriveTo(dead));
+      await millrace().createStream(nameOf(dead));
+      await expect(sqs().deleteQueue({ QueueUrl: dead })).rejects.toThrow(/would reach no queue/);
     });
 
     it('is a target only for a key that may publish there', async () => {

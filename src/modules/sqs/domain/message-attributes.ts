@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 
-import { objectIn } from './queue-attributes.js';
+import { objectIn } from './json-object.js';
 import type { AttributeValue } from './requests.js';
 import { invalid, orRefusal, SqsError } from './sqs.errors.js';
 

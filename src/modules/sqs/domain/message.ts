@@ -102,9 +102,13 @@ function requireSendable(queue: Queue, input: MessageInput): void {
   requireToken('MessageGroupId', input.MessageGroupId);
   requireToken('MessageDeduplicationId', input.MessageDeduplicationId);
   requireFitsType(queue, input);
-  for (const [name, { DataType }] of Object.entries(input.MessageSystemAttributes ?? {}))
-    if (name !== 'AWSTraceHeader' || DataType !== 'String')
-      throw invalid('The only message system attribute is AWSTraceHeader, of the type String.');
+  for (const [name, { DataType, StringValue = '' }] of Object.entries(
+    input.MessageSystemAttributes ?? {},
+  ))
+    if (name !== 'AWSTraceHeader' || DataType !== 'String' || StringValue.length > 1_024)
+      throw invalid(
+        'The only message system attribute is AWSTraceHeader, a String of at most 1024 characters.',
+      );
 }
 
 /** @throws SqsError if the topic would take an event, but this queue would never get it */

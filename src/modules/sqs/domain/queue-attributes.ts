@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { queueLimits, type QueueSettings } from '#kafka/contracts/queue-settings.js';
 import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
+import { objectIn } from './json-object.js';
 import { arnOf, nameInArn, visibleIn, type Queue } from './queue.js';
 import { invalid, invalidValue, SqsError } from './sqs.errors.js';
 
@@ -15,16 +16,6 @@ export const MAX_MESSAGE_BYTES = 1_048_576;
 export const DEFAULT_RETENTION_SECONDS = 345_600;
 const MAX_DOCUMENT_LENGTH = 20_480;
 const MAX_TAGS = 50;
-
-/** The JSON object in a text; undefined: it has none. */
-export function objectIn(text: string | undefined): Readonly<Record<string, unknown>> | undefined {
-  if (!text?.trimStart().startsWith('{')) return undefined;
-  try {
-    return JSON.parse(text) as Record<string, unknown>;
-  } catch {
-    return undefined;
-  }
-}
 
 /** @returns the usual form of a value; undefined: it is invalid. An empty one removes the attribute. */
 type Rule = (value: string) => string | undefined;

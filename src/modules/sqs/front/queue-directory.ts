@@ -102,6 +102,13 @@ export class QueueDirectory {
     );
   }
 
+  /** The other subscriptions of a queue's topic, whoever may see them. */
+  neighboursOf({ subscription }: Queue): readonly SubscriptionState[] {
+    return [...this.subscriptions.values()].filter(
+      ({ uid, topicUid }) => topicUid === subscription.topicUid && uid !== subscription.uid,
+    );
+  }
+
   namesakesOf(id: string): Namesakes {
     return {
       subscription: this.subscriptionsById.get(id),

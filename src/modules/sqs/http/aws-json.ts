@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 
 import { visibleError } from '#common/http/problem.js';
 import { validatorOf } from '#common/json/schema-validator.js';
-import { objectIn } from '../domain/queue-attributes.js';
+import { objectIn } from '../domain/json-object.js';
 import { inputSchemas, requireBatch, type Action, type Input } from '../domain/requests.js';
 import { invalid, missing, SqsError, translate } from '../domain/sqs.errors.js';
 
@@ -21,7 +21,10 @@ export function inputIn<Of extends Action>(action: Of, body: Buffer): Input<Of> 
     ? objectIn(body.toString() || '{}')
     : undefined;
   if (input === undefined)
-    throw new SqsError('SerializationException', 'The body is no JSON object in UTF-8.');
+    throw new SqsError(
+      'SerializationException',
+      'The body is no JSON object in UTF-8, or has too many values.',
+    );
   for (const name of Object.keys(input)) if (input[name] === null) delete input[name];
   const validate = validatorOf(inputSchemas[action]);
   if (validate(input)) return input as Input<Of>;

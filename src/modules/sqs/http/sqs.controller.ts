@@ -4,8 +4,8 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
 
 import { READS_OWN_BODY } from '#common/http/body-parsers.js';
-import { readBody, type BodyFault } from '#common/http/read-body.js';
-import { GrowingHold, type Holder, type Quota } from '#common/quota/quota.js';
+import type { BodyFault } from '#common/http/read-body.js';
+import type { Quota } from '#common/quota/quota.js';
 import { Quotas, ShareUsedUp } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { holderOf } from '#shared/auth/holder.js';
@@ -16,14 +16,9 @@ import { readSignature } from '../domain/signature.js';
 import { invalid, SqsError } from '../domain/sqs.errors.js';
 import { AccessKeys } from '../front/access-keys.js';
 import { SqsMetrics } from '../front/sqs-metrics.js';
+import { MAX_BODY_BYTES, SMALL_BODY_BYTES, UnverifiedBodies } from '../front/unverified-bodies.js';
 import { Actions } from './actions.js';
 import { actionIn, sqsErrorOf } from './aws-json.js';
-
-/** JSON may spend six bytes on each byte of a message. */
-const MAX_BODY_BYTES = 7 * MAX_MESSAGE_BYTES;
-/** Such a body costs about as much as its connection does, so no quota counts it. */
-const SMALL_BODY_BYTES = 16_384;
-const BODY_WITHIN_MS = 30_000;
 
 const BODY_ERRORS: Readonly<Record<BodyFault, () => Error>> = {
   'too-large': () => invalid(`Message must be shorter than ${MAX_MESSAGE_BYTES} bytes.`),
@@ -39,6 +34,7 @@ const BODY_ERRORS: Readonly<Record<BodyFault, () => Error>> = {
 @Injectable()
 export class SqsHttpRoute implements OnModuleInit {
   private readonly memory: Quota;
+  private readonly bodies: UnverifiedBodies;
 
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
@@ -49,6 +45,7 @@ export class SqsHttpRoute implements OnModuleInit {
     quotas: Quotas,
   ) {
     this.memory = quotas.of('body_bytes');
+    this.bodies = new UnverifiedBodies(this.memory, clock);
   }
 
   onModuleInit(): void {
@@ -90,8 +87,8 @@ export class SqsHttpRoute implements OnModuleInit {
       );
     const signature = readSignature(request.headersDistinct, this.clock.now().getTime());
     const key = await this.keys.find(signature);
-    // A key's id is no secret, so this is not the key's own share.
-    const body = await this.read(request, ['unverified SQS requests', signature.accessKeyId]);
+    const body = await this.bodies.read(request);
+    if (typeof body === 'string') throw BODY_ERRORS[body]();
     const principal = this.keys.verify(key, signature, body);
     const holder = holderOf(principal);
     attribute(request, holder);
@@ -114,19 +111,5 @@ export class SqsHttpRoute implements OnModuleInit {
     } finally {
       release?.();
     }
-  }
-
-  /** Counts only the bytes that have arrived, so a stranger cannot reserve memory with a header. */
-  private async read(request: IncomingMessage, holder: Holder): Promise<Buffer> {
-    const held = new GrowingHold(this.memory, holder);
-    const admits = (bytes: number): boolean => bytes <= SMALL_BODY_BYTES || held.growTo(bytes);
-    const body = await readBody(request, {
-      maxBytes: MAX_BODY_BYTES,
-      withinMs: BODY_WITHIN_MS,
-      admits,
-    });
-    held.release();
-    if (typeof body === 'string') throw BODY_ERRORS[body]();
-    return body;
   }
 }

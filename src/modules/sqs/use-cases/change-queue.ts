@@ -32,7 +32,10 @@ export class ChangeQueue {
   async setAttributes(principal: Principal, url: string, given: Attributes): Promise<void> {
     const queue = await this.directory.requireCurrent(principal, url);
     const { id, topic, tenant, settings } = queue.subscription;
-    const changes = checkAttributes(given, queue.isFifo);
+    const changes = { ...checkAttributes(given, queue.isFifo) };
+    // A queue from REST may limit its deliveries without a policy.
+    if (changes['RedrivePolicy'] === '' && !settings.deadLetterTopic)
+      delete changes['RedrivePolicy'];
     const target = this.directory.requireTarget(principal, { ...queue, topic, tenant }, changes);
     const patch = { queue: settingsFor(changes, target) };
     const present = queue.topic?.retentionSeconds ?? -1;

@@ -109,9 +109,11 @@ export class CreateQueue {
       .send(principal, putTopic, { name: id, topic: settings })
       .catch(expecting('CATALOG.TOPIC_BUSY'));
     if (topic === undefined) return false;
+    // Dead letters may have reached a new topic already. An old one has deleted messages.
+    const start = formerTopicUid === null ? 'earliest' : 'latest';
     const subscription = await this.commands
       .send(principal, createSubscription, {
-        subscription: { id, name, topic: id, kind: 'queue', start: 'latest', queue },
+        subscription: { id, name, topic: id, kind: 'queue', start, queue },
       })
       .catch(expecting('SUBSCRIPTIONS.ID_TAKEN'));
     if (subscription === undefined) return false;

@@ -1,11 +1,15 @@
 import { Injectable } from '@nestjs/common';
 
-import { deleteTopic } from '#kafka/contracts/catalog.contracts.js';
+import { deleteTopic, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { deleteSubscription } from '#kafka/contracts/subscription-commands.contracts.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { ownsTopic } from '../domain/queue.js';
+import { invalid } from '../domain/sqs.errors.js';
 import { Commands, expecting } from '../front/commands.js';
 import { QueueDirectory } from '../front/queue-directory.js';
+
+const mayDelete = ({ tenant, topics }: Principal, { name, managed }: TopicState): boolean =>
+  managed && tenant === null && (topics === null || topics.includes(name));
 
 /** Deletes a queue. Its topic goes too, if CreateQueue has made it and no subscription is left. */
 @Injectable()
@@ -17,18 +21,22 @@ export class DeleteQueue {
 
   /** @throws SqsError, and the errors of the commands */
   async execute(principal: Principal, url: string): Promise<void> {
-    const { subscription, topic, metadata } = await this.directory.requireCurrent(principal, url);
+    const queue = await this.directory.requireCurrent(principal, url);
+    const { subscription, topic, metadata } = queue;
+    const neighbours = this.directory.neighboursOf(queue);
+    const deletesTopic =
+      neighbours.length === 0 && ownsTopic(metadata, topic) && mayDelete(principal, topic!);
+    const [source] = this.directory.sourcesOf(principal, queue);
+    // Without the topic, dead letters wait in their queue. With it, they would reach no queue.
+    if (source && !deletesTopic && !neighbours.some(({ kind }) => kind === 'queue'))
+      throw invalid(
+        `The dead letters of ${source.name} would reach no queue. Remove its RedrivePolicy first.`,
+      );
     await this.commands.send(principal, deleteSubscription, { id: subscription.id });
-    if (principal.tenant === null && ownsTopic(metadata, topic))
+    if (deletesTopic)
       await this.commands
         .send(principal, deleteTopic, { name: subscription.topic, data: 'delete' })
-        .catch(
-          expecting(
-            'CATALOG.TOPIC_HAS_SUBSCRIPTIONS',
-            'CATALOG.TOPIC_NOT_MANAGED',
-            'AUTH.TOPIC_FORBIDDEN',
-          ),
-        );
+        .catch(expecting('CATALOG.TOPIC_HAS_SUBSCRIPTIONS'));
     await this.directory.catchUp();
   }
 }

@@ -131,6 +131,8 @@ export class Delivery implements Keyed {
   lease: LeaseId | null = null;
   /** Acks of leases before this one do not count; null: all do. */
   lastLease: LeaseId | null = null;
+  /** The `lastLease` that a release brings back, because a released lease does not count. */
+  leaseBefore: LeaseId | null = null;
   /** Null: it is leased, was released, or no worker has had it. */
   endedLease: EndedLease | null = null;
   /** How many of its failed attempts ended without a word from the worker. */

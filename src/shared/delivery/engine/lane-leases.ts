@@ -239,7 +239,10 @@ export class LaneLeases {
     const firstDeliveredAt = deliveries.map((delivery) =>
       attempts === 0 ? (delivery.firstDeliveredAt = now) : (delivery.firstDeliveredAt ??= now),
     );
-    for (const delivery of deliveries) this.lane.lease(delivery, id, endsAt);
+    for (const delivery of deliveries) {
+      delivery.leaseBefore = delivery.lastLease;
+      this.lane.lease(delivery, id, endsAt);
+    }
     const name = { incarnation, topicId, partition: partitionName.partition, ...id };
     const alone = comesAlone(first, this.policy());
     const deliveryCount = attempts + 1;
@@ -297,6 +300,7 @@ export class LaneLeases {
         this.lane.lease(delivery, id, moment.now + (settlement.leaseMs ?? this.policy().leaseMs));
         return 'done';
       case 'release':
+        delivery.lastLease = delivery.leaseBefore;
         this.release(delivery, moment);
         return 'done';
       case 'ack':
