@@ -63,6 +63,7 @@ const createQueue = (name: string, attributes?: Record<string, string>) =>
 
 /** Sends to `entry`, while workers empty `exit`. */
 function startTraffic(target: Target, entry: WatchedSqsQueue, exit = entry) {
+  let hasEnded = false;
   const workers = new Workers(exit, [target]);
   const load = new Load(target, {
     topic: entry.name,
@@ -70,10 +71,12 @@ function startTraffic(target: Target, entry: WatchedSqsQueue, exit = entry) {
     batch: 3,
     pauseMs: 400,
     isAhead: (count) => count - exit.finished > LARGEST_BACKLOG,
-    send: (events) => entry.send(target, events),
+    // After a failed test, retries would keep Jest from ending.
+    send: (events) => (hasEnded ? new Promise(() => {}) : entry.send(target, events)),
   });
   // Not awaited: senders wait for a Millrace that is down, which would hide the test's error.
   afterThisTest.push(
+    () => (hasEnded = true),
     () => void load.stop(),
     () => workers.stop(),
   );
