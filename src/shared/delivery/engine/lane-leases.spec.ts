@@ -76,6 +76,12 @@ describe.each(['the same', 'a new'])('an expired lease, with %s owner', (owner) 
     expect(await receive()).toMatchObject([{ offset: 0, deliveryCount: 2, alone: false }]);
   });
 
+  it('takes an ack after a later lease was released', async () => {
+    await pass(PAUSE_MS);
+    expect(await settle(await receive(), { verb: 'release' })).toBe('done');
+    expect(await settle(leased, { verb: 'ack' })).toBe('done');
+  });
+
   it('takes nacks, which count once, until the message is leased again', async () => {
     expect(await settle(leased, { ...NACK, delayMs: 5_000 })).toBe('done');
     expect(await settle(leased, EXTEND)).toBe('ended');
