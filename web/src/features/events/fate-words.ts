@@ -74,7 +74,9 @@ function whyPassed(
   if (storedAt === null || subscription.kind === 'stream') return undefined;
   if (subscription.kind === 'batch') return 'A seek skipped it, or its file is no longer listed.';
   if (attempts.at(-1)?.status === 'dead-lettered')
-    return 'Its dead letter was deleted or redriven.';
+    return subscription.kind === 'queue'
+      ? 'Its dead letter was moved to a dead-letter topic, deleted or redriven.'
+      : 'Its dead letter was deleted or redriven.';
   if (since === null) return 'The attempt log is switched off.';
   return storedAt < since
     ? 'The attempt log is incomplete for that time.'
