@@ -161,8 +161,10 @@ export async function startInstallation(
     ),
   );
   await Promise.all(processes.map(untilReady));
+  // The route of the SQS front is in no OpenAPI document.
   const ownerOf = (method: string, path: string): Process =>
-    processes.find(({ routes }) => routes.some((route) => route(method, path))) ?? processes[0]!;
+    processes.find(({ routes }) => routes.some((route) => route(method, path))) ??
+    processes[path === '/' ? indexOf('sqs') : 0]!;
   return {
     layout,
     adminKey: ADMIN_KEY,
