@@ -82,6 +82,8 @@ export interface Demand {
   readonly maxBytes: number;
   /** How long to wait for the first event. */
   readonly waitMs: number;
+  /** The worker asks only once, so the owner first reads the events that Kafka has by now. */
+  readonly isShortPoll?: boolean;
   /** Null: as the subscription says. */
   readonly leaseMs: number | null;
 }

@@ -1,5 +1,6 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { PeriodicTask } from '#common/async/periodic-task.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { Reporter } from '#shared/attempt-log/reporter.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { defaultLaneLimits } from './core/lane.js';
@@ -10,6 +11,7 @@ import {
   type DeliveryEngine,
   type DeliveryLimits,
 } from './engine/delivery-engine.js';
+import { LogEnds } from './engine/log-ends.js';
 import type { DeliveryPolicies, PullPolicy } from './engine/ports.js';
 import { PullSubscriber } from './engine/pull-subscriber.js';
 import { DeadLetterStore } from './persistence/dead-letter.store.js';
@@ -42,13 +44,15 @@ export class PullDelivery implements DeliveryMode {
   /** See `PullServices.onDeadLetters`. The module may set it. */
   onDeadLetters: ((subscriptionUid: string) => void) | undefined;
   private engine: DeliveryEngine | undefined;
+  private readonly logger = new Logger('Delivery queues');
+  private readonly ends: LogEnds;
   private readonly stalls = new StallReporter((stalls) => this.stallStore.put(stalls));
   private readonly reporting = new PeriodicTask({
     everyMs: REPORT_STALLS_EVERY_MS,
     run: () => this.reportStalls(),
     onError: (error, failures) => {
       if (failures > 1) return;
-      new Logger('Delivery queues').warn(`Stalled queues cannot be reported: ${String(error)}`);
+      this.logger.warn(`Stalled queues cannot be reported: ${String(error)}`);
     },
   });
 
@@ -59,14 +63,17 @@ export class PullDelivery implements DeliveryMode {
     private readonly stallStore: StallStore,
     private readonly reporter: Reporter,
     private readonly metrics: DeliveryMetrics,
-  ) {}
+    @Inject(EVENT_LOG) { admin }: EventLog,
+  ) {
+    this.ends = new LogEnds(admin, this.logger);
+  }
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
-    const { policies, delayedRows, store: deadLetters } = this;
+    const { policies, delayedRows, ends, store: deadLetters } = this;
     const counts = this.metrics.of(state.topic);
     const { recorder } = this.reporter;
     const onDeadLetters = (uid: string): void => this.onDeadLetters?.(uid);
-    const own = { policies, onDeadLetters, delayedRows, deadLetters, counts, recorder };
+    const own = { policies, onDeadLetters, delayedRows, deadLetters, counts, recorder, ends };
     return new PullSubscriber(state, { ...services, ...own });
   };
 

@@ -98,11 +98,12 @@ export class ReceiveMessages {
     const until = performance.now() + seconds * 1_000;
     const maxEvents = max ?? receiveDefaults.max;
     const leaseMs = millisecondsOf(leaseSeconds);
+    const isShortPoll = waitSeconds === 0;
     for (;;) {
       const messages = await this.owners.with(queue.uid, (owner) => {
         this.access.requireStill(principal, queue);
         const waitMs = Math.min(Math.max(0, until - performance.now()), CHECK_EVERY_MS);
-        return owner.receive({ maxEvents, maxBytes, leaseMs, waitMs }, gone);
+        return owner.receive({ maxEvents, maxBytes, leaseMs, waitMs, isShortPoll }, gone);
       });
       const isOver = gone.aborted || this.owners.isEnding || performance.now() >= until;
       if (messages.count > 0 || isOver) return messages;

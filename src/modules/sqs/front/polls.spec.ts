@@ -14,7 +14,7 @@ function setUp() {
     return calls.at(-1)![1].promise;
   };
   const polls = new Polls({
-    lease: (max) => call(`lease ${max}`),
+    lease: (max, isShortPoll) => call(`${isShortPoll ? 'short poll' : 'lease'} ${max}`),
     watch: () => call('watch'),
     release: (unsent) => call(`release ${unsent.map(({ offset }) => offset).join()}`),
     onIdle: () => undefined,
@@ -41,11 +41,11 @@ describe('the polls of a queue', () => {
   it('end empty only after a request that began after them has brought nothing', async () => {
     const { next, receive } = setUp();
     const first = receive({ waitMs: 0 });
-    const early = await next('lease 1');
+    const early = await next('short poll 1');
     const later = Promise.all([receive({ waitMs: 0 }), receive({ waitMs: 0 })]);
     early.resolve([]);
-    (await next('lease 2')).resolve(messages(1));
-    (await next('lease 1')).resolve(messages(2));
+    (await next('short poll 2')).resolve(messages(1));
+    (await next('short poll 1')).resolve(messages(2));
     expect([await first, ...(await later)]).toEqual([[], messages(1), messages(2)]);
   });
 
@@ -80,7 +80,7 @@ describe('the polls of a queue', () => {
   it('outlast a failure of the owner, unless their time is over', async () => {
     const { next, receive } = setUp();
     const [short, long] = [receive({ waitMs: 0 }), receive()];
-    (await next('lease 2')).reject(new Error('away'));
+    (await next('short poll 2')).reject(new Error('away'));
     await expect(short).rejects.toThrow('away');
     (await next('lease 1')).resolve(messages(1));
     expect(await long).toEqual(messages(1));

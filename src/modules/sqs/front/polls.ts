@@ -18,8 +18,8 @@ export interface Poll {
 
 /** A queue's owner, as its polls need it. */
 export interface PolledQueue {
-  /** Leases the messages that are ready now. */
-  lease(max: number): Promise<readonly LeasedMessage[]>;
+  /** Leases the messages that are ready now. @param isShortPoll see `Demand` */
+  lease(max: number, isShortPoll: boolean): Promise<readonly LeasedMessage[]>;
   /** Waits briefly. @returns whether a message is ready */
   watch(): Promise<boolean>;
   /** Returns messages that no worker got, uncounted. Never rejects. */
@@ -113,9 +113,10 @@ export class Polls {
   private async lease(polls: readonly Waiting[]): Promise<void> {
     let max = 0;
     for (const poll of polls) if (max < MESSAGES_PER_REQUEST) max += poll.max;
+    const isShortPoll = polls.some(({ waitMs }) => waitMs === 0);
     let messages: LeasedMessage[] = [];
     try {
-      messages = [...(await this.queue.lease(max))];
+      messages = [...(await this.queue.lease(max, isShortPoll))];
       this.failure = undefined;
     } catch (error) {
       this.failure = error;

@@ -79,8 +79,8 @@ export class QueuesClient implements OnModuleDestroy {
     if (polls === undefined) {
       const demand = { maxBytes: MAX_REPLY_BYTES, waitMs: 0, leaseMs: leaseSeconds * 1_000 };
       polls = new Polls({
-        lease: (maxEvents) =>
-          this.call(queueUid, { name: 'lease', demand: { ...demand, maxEvents } }),
+        lease: (maxEvents, isShortPoll) =>
+          this.call(queueUid, { name: 'lease', demand: { ...demand, maxEvents, isShortPoll } }),
         watch: () => this.call(queueUid, { name: 'watch' }),
         release: (messages) => this.release(queueUid, messages),
         onIdle: () => this.polls.delete(key),

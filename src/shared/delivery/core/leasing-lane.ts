@@ -68,6 +68,11 @@ export class LeasingLane extends Lane {
     return this.queue.size >= enough && !this.looksAhead;
   }
 
+  /** Deliveries that wait only for a worker, without those that became due. */
+  get ready(): number {
+    return this.queue.size;
+  }
+
   /** Whether the lane waits for a checkpoint or for `rematch` before it goes on. */
   get isInterrupted(): boolean {
     return !this.isMatching || this.acknowledged.size > 0;

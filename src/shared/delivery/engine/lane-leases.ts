@@ -1,5 +1,6 @@
 import { markOf } from '#common/events/message-id.js';
 import type { Clock } from '#common/time/clock.js';
+import type { TopicOffsets } from '#kafka/client/event-log.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type {
   LeasedOffsets,
@@ -144,6 +145,20 @@ export class LaneLeases {
     const { position, wantsMore, isInterrupted } = this.lane;
     if (this.owned.decoding.isWaiting) return false;
     return isInterrupted || (wantsMore && position.nextOffset < this.owned.owner.liveOffset);
+  }
+
+  /** The first offset that the filter has not seen yet. */
+  get unreadFrom(): number {
+    const { followsLive, nextOffset, fromOffset } = this.lane.position;
+    return followsLive ? this.owned.owner.liveOffset : Math.max(nextOffset, fromOffset ?? 0);
+  }
+
+  /** Whether the lane is before its partition's offset among these, and goes on reading. */
+  readsTowards({ topicId, offsets }: TopicOffsets): boolean {
+    const { owner, decoding } = this.owned;
+    if (topicId !== owner.topicId || decoding.isWaiting) return false;
+    const reads = this.lane.position.followsLive || this.lane.wantsMore;
+    return reads && this.unreadFrom < (offsets.get(owner.name.partition) ?? 0);
   }
 
   /** When the delay of an event ends or has ended, Unix milliseconds. */

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { WaitQueue } from '#common/async/wait-queue.js';
+import { waitAtMost } from '#common/async/wait.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type {
   QueueCounts,
@@ -19,6 +20,7 @@ import { holdOf } from '../core/queue-hold.js';
 import { comesAlone } from '../core/redelivery.js';
 import { DelayedMessages, type DelayedRows } from './delayed-messages.js';
 import { LaneLeases, mapInOrderOf, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
+import type { LogEnds } from './log-ends.js';
 import type { DeliverableEvent, DeliveryPolicies, PullPolicy } from './ports.js';
 import { countsOf, readyEventsOf } from './queue-contents.js';
 import { laneFactsOf } from './queue-facts.js';
@@ -48,6 +50,7 @@ export interface PullServices extends SubscriberServices {
   };
   readonly delayedRows: DelayedRows;
   readonly counts: DeliveryCounts;
+  readonly ends: LogEnds;
   /** Called when a subscription may have new stored dead letters, also those of a former owner. */
   readonly onDeadLetters?: (subscriptionUid: string) => void;
 }
@@ -185,6 +188,7 @@ export class PullSubscriber extends Subscriber {
     // Otherwise, the first poll after a quiet time would get the events of one partition only.
     if (!this.readsOn) await this.readAhead();
     const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
+    if (demand.isShortPoll) await this.readToEnd(demand.maxEvents);
     for (let { waitMs } = demand; ; waitMs = CHECK_AGAIN_MS) {
       const turn = this.polls.wait(demand, waitMs, signal);
       this.readFor(waitMs);
@@ -251,6 +255,7 @@ export class PullSubscriber extends Subscriber {
 
   /** Counts the unfinished events. @throws LogUnavailable, or an error of the store */
   async counts(): Promise<QueueCounts> {
+    await this.readToEnd();
     await this.readAhead();
     const lanes = [...this.partitions.values()];
     const counting = countsOf(lanes, this.services.records, this.now, this.isFull);
@@ -284,6 +289,7 @@ export class PullSubscriber extends Subscriber {
 
   /** The events that wait for a worker. They stay where they are. @throws like `counts` */
   async *peek(): AsyncGenerator<ReadEvent> {
+    await this.readToEnd();
     await this.readAhead();
     yield* readyEventsOf([...this.partitions.values()], this.services.records, this.now);
   }
@@ -336,6 +342,26 @@ export class PullSubscriber extends Subscriber {
     } finally {
       this.readingAhead -= 1;
     }
+  }
+
+  /**
+   * Waits until the events that Kafka has now are read, or `enough` are ready. A producer gets its
+   * response before the live reader gets its event, so its next request could overtake that.
+   */
+  private async readToEnd(enough = Infinity): Promise<void> {
+    const { clock, ends } = this.services;
+    const until = clock.monotonicMs() + CATCH_UP_MS;
+    const lanes = (): LaneLeases[] => [...this.partitions.values()];
+    const lacksEvents = (): boolean =>
+      lanes().reduce((sum, { lane }) => sum + lane.ready, 0) < enough;
+    if (!lacksEvents()) return;
+    this.readFor(0);
+    const end = await waitAtMost(CATCH_UP_MS, ends.of(this.state.topic));
+    if (end === undefined) return;
+    const isReading = (): boolean =>
+      !this.isComplete || lanes().some((each) => each.readsTowards(end));
+    while (lacksEvents() && isReading() && clock.monotonicMs() <= until)
+      await pause(CHECK_AGAIN_MS);
   }
 
   /** Whether to wait for lanes that are still being claimed or read. @param until monotonic */

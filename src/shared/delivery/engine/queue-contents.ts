@@ -22,10 +22,8 @@ export async function countsOf(
   const dueTimes: Promise<number>[] = [];
   for (const leases of lanes) {
     const { position, isOutOfRows } = leases.lane;
-    const { name, liveOffset } = leases.owned.owner;
-    unreadFrom[name.partition] = position.followsLive
-      ? liveOffset
-      : Math.max(position.nextOffset, position.fromOffset ?? 0);
+    const { name } = leases.owned.owner;
+    unreadFrom[name.partition] = leases.unreadFrom;
     const census = leases.lane.census(now, isFull);
     for (const state of Object.keys(counts) as (keyof typeof counts)[])
       counts[state] += census[state];

@@ -63,6 +63,8 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
   reads = 0;
   /** How far each of the next reads moves the clock. */
   readMs: number[] = [];
+  /** Readers get their records only after this. */
+  fetching: Promise<void> | undefined;
 
   constructor(private readonly limits: DeliveryLimits) {}
 
@@ -156,6 +158,7 @@ export abstract class EngineSimulation<Kind extends Subscriber> {
     let nextOffset = offset;
     const next: PartitionReader['next'] = async ({ signal } = {}) => {
       if (nextOffset === this.records.length) await once(this.appends, 'append', { signal });
+      if (this.fetching !== undefined) await this.fetching;
       const records = this.records.slice(nextOffset, nextOffset + SLICE_RECORDS);
       nextOffset += records.length;
       this.reads += 1;

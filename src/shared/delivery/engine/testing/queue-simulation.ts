@@ -1,16 +1,24 @@
+import type { LogAdmin } from '#kafka/client/event-log.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import { pullLimits } from '../../pull-delivery.js';
+import { LogEnds } from '../log-ends.js';
 import type { PullPolicy } from '../ports.js';
 import { PullSubscriber } from '../pull-subscriber.js';
 import type { SubscriberServices } from '../subscriber.js';
-import { EngineSimulation } from './engine-simulation.js';
+import { EngineSimulation, TOPIC_ID } from './engine-simulation.js';
 
 /** The policy's answer to an event with a negative delay. */
 export const DELAY_FAULT = { code: 'QUEUES.DELAY_INVALID', message: 'It is negative.' };
 
 /** Processes that take turns to own one queue. */
 export class QueueSimulation extends EngineSimulation<PullSubscriber> {
+  /** Kafka's answer to where the log ends. A test may replace it. */
+  offsetsOfTopics: LogAdmin['offsetsOfTopics'] = async () => {
+    const offsets = new Map([[0, this.records.length]]);
+    return new Map([[this.state.topic, { topicId: TOPIC_ID, offsets }]]);
+  };
+
   constructor(
     readonly policy: Omit<PullPolicy, 'delayMsOf'>,
     maxPending = pullLimits.maxPending,
@@ -31,6 +39,7 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
       policies: { policyOf: () => policy },
       delayedRows: this.store,
       deadLetters: this.store,
+      ends: new LogEnds(this, shared.log),
       counts: new DeliveryCounts(),
     });
   }
