@@ -46,13 +46,16 @@ export function requirePublishing(
   if (!allows(publishTopics, topic)) throw new TopicForbidden(topic);
 }
 
+/** Whether a key's limit on topics allows this one. */
+export const seesTopic = ({ topics }: Principal, topic: string): boolean => allows(topics, topic);
+
 /**
  * Call this before access to a topic, its schemas or its events, and before creating a
  * subscription.
  * @throws TopicForbidden
  */
-export function requireTopic({ topics }: Principal, topic: string): void {
-  if (!allows(topics, topic)) throw new TopicForbidden(topic);
+export function requireTopic(principal: Principal, topic: string): void {
+  if (!seesTopic(principal, topic)) throw new TopicForbidden(topic);
 }
 
 /**

@@ -5,7 +5,7 @@ import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { requireTopic } from '#shared/auth/permissions.js';
+import { requireTopic, seesTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 
 /** The registered topics that a key may read. */
@@ -26,9 +26,9 @@ export class ReadableTopics {
   }
 
   /** Their names, sorted. Waits up to 1 s for topics that were created before the call. */
-  async names({ topics }: Principal): Promise<readonly string[]> {
+  async names(principal: Principal): Promise<readonly string[]> {
     await this.table.caughtUp();
     const names = [...this.table.values()].map(({ name }) => name);
-    return names.filter((name) => topics === null || topics.includes(name)).sort();
+    return names.filter((name) => seesTopic(principal, name)).sort();
   }
 }

@@ -8,7 +8,13 @@ import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { hasScope, requirePublishing, requireTopic, tenantFor } from '#shared/auth/permissions.js';
+import {
+  hasScope,
+  requirePublishing,
+  requireTopic,
+  seesTopic,
+  tenantFor,
+} from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {
   theOnly,
@@ -86,8 +92,7 @@ export class FindScheduledEvents {
     name: ScheduledEventName,
   ): Promise<{ scheduled: ScheduledEvent; content: CloudEvent | undefined }> {
     const scheduled = theOnly(await this.store.find(permitted(principal, name)));
-    const mayRead =
-      hasScope(principal, 'consume') && (principal.topics?.includes(name.topic) ?? true);
+    const mayRead = hasScope(principal, 'consume') && seesTopic(principal, name.topic);
     return { scheduled, content: mayRead ? await this.store.contentOf(scheduled) : undefined };
   }
 

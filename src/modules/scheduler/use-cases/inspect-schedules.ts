@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { Injectable } from '@nestjs/common';
 
 import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
-import { seesTenant, tenantFor } from '#shared/auth/permissions.js';
+import { seesTenant, seesTopic, tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { ScheduleNotFound } from '../domain/scheduler.errors.js';
 import { upcomingRuns, type Schedule, type ScheduleName } from '../domain/schedule.js';
@@ -37,12 +37,11 @@ export const nameFor = (principal: Principal, { id, tenant }: RequestedSchedule)
 
 /** @throws ScheduleNotFound also if the key is limited to other topics */
 export function visible<Found extends Schedule>(
-  { topics }: Principal,
+  principal: Principal,
   id: string,
   found: Found | undefined,
 ): Found {
-  if (found === undefined || topics?.includes(found.topic) === false)
-    throw new ScheduleNotFound(id);
+  if (found === undefined || !seesTopic(principal, found.topic)) throw new ScheduleNotFound(id);
   return found;
 }
 

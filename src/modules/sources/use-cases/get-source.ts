@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { seesTenant } from '#shared/auth/permissions.js';
+import { seesTenant, seesTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SourceNotFound } from '../domain/source.errors.js';
 import type { Source } from '../domain/source.js';
@@ -11,7 +11,7 @@ export function requireVisible(principal: Principal, source: Source | undefined)
   const isVisible =
     source !== undefined &&
     seesTenant(principal, source.tenant) &&
-    (principal.topics?.includes(source.topic) ?? true);
+    seesTopic(principal, source.topic);
   if (!isVisible) throw new SourceNotFound();
   return source;
 }

@@ -2,14 +2,15 @@ import { Injectable } from '@nestjs/common';
 
 import { deleteTopic, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { deleteSubscription } from '#kafka/contracts/subscription-commands.contracts.js';
+import { seesTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { ownsTopic } from '../domain/queue.js';
 import { invalid } from '../domain/sqs.errors.js';
 import { Commands, expecting } from '../front/commands.js';
 import { QueueDirectory } from '../front/queue-directory.js';
 
-const mayDelete = ({ tenant, topics }: Principal, { name, managed }: TopicState): boolean =>
-  managed && tenant === null && (topics === null || topics.includes(name));
+const mayDelete = (principal: Principal, { name, managed }: TopicState): boolean =>
+  managed && principal.tenant === null && seesTopic(principal, name);
 
 /** Deletes a queue. Its topic goes too, if CreateQueue has made it and no subscription is left. */
 @Injectable()
