@@ -164,6 +164,16 @@ describe('the SQS front', () => {
       });
     });
 
+    it('gets a short retention and a shorter delay at once, also if its topic kept events for ever', async () => {
+      const QueueUrl = await createQueue({ DelaySeconds: '900' });
+      await millrace().must('PUT', `/v1/topics/${nameOf(QueueUrl)}`, {
+        json: { retentionSeconds: -1 },
+      });
+      const Attributes = { DelaySeconds: '5', MessageRetentionPeriod: '60' };
+      await sqs().setQueueAttributes({ QueueUrl, Attributes });
+      expect(await attributes(QueueUrl)).toMatchObject(Attributes);
+    });
+
     it('takes its topic along when it is deleted, and ends the polls that wait', async () => {
       const QueueUrl = await createQueue();
       const waiting = codeOf(receive(QueueUrl));

@@ -90,9 +90,9 @@ export const checkAttributes = (given: Attributes, isFifo: boolean): Attributes 
 export const withChanges = (stored: Attributes, changes: Attributes): Attributes =>
   Object.fromEntries(Object.entries({ ...stored, ...changes }).filter(([, value]) => value !== ''));
 
-/** @param retentionSeconds -1: for ever @throws SqsError if messages would expire during their delay */
+/** @throws SqsError if messages would expire during their delay */
 export function requireDelayWithin(delaySeconds: number, retentionSeconds: number): void {
-  if (retentionSeconds >= 0 && delaySeconds > retentionSeconds)
+  if (delaySeconds > retentionSeconds)
     throw invalidAttribute('DelaySeconds', 'It must not exceed MessageRetentionPeriod.');
 }
 

@@ -38,7 +38,8 @@ export class ChangeQueue {
       delete changes['RedrivePolicy'];
     const target = this.directory.requireTarget(principal, { ...queue, topic, tenant }, changes);
     const patch = { queue: settingsFor(changes, target) };
-    const present = queue.topic?.retentionSeconds ?? -1;
+    const stored = queue.topic?.retentionSeconds ?? -1;
+    const present = stored < 0 ? Infinity : stored;
     const retentionSeconds = Number(changes['MessageRetentionPeriod'] ?? present);
     requireDelayWithin(patch.queue.delaySeconds ?? settings.delaySeconds, retentionSeconds);
     if (retentionSeconds !== present) {
