@@ -3,7 +3,8 @@ import * as fc from 'fast-check';
 import { ENTITY_ID } from '#common/entities/ids.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
-import { idOf, MAX_EVENT_BYTES, ownsTopic, queueOf, type Queue } from './queue.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { idOf, MAX_EVENT_BYTES, ownsTopic, queueOf, sourcesLeftBy, type Queue } from './queue.js';
 
 describe("a queue's id", () => {
   it('is valid for every name', () => {
@@ -35,5 +36,22 @@ describe('the metadata under an id', () => {
     const topic = { uid: 'topic', name: 'a', maxEventBytes } as TopicState;
     const { name } = queueOf({ uid: 'queue', id: 'a' } as Queue['subscription'], topic, metadata);
     expect([name === 'A', ownsTopic(metadata, topic)]).toEqual([applies, owns]);
+  });
+});
+
+describe('a deleted dead-letter queue', () => {
+  const on = (topic: string, id: string, deadLetterTopic?: string, kind = 'queue') =>
+    ({ uid: id, id, topic, kind, settings: { deadLetterTopic } }) as SubscriptionState;
+  const deleted = on('failed', 'failed');
+  const all = [deleted, on('jobs', 'jobs', 'failed'), on('mail', 'mail', 'bounced')];
+
+  it('leaves its sources without a queue, also if a stream reads its topic', () => {
+    expect(sourcesLeftBy(deleted, [...all, on('failed', 'tail', undefined, 'stream')])).toEqual([
+      'jobs',
+    ]);
+  });
+
+  it('leaves none if its topic has another queue', () => {
+    expect(sourcesLeftBy(deleted, [...all, on('failed', 'copy')])).toEqual([]);
   });
 });

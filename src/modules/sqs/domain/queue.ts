@@ -4,7 +4,10 @@ import { hash } from 'node:crypto';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
 import type { QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
-import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
+import type {
+  SubscriptionOf,
+  SubscriptionState,
+} from '#kafka/contracts/subscriptions.contracts.js';
 import { invalid, noSuchQueue } from './sqs.errors.js';
 
 /** The account in every URL and ARN. */
@@ -96,3 +99,17 @@ export const visibleIn = ({ ready, unread, blocked }: QueueStats): number =>
 /** All messages that are not deleted. */
 export const unfinishedIn = (stats: QueueStats): number =>
   visibleIn(stats) + stats.leased + stats.delayed;
+
+/** The ids of the queues whose dead letters reach no queue any more, because this one is deleted. */
+export function sourcesLeftBy(
+  deleted: Pick<SubscriptionState, 'uid' | 'topic'>,
+  subscriptions: Iterable<SubscriptionState>,
+): readonly string[] {
+  const sources: string[] = [];
+  for (const each of subscriptions) {
+    if (each.kind !== 'queue' || each.uid === deleted.uid) continue;
+    if (each.topic === deleted.topic) return [];
+    if (each.settings.deadLetterTopic === deleted.topic) sources.push(each.id);
+  }
+  return sources;
+}

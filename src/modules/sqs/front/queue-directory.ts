@@ -20,7 +20,15 @@ import {
   type Attributes,
   type RedriveSource,
 } from '../domain/queue-attributes.js';
-import { arnOf, idOf, nameInArn, nameInUrl, queueOf, type Queue } from '../domain/queue.js';
+import {
+  arnOf,
+  idOf,
+  nameInArn,
+  nameInUrl,
+  queueOf,
+  sourcesLeftBy,
+  type Queue,
+} from '../domain/queue.js';
 import { invalidValue, noSuchQueue } from '../domain/sqs.errors.js';
 
 /** Everything that exists under an id, whoever may see it. */
@@ -100,6 +108,11 @@ export class QueueDirectory {
     return this.all(principal).filter(
       ({ subscription }) => subscription.settings.deadLetterTopic === topic,
     );
+  }
+
+  /** The ids of the queues that lose their dead-letter queue with this one, whoever may see them. */
+  sourcesLeftBy(deleted: Pick<SubscriptionState, 'uid' | 'topic'>): readonly string[] {
+    return sourcesLeftBy(deleted, this.subscriptions.values());
   }
 
   /** The other subscriptions of a queue's topic, whoever may see them. */

@@ -24,12 +24,15 @@ export class DeleteQueue {
   async execute(principal: Principal, url: string): Promise<void> {
     const queue = await this.directory.requireCurrent(principal, url);
     const { subscription, topic, metadata } = queue;
-    const neighbours = this.directory.neighboursOf(queue);
     const deletesTopic =
-      neighbours.length === 0 && ownsTopic(metadata, topic) && mayDelete(principal, topic!);
-    const [source] = this.directory.sourcesOf(principal, queue);
+      this.directory.neighboursOf(queue).length === 0 &&
+      ownsTopic(metadata, topic) &&
+      mayDelete(principal, topic!);
+    const [source] = this.directory
+      .sourcesLeftBy(subscription)
+      .flatMap((id) => this.directory.find(principal, id) ?? []);
     // Without the topic, dead letters wait in their queue. With it, they would reach no queue.
-    if (source && !deletesTopic && !neighbours.some(({ kind }) => kind === 'queue'))
+    if (source && !deletesTopic)
       throw invalid(
         `The dead letters of ${source.name} would reach no queue. Remove its RedrivePolicy first.`,
       );
