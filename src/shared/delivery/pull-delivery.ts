@@ -11,7 +11,6 @@ import {
   type DeliveryEngine,
   type DeliveryLimits,
 } from './engine/delivery-engine.js';
-import { LogEnds } from './engine/log-ends.js';
 import type { DeliveryPolicies, PullPolicy } from './engine/ports.js';
 import { PullSubscriber } from './engine/pull-subscriber.js';
 import { DeadLetterStore } from './persistence/dead-letter.store.js';
@@ -44,15 +43,13 @@ export class PullDelivery implements DeliveryMode {
   /** See `PullServices.onDeadLetters`. The module may set it. */
   onDeadLetters: ((subscriptionUid: string) => void) | undefined;
   private engine: DeliveryEngine | undefined;
-  private readonly logger = new Logger('Delivery queues');
-  private readonly ends: LogEnds;
   private readonly stalls = new StallReporter((stalls) => this.stallStore.put(stalls));
   private readonly reporting = new PeriodicTask({
     everyMs: REPORT_STALLS_EVERY_MS,
     run: () => this.reportStalls(),
     onError: (error, failures) => {
       if (failures > 1) return;
-      this.logger.warn(`Stalled queues cannot be reported: ${String(error)}`);
+      new Logger('Delivery queues').warn(`Stalled queues cannot be reported: ${String(error)}`);
     },
   });
 
@@ -63,18 +60,16 @@ export class PullDelivery implements DeliveryMode {
     private readonly stallStore: StallStore,
     private readonly reporter: Reporter,
     private readonly metrics: DeliveryMetrics,
-    @Inject(EVENT_LOG) { admin }: EventLog,
-  ) {
-    this.ends = new LogEnds(admin, this.logger);
-  }
+    @Inject(EVENT_LOG) private readonly eventLog: EventLog,
+  ) {}
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
-    const { policies, delayedRows, ends, store: deadLetters } = this;
+    const { policies, delayedRows, store: deadLetters } = this;
     const counts = this.metrics.of(state.topic);
     const { recorder } = this.reporter;
     const onDeadLetters = (uid: string): void => this.onDeadLetters?.(uid);
-    const own = { policies, onDeadLetters, delayedRows, deadLetters, counts, recorder, ends };
-    return new PullSubscriber(state, { ...services, ...own });
+    const own = { policies, onDeadLetters, delayedRows, deadLetters, counts, recorder };
+    return new PullSubscriber(state, { ...services, ...own, admin: this.eventLog.admin });
   };
 
   watch(engine: DeliveryEngine): void {

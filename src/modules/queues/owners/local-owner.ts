@@ -11,6 +11,7 @@ import type {
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { PullSubscriber } from '#shared/delivery/engine/pull-subscriber.js';
+import { OwnerUnavailable } from '#shared/queue-owners/owner-directory.js';
 import {
   addPeeked,
   endList,
@@ -30,6 +31,7 @@ const WATCH_MS = 2_000;
 export class LocalOwner implements QueueOwner {
   constructor(
     private readonly subscriber: PullSubscriber,
+    private readonly isOwned: () => boolean,
     private readonly receipts: Receipts,
     private readonly counter: Counter<'verb'>,
     private readonly spans?: QueueSpans,
@@ -85,14 +87,20 @@ export class LocalOwner implements QueueOwner {
     let count = 0;
     for await (const event of this.subscriber.peek())
       if (!addPeeked(list, this.subscriber.state, event) || (count += 1) === limit) break;
-    return endList(list).toString();
+    return this.unlessLost(endList(list).toString());
   }
 
   async hold(): Promise<Hold | null> {
     return this.subscriber.hold();
   }
 
-  counts(): Promise<QueueCounts> {
-    return this.subscriber.counts();
+  async counts(): Promise<QueueCounts> {
+    return this.unlessLost(await this.subscriber.counts());
+  }
+
+  /** A queue that has moved to another process meanwhile looks empty here. */
+  private unlessLost<Contents>(contents: Contents): Contents {
+    if (!this.isOwned()) throw new OwnerUnavailable();
+    return contents;
   }
 }

@@ -58,7 +58,10 @@ export class QueueOwners implements OnModuleDestroy {
   /** This process, if it owns the queue. */
   local(queueUid: string): LocalOwner | undefined {
     const subscriber = this.delivery.find(queueUid);
-    return subscriber && new LocalOwner(subscriber, this.receipts, this.counter, this.spans);
+    const isOwned = (): boolean => this.delivery.find(queueUid) === subscriber;
+    return (
+      subscriber && new LocalOwner(subscriber, isOwned, this.receipts, this.counter, this.spans)
+    );
   }
 
   /** Runs `work` with the queue's owner: see `OwnerDirectory.with`. */

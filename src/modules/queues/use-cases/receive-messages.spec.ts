@@ -3,7 +3,7 @@ import { JsonWriter } from '#common/json/json-writer.js';
 import type { Quotas } from '#common/quota/quotas.js';
 import { systemClock } from '#common/time/clock.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
-import type { Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import type { Demand, Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { noMessages, startList, type LeasedMessages } from '../domain/message-list.js';
@@ -31,7 +31,11 @@ function largeMessage(): LeasedMessages {
 }
 
 /** Sends a receive with one ack for each result that the owner will give. */
-function receiveWith(results: readonly SettleResult[], messages = noMessages()) {
+function receiveWith(
+  results: readonly SettleResult[],
+  messages = noMessages(),
+  waitSeconds?: number,
+) {
   const steps: string[] = [];
   const owner = {
     async settle(_leases: unknown, { verb }: Settlement) {
@@ -39,8 +43,8 @@ function receiveWith(results: readonly SettleResult[], messages = noMessages()) 
       steps.push(verb);
       return results;
     },
-    async receive() {
-      steps.push('leased');
+    async receive({ isShortPoll }: Demand) {
+      steps.push(isShortPoll ? 'short poll' : 'leased');
       return messages;
     },
     hold: async () => null,
@@ -58,8 +62,16 @@ function receiveWith(results: readonly SettleResult[], messages = noMessages()) 
   const useCase = new ReceiveMessages(access, owners, quotas, settling);
   const ack = results.map((_, offset) => receiptOf(offset));
   const worker = { gone: new AbortController().signal, maxBytes: 1_000_000 };
-  return { steps, receiving: useCase.execute(ADMIN, queue.id, { ack }, worker) };
+  return { steps, receiving: useCase.execute(ADMIN, queue.id, { ack, waitSeconds }, worker) };
 }
+
+describe('a receive that asks for no wait', () => {
+  it('is a short poll for the owner', async () => {
+    const { steps, receiving } = receiveWith([], noMessages(), 0);
+    await receiving;
+    expect(steps).toEqual(['short poll']);
+  });
+});
 
 describe('a receive that carries acks', () => {
   it('leases after they are saved, and reports those that will never count', async () => {

@@ -1,7 +1,7 @@
+/** Long because reading ahead, taking and settling share the lanes, their turns and one timer. */
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { WaitQueue } from '#common/async/wait-queue.js';
-import { waitAtMost } from '#common/async/wait.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type {
   QueueCounts,
@@ -20,7 +20,6 @@ import { holdOf } from '../core/queue-hold.js';
 import { comesAlone } from '../core/redelivery.js';
 import { DelayedMessages, type DelayedRows } from './delayed-messages.js';
 import { LaneLeases, mapInOrderOf, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
-import type { LogEnds } from './log-ends.js';
 import type { DeliverableEvent, DeliveryPolicies, PullPolicy } from './ports.js';
 import { countsOf, readyEventsOf } from './queue-contents.js';
 import { laneFactsOf } from './queue-facts.js';
@@ -31,6 +30,7 @@ import {
   type SubscriberLane,
   type SubscriberServices,
 } from './subscriber.js';
+import { TopicEnd, type TopicEndServices } from './topic-end.js';
 
 /** Where a leased event is in the log. */
 export interface EventPosition {
@@ -40,7 +40,7 @@ export interface EventPosition {
 }
 
 /** Services that all subscribers with workers share. */
-export interface PullServices extends SubscriberServices {
+export interface PullServices extends SubscriberServices, TopicEndServices {
   readonly policies: DeliveryPolicies<PullPolicy>;
   readonly deadLetters: {
     deadAmong(
@@ -50,7 +50,6 @@ export interface PullServices extends SubscriberServices {
   };
   readonly delayedRows: DelayedRows;
   readonly counts: DeliveryCounts;
-  readonly ends: LogEnds;
   /** Called when a subscription may have new stored dead letters, also those of a former owner. */
   readonly onDeadLetters?: (subscriptionUid: string) => void;
 }
@@ -96,6 +95,7 @@ export class PullSubscriber extends Subscriber {
   /** Calls that wait until lanes have read as far ahead as they may. */
   private readingAhead = 0;
   private readonly delayed: DelayedMessages;
+  private readonly topicEnd: TopicEnd;
   /** Unix milliseconds: since when it holds messages back, and has handed out none. */
   private heldSince: number | undefined;
 
@@ -108,6 +108,7 @@ export class PullSubscriber extends Subscriber {
     const { budget, partitions } = this;
     const queue = { uid: state.uid, budget, partitions, pump: () => void this.pump() };
     this.delayed = new DelayedMessages(queue, services);
+    this.topicEnd = new TopicEnd(state.topic, services);
   }
 
   /** Events that workers have. */
@@ -345,23 +346,20 @@ export class PullSubscriber extends Subscriber {
   }
 
   /**
-   * Waits until the events that Kafka has now are read, or `enough` are ready. A producer gets its
+   * Waits until the events that Kafka has now are read, unless `enough` are ready. A producer gets its
    * response before the live reader gets its event, so its next request could overtake that.
    */
   private async readToEnd(enough = Infinity): Promise<void> {
-    const { clock, ends } = this.services;
-    const until = clock.monotonicMs() + CATCH_UP_MS;
     const lanes = (): LaneLeases[] => [...this.partitions.values()];
-    const lacksEvents = (): boolean =>
-      lanes().reduce((sum, { lane }) => sum + lane.ready, 0) < enough;
-    if (!lacksEvents()) return;
+    if (lanes().reduce((sum, { lane }) => sum + lane.ready, 0) >= enough) return;
+    const { clock } = this.services;
+    const until = clock.monotonicMs() + CATCH_UP_MS;
     this.readFor(0);
-    const end = await waitAtMost(CATCH_UP_MS, ends.of(this.state.topic));
+    const end = await this.topicEnd.find(CATCH_UP_MS);
     if (end === undefined) return;
     const isReading = (): boolean =>
       !this.isComplete || lanes().some((each) => each.readsTowards(end));
-    while (lacksEvents() && isReading() && clock.monotonicMs() <= until)
-      await pause(CHECK_AGAIN_MS);
+    while (isReading() && clock.monotonicMs() <= until) await pause(CHECK_AGAIN_MS);
   }
 
   /** Whether to wait for lanes that are still being claimed or read. @param until monotonic */

@@ -26,7 +26,11 @@ describe('a queue that has read one event, while Kafka has two', () => {
       return offsetsOfTopics(...question);
     };
   });
-  afterEach(() => simulation.kill());
+  afterEach(() => {
+    // The clock stands still, so a request that waits in vain fails its test. This ends it.
+    simulation.now += 1_001;
+    return simulation.kill();
+  });
 
   /** @returns how many messages the worker gets */
   async function receive(maxEvents: number, isShortPoll = true): Promise<number> {
@@ -74,5 +78,21 @@ describe('a queue that has read one event, while Kafka has two', () => {
   ])('gives the first if Kafka %s where its log ends', async (_, answer) => {
     simulation.offsetsOfTopics = answer;
     expect(await receive(10)).toBe(1);
+  });
+
+  it('does not wait for an offset of another topic of that name', async () => {
+    const end = { topicId: 'recreated', offsets: new Map([[0, 2]]) };
+    simulation.offsetsOfTopics = async () => new Map([[simulation.state.topic, end]]);
+    expect(await receive(10)).toBe(1);
+  });
+
+  it('does not wait for events that its full lane leaves in the log', async () => {
+    for (let count = 0; count < 50; count += 1) simulation.publish(EVENT);
+    endFetch();
+    await simulation.owner.subscriber.counts();
+    // A checkpoint takes the lane off the live reader.
+    await simulation.owner.save();
+    simulation.publish(EVENT);
+    expect(await receive(100)).toBeLessThan(53);
   });
 });

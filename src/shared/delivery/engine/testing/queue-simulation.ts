@@ -2,7 +2,6 @@ import type { LogAdmin } from '#kafka/client/event-log.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import { pullLimits } from '../../pull-delivery.js';
-import { LogEnds } from '../log-ends.js';
 import type { PullPolicy } from '../ports.js';
 import { PullSubscriber } from '../pull-subscriber.js';
 import type { SubscriberServices } from '../subscriber.js';
@@ -39,7 +38,7 @@ export class QueueSimulation extends EngineSimulation<PullSubscriber> {
       policies: { policyOf: () => policy },
       delayedRows: this.store,
       deadLetters: this.store,
-      ends: new LogEnds(this, shared.log),
+      admin: this,
       counts: new DeliveryCounts(),
     });
   }
