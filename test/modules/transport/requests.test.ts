@@ -3,6 +3,8 @@ import { ClientKafka, type KafkaOptions } from '@nestjs/microservices';
 import pDefer from 'p-defer';
 import { firstValueFrom } from 'rxjs';
 import { MillraceError, type ErrorKind } from '#common/errors/millrace-error.js';
+import { LogRecordTooLarge, LogUnavailable } from '#kafka/client/log.errors.js';
+import { ReplySender } from '#kafka/transport/server/reply-sender.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { signedRequestParts } from '#kafka/transport/wire/message-signer.js';
 import { eventually } from '../../support/eventually.js';
@@ -274,6 +276,25 @@ describe('requests between modules', () => {
     };
     for (const text of ['succeed', 'fail']) await sendPlainly(tell, {}, { text });
     expect(await Promise.all(replies)).toEqual([true, false]);
+  });
+
+  it.each([
+    ['unsent if an error has replaced it', new LogRecordTooLarge('too large'), false],
+    ["sent if only Kafka's confirmation is lost", new LogUnavailable('no answer'), true],
+  ])('report a result as %s', async (text, error, isStored) => {
+    let report: Promise<boolean> | undefined;
+    toy.script.onTell = async (_, { replied }) => {
+      report = replied;
+      return { text };
+    };
+    const send = ReplySender.prototype['send'];
+    ReplySender.prototype['send'] = async function (address, outcome, deadline) {
+      const fails = JSON.stringify(outcome).includes(text);
+      if (isStored || !fails) await send.call(this, address, outcome, deadline);
+      if (fails) throw error;
+    };
+    await sendPlainly(tell, {}, { text }).finally(() => (ReplySender.prototype['send'] = send));
+    expect(await report).toBe(isStored);
   });
 
   it('act on behalf of a key only if the signature covers its uid', async () => {

@@ -51,7 +51,7 @@ export class MessageContext extends BaseRpcContext<[MessageInfo]> {
     return this.info.attachment ?? Buffer.alloc(0);
   }
 
-  /** Resolves after a request's handler: whether its result was sent. Never await it in there. */
+  /** Whether the result of a request may have been sent. Never await it in the handler: it resolves later. */
   get replied(): Promise<boolean> {
     return this.info.replied ?? Promise.resolve(false);
   }

@@ -15,8 +15,8 @@ export type ReplyContent = { readonly result: unknown } | { readonly error: unkn
 const LONGEST_TRY_MS = 10_000;
 const PART_BYTES = 512 * 1024;
 
-/** The log has already retried these errors several times. */
-const isFinal = (error: unknown): boolean =>
+/** Whether Kafka has refused a record. The log has already retried these errors several times. */
+export const isRefusal = (error: unknown): boolean =>
   error instanceof LogTopicGone ||
   error instanceof LogRequestInvalid ||
   error instanceof LogRecordTooLarge;
@@ -29,14 +29,17 @@ export class ReplySender {
    * Retries until the reply is sent, the deadline has passed or 10 s are over. It gives up at once
    * if the topic or partition does not exist, so others do not wait. An error replaces a reply that
    * is too large.
+   * @returns false if it was replaced
    * @throws LogError, TransportUnavailable
    */
-  async reply(address: ReplyAddress, outcome: ReplyContent, deadline: number): Promise<void> {
+  async reply(address: ReplyAddress, outcome: ReplyContent, deadline: number): Promise<boolean> {
     try {
       await this.send(address, outcome, deadline);
+      return true;
     } catch (error) {
       if (!(error instanceof LogRecordTooLarge)) throw error;
       await this.send(address, { error: new ReplyTooLarge() }, deadline);
+      return false;
     }
   }
 
@@ -56,7 +59,7 @@ export class ReplySender {
         return;
       } catch (error) {
         const waitMs = backOffMs(failures);
-        if (isFinal(error) || Date.now() + waitMs >= until) throw error;
+        if (isRefusal(error) || Date.now() + waitMs >= until) throw error;
         await pause(waitMs);
       }
     }

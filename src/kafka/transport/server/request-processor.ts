@@ -26,7 +26,7 @@ import type { ConsumedRecord } from './consumed-record.js';
 import { invokeHandler } from './invoke-handler.js';
 import { MessageContext } from './message-context.js';
 import type { ReplyAddress, ReplyAddresses } from './reply-addresses.js';
-import type { ReplyContent, ReplySender } from './reply-sender.js';
+import { isRefusal, type ReplyContent, type ReplySender } from './reply-sender.js';
 import { JsonReply, NO_REPLY } from './special-replies.js';
 import type { UnansweredRequests } from './unanswered-requests.js';
 
@@ -95,7 +95,7 @@ export class RequestProcessor {
     replied.resolve(await this.respond(route, { ...record, replied: replied.promise }));
   }
 
-  /** @returns whether Kafka has the handler's result */
+  /** @returns whether Kafka may have the handler's result */
   private async respond(route: RequestRoute, record: OpenRequest): Promise<boolean> {
     const { addresses, unanswered } = this.parts;
     const { contract } = route;
@@ -120,13 +120,12 @@ export class RequestProcessor {
     // A "too late" error may be late as well. Other replies are useless after the deadline.
     const deadline = Math.max(replyUntil(record), Date.now() + 1_000);
     try {
-      await this.parts.replies.reply(address, outcome, deadline);
-      return 'result' in outcome;
+      return (await this.parts.replies.reply(address, outcome, deadline)) && 'result' in outcome;
     } catch (error) {
       addresses.forget(address.topic);
       const text = `was handled, but its reply could not be sent to ${address.topic}: ${String(error)}`;
       unanswered.note(contract.name, 'not-sent', text);
-      return false;
+      return 'result' in outcome && !isRefusal(error);
     }
   }
 

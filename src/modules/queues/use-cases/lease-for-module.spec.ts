@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import pDefer from 'p-defer';
 import { Registry } from 'prom-client';
@@ -42,6 +43,13 @@ describe('messages for another module', () => {
     first.endReply(true);
     await second.result;
     expect(settled).toEqual([]);
+  });
+
+  it('take a free turn although there is no time to wait for one', async () => {
+    const { lease, given } = setUp();
+    const clock = jest.spyOn(Date, 'now').mockReturnValue(0);
+    await lease('hurried', LARGE, 2_000).result.finally(() => clock.mockRestore());
+    expect(given).toEqual(['hurried']);
   });
 
   it('return uncounted if there is no time to send them', async () => {

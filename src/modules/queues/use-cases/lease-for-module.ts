@@ -10,14 +10,14 @@ import { SettleMessages } from './settle-messages.js';
 
 /** A reply with fewer characters needs no turn. */
 const SMALL_REPLY = 128 * 1024;
-/** A large reply begins at least this long before its deadline. */
+/** A large reply waits for its turn until this long before its deadline. */
 const TIME_TO_REPLY_MS = 3_000;
 
 /** The request that waits for the messages. */
 export interface OpenReply {
   /** Unix milliseconds. */
   readonly deadline: number | undefined;
-  /** Resolves later: whether the result was sent. */
+  /** Resolves later: whether the result may have been sent. */
   readonly replied: Promise<boolean>;
 }
 
@@ -53,8 +53,9 @@ export class LeaseForModule {
     if (messages.length > 0) void this.releaseUnless(replied, owner, messages);
     if (lengthOf(messages) < SMALL_REPLY) return messages;
     const holder = ownedBy(owner.queue.tenant, `subscription ${owner.queue.id}`);
-    const waitMs = deadline - TIME_TO_REPLY_MS - Date.now();
-    const leave = waitMs > 0 && (await this.quotas.of('large_replies').wait(holder, waitMs));
+    const leftMs = deadline - Date.now();
+    const waitMs = Math.max(0, leftMs - TIME_TO_REPLY_MS);
+    const leave = leftMs > 0 && (await this.quotas.of('large_replies').wait(holder, waitMs));
     if (!leave) throw new ModuleOverloaded('queues', callOwner.name);
     void replied.then(leave);
     return messages;
