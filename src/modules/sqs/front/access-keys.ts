@@ -4,6 +4,7 @@ import type { ConfigType } from '@nestjs/config';
 import { keysConfig } from '#common/config/keys.config.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
+import { ownedBy, type Holder } from '#common/quota/quota.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
@@ -18,6 +19,7 @@ import { SqsError } from '../domain/sqs.errors.js';
 /** A key, prepared for the signatures of one day and region. */
 export interface AccessKey {
   readonly uid: string;
+  readonly holder: Holder;
   readonly scope: string;
   readonly signingKey: Buffer;
 }
@@ -51,7 +53,8 @@ export class AccessKeys {
         'UnrecognizedClientException',
         'The security token included in the request is invalid. Use the accessKeyId of a key with "sqs": true.',
       );
-    const key = { uid: state.uid, scope, signingKey: signingKeyOf(secret, scope) };
+    const holder = ownedBy(state.tenant, `key ${state.id}`);
+    const key = { uid: state.uid, holder, scope, signingKey: signingKeyOf(secret, scope) };
     this.prepared.set(state, key);
     return key;
   }

@@ -11,15 +11,18 @@ export const MAX_BODY_BYTES = 7 * MAX_MESSAGE_BYTES;
 export const SMALL_BODY_BYTES = 16_384;
 const BODY_WITHIN_MS = 30_000;
 const SLOW_AFTER_MS = 1_000;
-const ANYBODY: Holder = ['unverified SQS requests'];
+const UNVERIFIED = 'unverified SQS requests';
 
 /**
  * Reads bodies, whose signature cannot be verified before their end. They share one part of the
- * memory. When that is full, slow ones lose their connection, so a stranger cannot keep it full.
+ * memory, by the key that they name. When a key's share is full, its slow ones lose their connection.
  */
 export class UnverifiedBodies {
   /** The large ones, oldest first. */
-  private readonly arriving = new Map<Readable, { held: GrowingHold; since: number }>();
+  private readonly arriving = new Map<
+    Readable,
+    { held: GrowingHold; since: number; name: string }
+  >();
 
   /** @param memory in bytes */
   constructor(
@@ -27,9 +30,10 @@ export class UnverifiedBodies {
     private readonly clock: Pick<Clock, 'monotonicMs'>,
   ) {}
 
-  /** Never rejects. */
-  async read(stream: Readable): Promise<Buffer | BodyFault> {
-    const admits = (bytes: number) => bytes <= SMALL_BODY_BYTES || this.admits(stream, bytes);
+  /** Never rejects. @param named the key that the request names */
+  async read(stream: Readable, named: Holder): Promise<Buffer | BodyFault> {
+    const admits = (bytes: number) =>
+      bytes <= SMALL_BODY_BYTES || this.admits(stream, named, bytes);
     const body = await readBody(stream, {
       maxBytes: MAX_BODY_BYTES,
       withinMs: BODY_WITHIN_MS,
@@ -39,14 +43,16 @@ export class UnverifiedBodies {
     return body;
   }
 
-  private admits(stream: Readable, bytes: number): boolean {
+  private admits(stream: Readable, named: Holder, bytes: number): boolean {
     const now = this.clock.monotonicMs();
     const own = this.arriving.get(stream) ?? {
-      held: new GrowingHold(this.memory, ANYBODY),
+      held: new GrowingHold(this.memory, [UNVERIFIED, ...named]),
       since: now,
+      name: named.join(),
     };
     this.arriving.set(stream, own);
-    for (const [oldest, { since }] of this.arriving) {
+    for (const [oldest, { since, name }] of this.arriving) {
+      if (name !== own.name) continue;
       if (own.held.growTo(bytes)) return true;
       if (oldest === stream || now - since < SLOW_AFTER_MS) break;
       this.forget(oldest);

@@ -87,7 +87,7 @@ export class SqsHttpRoute implements OnModuleInit {
       );
     const signature = readSignature(request.headersDistinct, this.clock.now().getTime());
     const key = await this.keys.find(signature);
-    const body = await this.bodies.read(request);
+    const body = await this.bodies.read(request, key.holder);
     if (typeof body === 'string') throw BODY_ERRORS[body]();
     const principal = this.keys.verify(key, signature, body);
     const holder = holderOf(principal);
