@@ -9,9 +9,9 @@ import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { StateTablesModule } from '#kafka/transport/state/state-tables.module.js';
 import { DiskWatch } from '#platform/disk-watch.js';
 import { KeyGauge } from '#platform/key-gauge.js';
-import { AdoptionModule } from '#shared/adoption/adoption.module.js';
-import { DocumentsModule } from '#shared/api-docs/documents.controller.js';
-import { ReportsModule } from '#shared/attempt-log/reports.module.js';
+import { AdoptionModule } from '#shared/publishing/adoption/adoption.module.js';
+import { DocumentsModule } from '#platform/api-docs/documents.controller.js';
+import { ReportsModule } from '#shared/telemetry/attempt-log/reports.module.js';
 import { AuthModule } from '#shared/auth/auth.module.js';
 
 /** Loads the code of a domain module only in processes that run it. */
@@ -40,7 +40,7 @@ async function tracingModules({
 }: AppSettings): Promise<DynamicModule[]> {
   const settings = tracingConfig(env, tracing).export;
   if (settings === undefined) return [];
-  const { TracingModule } = await import('#shared/tracing/tracing.module.js');
+  const { TracingModule } = await import('#shared/telemetry/tracing/tracing.module.js');
   return [TracingModule.forRoot(settings, modules)];
 }
 

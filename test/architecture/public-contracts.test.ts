@@ -5,8 +5,8 @@ import { isDeepStrictEqual } from 'node:util';
 import * as s from '#common/json/schema.js';
 import { commandErrors } from '#kafka/contracts/contract.js';
 import { domainEvents, publicCommands } from '#kafka/contracts/index.js';
-import { asyncApiDocument } from '#shared/api-docs/asyncapi-document.js';
-import { headerSchemas } from '#shared/api-docs/asyncapi-headers.js';
+import { asyncApiDocument } from '#platform/api-docs/asyncapi-document.js';
+import { headerSchemas } from '#platform/api-docs/asyncapi-headers.js';
 import {
   breakingChanges,
   withoutNotes,

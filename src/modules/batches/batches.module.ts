@@ -3,7 +3,7 @@ import { batchRequests } from '#kafka/contracts/batches.contracts.js';
 import { batchHealthReported } from '#kafka/contracts/health.contracts.js';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
-import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
+import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { batchTables } from './persistence/batch-tables.js';
 import { BatchAdapter } from './pipeline/batch-adapter.js';
 

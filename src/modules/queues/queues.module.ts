@@ -12,7 +12,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { DeliveryModule } from '#shared/delivery/delivery.module.js';
 import type { DeliveryPolicies, PullPolicy } from '#shared/delivery/engine/ports.js';
-import { ingestClientFor } from '#shared/ingest/ingest-client.js';
+import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { queuePolicy } from './domain/queue-policy.js';
 import { Receipts } from './domain/receipt.js';
 import { PurgeController } from './http/purge.controller.js';

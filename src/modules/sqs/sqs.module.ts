@@ -5,7 +5,7 @@ import { sqsQueuesState } from '#kafka/contracts/sqs.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
-import { ingestClientFor } from '#shared/ingest/ingest-client.js';
+import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { AccessKeys } from './front/access-keys.js';
 import { Commands } from './front/commands.js';
 import { QueueDirectory } from './front/queue-directory.js';

@@ -9,10 +9,10 @@ import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js'
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
-import { FilesDefinitions } from '#shared/file-settings/files-definitions.js';
-import { OpaqueIds } from '#shared/portal/opaque-ids.js';
+import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
+import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
-import { CreateTenantFence1798243440000 } from '#shared/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
+import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { subscriptionStateOf, type Subscription } from './domain/subscription.js';
 import { SubscriptionDeadLettersController } from './http/dead-letters.controller.js';
 import { DeliveriesController } from './http/deliveries.controller.js';

@@ -1,7 +1,7 @@
 import { Global, Module } from '@nestjs/common';
 import { APP_GUARD } from '@nestjs/core';
 
-import { TenantFence } from '../tenant-fence/tenant-fence.js';
+import { TenantFence } from './tenant-fence/tenant-fence.js';
 import { AuthGuard } from './auth.guard.js';
 import { KeyUses } from './key-uses.js';
 import { KeyVerifier } from './key-verifier.js';

@@ -1,7 +1,7 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { PeriodicTask } from '#common/async/periodic-task.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { Reporter } from '#shared/attempt-log/reporter.js';
+import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { defaultLaneLimits } from './core/lane.js';
 import { DELIVERY_POLICIES, type DeliveryMode } from './delivery-module.options.js';

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Quotas } from '#common/quota/quotas.js';
-import { Reporter } from '#shared/attempt-log/reporter.js';
+import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import {
   DELIVERY_POLICIES,

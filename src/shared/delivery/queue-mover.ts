@@ -10,7 +10,7 @@ import {
   type DeadLetterStore,
   type StoredDeadLetter,
 } from './persistence/dead-letter.store.js';
-import { isFinal } from '#shared/ingest/is-final.js';
+import { isFinal } from '#shared/publishing/is-final.js';
 
 const PAGE = { letters: 200, bytes: 1024 * 1024 };
 const FIRST_PAUSE_MS = 1_000;

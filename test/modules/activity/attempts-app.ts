@@ -12,8 +12,8 @@ import {
   subscriptionsState,
   type SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import { packRanges, type AttemptRange } from '#shared/attempt-log/attempt-ranges.js';
-import { ReportTopic } from '#shared/attempt-log/report-topic.js';
+import { packRanges, type AttemptRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
+import { ReportTopic } from '#shared/telemetry/attempt-log/report-topic.js';
 import { uniqueName } from '../../support/client.js';
 import { ModuleApp, startModules, type TestBed } from '../../support/module-app.js';
 

@@ -13,8 +13,8 @@ import {
 import { AttemptLog, type Attempt } from '#modules/activity/domain/attempts/attempt.js';
 import { PeriodStore } from '#modules/activity/persistence/period.store.js';
 import { ReportListeners } from '#modules/activity/persistence/report-listeners.js';
-import { namesOf } from '#shared/attempt-log/event-names.js';
-import { Reporter } from '#shared/attempt-log/reporter.js';
+import { namesOf } from '#shared/telemetry/attempt-log/event-names.js';
+import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { attemptsOf, waitForAttempts } from '../../support/attempts.js';
 import { uniqueName } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';

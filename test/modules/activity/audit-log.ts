@@ -14,7 +14,7 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
 import { AuditStore } from '#modules/activity/persistence/audit.store.js';
 import { ExpireAuditEntries } from '#modules/activity/use-cases/audit/expire-audit-entries.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { eventually } from '../../support/eventually.js';
 import type { ModuleApp } from '../../support/module-app.js';
 

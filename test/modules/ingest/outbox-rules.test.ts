@@ -3,7 +3,7 @@ import type { NewEvent } from '@millrace/client';
 import * as fc from 'fast-check';
 
 import { parseJsonEventBytes } from '#common/events/codec/json-format.js';
-import { MAX_BODY_BYTES } from '#shared/ingest/event-routes.js';
+import { MAX_BODY_BYTES } from '#shared/publishing/event-routes.js';
 import { encodeEvent } from '../../../packages/client/src/events.js';
 import { cases } from '../../support/property-cases.js';
 

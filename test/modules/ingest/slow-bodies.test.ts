@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { Quotas } from '#common/quota/quotas.js';
-import { MAX_BODY_BYTES } from '#shared/ingest/event-routes.js';
+import { MAX_BODY_BYTES } from '#shared/publishing/event-routes.js';
 import { eventually } from '../../support/eventually.js';
 import { RawConnection } from '../http/support/raw-connection.js';
 import { IngestApp } from './ingest-app.js';

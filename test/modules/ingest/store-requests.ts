@@ -9,7 +9,7 @@ import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { ADMIN } from '#shared/auth/principal.js';
-import { IngestClient, isFinal, type EventToPublish } from '#shared/ingest/ingest-client.js';
+import { IngestClient, isFinal, type EventToPublish } from '#shared/publishing/ingest-client.js';
 import { eventually } from '../../support/eventually.js';
 import type { IngestApp } from './ingest-app.js';
 

@@ -2,7 +2,7 @@ import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
 
 import type { ScheduledEventView } from '#modules/scheduler/http/scheduled-event.dto.js';
-import { IngestClient } from '#shared/ingest/ingest-client.js';
+import { IngestClient } from '#shared/publishing/ingest-client.js';
 import type { CallOptions } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { startModules, testBed } from '../../support/module-app.js';

@@ -15,7 +15,7 @@ import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import type { RefusalView, SourceView } from '#modules/sources/http/source.dto.js';
 import { urlOf } from '#platform/application.js';
-import { IngestClient } from '#shared/ingest/ingest-client.js';
+import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { uniqueName, type Answer, type MillraceClient } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';

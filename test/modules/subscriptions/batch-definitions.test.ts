@@ -2,7 +2,7 @@ import zlib from 'node:zlib';
 
 import type { BatchSettings } from '#kafka/contracts/batch-settings.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
-import { FilesDefinitions } from '#shared/file-settings/files-definitions.js';
+import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
 import { uniqueName } from '../../support/client.js';
 import { PlainKafka } from '../transport/support/plain-kafka.js';
 import { SubscriptionsApp } from './subscriptions-app.js';

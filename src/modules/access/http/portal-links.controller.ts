@@ -10,7 +10,7 @@ import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { PublicRoute, RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { originOf } from '#shared/auth/sessions/browser-request.js';
-import { PortalFilter } from '#shared/portal/portal.filter.js';
+import { PortalFilter } from '#shared/auth/portal/portal.filter.js';
 import { PortalLinks } from '../use-cases/portal-links.js';
 import {
   linkRequestOf,

@@ -15,8 +15,8 @@ import {
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { KeyExists, KeyNotFound } from '../domain/access.errors.js';
 import { keyStateOf, type ApiKeyRecord } from '../domain/api-key-record.js';

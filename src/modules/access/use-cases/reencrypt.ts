@@ -5,8 +5,8 @@ import type { AuditAction, AuditDetails } from '#kafka/contracts/audit.contracts
 import type { InstallationLog } from '#kafka/transport/installation/installation-log.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RotationNotReady } from '../domain/access.errors.js';
 import { judge, mayRetire, type Rotation } from '../domain/key-rotation.js';

@@ -2,7 +2,7 @@
 import { OptionalText } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
 import { rebuiltRequestSchema } from '#kafka/contracts/webhooks.contracts.js';
-import { failureSchema, failureView } from '#shared/portal/failure.dto.js';
+import { failureSchema, failureView } from '#shared/auth/portal/failure.dto.js';
 import type { Attempt } from '../domain/attempts/attempt.js';
 import { AttemptsQuery } from './attempt.dto.js';
 

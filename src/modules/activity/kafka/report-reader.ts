@@ -16,7 +16,7 @@ import {
   type PositionLost,
   type ReadFrom,
 } from '#kafka/client/partition-loop.js';
-import { ReportTopic } from '#shared/attempt-log/report-topic.js';
+import { ReportTopic } from '#shared/telemetry/attempt-log/report-topic.js';
 import { ReportStore, type ReportPosition } from '../persistence/report.store.js';
 import { StoreReports } from '../use-cases/attempts/store-reports.js';
 

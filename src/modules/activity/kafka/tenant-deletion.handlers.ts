@@ -10,7 +10,7 @@ import {
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
+import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { CounterStore } from '../persistence/counter.store.js';
 
 /** This module's part in the deletion of a tenant. */

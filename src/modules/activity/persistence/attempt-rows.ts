@@ -2,7 +2,7 @@ import type { EntityManager } from 'typeorm';
 
 import { columnsOf } from '#common/database/columns-of.js';
 import type { AttemptGroup } from '#kafka/contracts/activity.contracts.js';
-import { PACK_LIMITS, unpackRanges } from '#shared/attempt-log/attempt-ranges.js';
+import { PACK_LIMITS, unpackRanges } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 
 /**
  * A row's width is the smallest of these that spans its offsets. A search for an offset looks back

@@ -16,7 +16,7 @@ import {
   LogUnreadable,
 } from '#kafka/client/log.errors.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { namesOf, type EventNames } from '#shared/attempt-log/event-names.js';
+import { namesOf, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import type { FoundAttempt } from '../domain/attempts/attempt-pack.js';
 import { isEventOf } from '../domain/attempts/delivery.js';
 

@@ -7,7 +7,7 @@ import { fingerprintOf } from '#common/encryption/key-ring.js';
 import { actionRecorded } from '#kafka/contracts/audit.contracts.js';
 import type { Reencryption } from '#kafka/contracts/encryption.contracts.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
-import { ReportTopic } from '#shared/attempt-log/report-topic.js';
+import { ReportTopic } from '#shared/telemetry/attempt-log/report-topic.js';
 import { ReportStore } from '../persistence/report.store.js';
 
 const WAIT_MS = 5_000;

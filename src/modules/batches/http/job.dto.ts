@@ -13,8 +13,8 @@ import {
 } from '#kafka/contracts/event-shapes.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { showFiles } from '#shared/file-settings/domain/files-definition.js';
-import { FilesBody } from '#shared/file-settings/http/files.dto.js';
+import { showFiles } from '#shared/subscriptions/file-settings/domain/files-definition.js';
+import { FilesBody } from '#shared/subscriptions/file-settings/http/files.dto.js';
 import {
   jobLimits,
   jobStatuses,

@@ -5,7 +5,7 @@ import type { ConfigType } from '@nestjs/config';
 
 import { storageConfig } from '#common/config/storage.config.js';
 import { Quotas } from '#common/quota/quotas.js';
-import { FilesDefinitions } from '#shared/file-settings/files-definitions.js';
+import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
 import { DESTINATIONS, SPOOL } from '../domain/ports.js';
 import { MarkerStore } from '../persistence/marker.store.js';
 import { FileDestinations } from './destinations/file-destinations.js';

@@ -10,8 +10,8 @@ import {
   portalTestSchema,
   portalTestView,
   type PortalTestView,
-} from '#shared/portal/failure.dto.js';
-import { PortalRoute } from '#shared/portal/portal-route.decorator.js';
+} from '#shared/auth/portal/failure.dto.js';
+import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
 import { ANY_TYPE } from '../domain/event-schema.js';
 import { GetSchema } from '../use-cases/get-schema.js';
 import { ListSchemas } from '../use-cases/list-schemas.js';

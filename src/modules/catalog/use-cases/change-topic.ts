@@ -11,8 +11,8 @@ import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, topicSubject } from '#shared/audit/audit-entry.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RetentionBelowDelay, TopicBusy, TopicMissingInKafka } from '../domain/catalog.errors.js';
 import { schemaSettings } from '../domain/schema-settings.js';

@@ -7,8 +7,8 @@ import { countSubscriptions } from '#kafka/contracts/subscriptions.contracts.js'
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectRequestClient, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, topicSubject } from '#shared/audit/audit-entry.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {

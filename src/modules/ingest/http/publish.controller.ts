@@ -2,8 +2,8 @@ import { Injectable, type OnModuleInit } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 
 import type { Principal } from '#shared/auth/principal.js';
-import { EventRoutes, eventsOf, type EventsRequest } from '#shared/ingest/event-routes.js';
-import { IDEMPOTENCY_SECONDS, type Idempotency } from '#shared/ingest/idempotency-key.js';
+import { EventRoutes, eventsOf, type EventsRequest } from '#shared/publishing/event-routes.js';
+import { IDEMPOTENCY_SECONDS, type Idempotency } from '#shared/publishing/idempotency-key.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import { writeResponse } from '../domain/write-response.js';
 import { PublishEvents } from '../use-cases/publish-events.js';

@@ -3,7 +3,7 @@ import { explanation } from '#common/openapi/explain.decorator.js';
 import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
 import { publishedEventSchema } from '#kafka/contracts/ingest.contracts.js';
 import * as sample from '#kafka/contracts/samples.js';
-import { eventsExamples, eventsInput, problem } from '#shared/ingest/event-routes.dto.js';
+import { eventsExamples, eventsInput, problem } from '#shared/publishing/event-routes.dto.js';
 
 /** OpenAPI of the publish route, which is not a Nest controller. */
 export const publishOperation = {

@@ -7,7 +7,7 @@ import { checkEvents, storeEvents, type AttachedEvent } from '#kafka/contracts/i
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { toErrorOnWire } from '#kafka/transport/wire/wire-error.js';
-import { eventOf, payloadsIn } from '#shared/ingest/attached-events.js';
+import { eventOf, payloadsIn } from '#shared/publishing/attached-events.js';
 import { CheckEvents } from '../use-cases/check-events.js';
 import { StoreEntries } from '../use-cases/store-entries.js';
 

@@ -3,7 +3,11 @@ import * as fc from 'fast-check';
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { fromRecord } from '#common/events/codec/kafka-binding.js';
 import { LogOverloaded } from '#kafka/client/log.errors.js';
-import { recordedSpans, SAMPLED, UNSAMPLED } from '#shared/tracing/testing/recorded-spans.js';
+import {
+  recordedSpans,
+  SAMPLED,
+  UNSAMPLED,
+} from '#shared/telemetry/tracing/testing/recorded-spans.js';
 import { acceptAll, type AcceptedEvent } from '../domain/accept-event.js';
 import type { PublishOutcome } from '../domain/stored-events.js';
 import { PublishSpans } from './publish-spans.js';

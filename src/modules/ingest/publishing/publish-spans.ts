@@ -5,8 +5,12 @@ import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord } from '#common/events/codec/to-record.js';
 import { messageId } from '#common/events/message-id.js';
 import type { Span } from '#common/tracing/tracer.js';
-import { withDecision } from '#shared/tracing/decision.js';
-import { contextOf, tracedEvent, type EventTracer } from '#shared/tracing/event-tracer.js';
+import { withDecision } from '#shared/telemetry/tracing/decision.js';
+import {
+  contextOf,
+  tracedEvent,
+  type EventTracer,
+} from '#shared/telemetry/tracing/event-tracer.js';
 import type { AcceptedEvent } from '../domain/accept-event.js';
 import type { PublishOutcome } from '../domain/stored-events.js';
 

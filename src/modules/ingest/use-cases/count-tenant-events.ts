@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 
 import type { TenantCount } from '#kafka/contracts/activity.contracts.js';
-import type { ReportSource } from '#shared/attempt-log/ports.js';
-import { Reporter } from '#shared/attempt-log/reporter.js';
+import type { ReportSource } from '#shared/telemetry/attempt-log/ports.js';
+import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import type { AcceptedEvent } from '../domain/accept-event.js';
 import { isNew, type PublishOutcome } from '../domain/stored-events.js';
 

@@ -11,7 +11,7 @@ import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { EventTracer } from '#shared/tracing/event-tracer.js';
+import { EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
 import { acceptAll, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
 import type { Deduplication } from '../domain/deduplication.js';
 import { TooManyClaims } from '../domain/ingest.errors.js';

@@ -6,7 +6,7 @@ import { TopicNotFound } from '#common/events/topic.errors.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { StoreEntry } from '#kafka/contracts/ingest.contracts.js';
 import { ADMIN } from '#shared/auth/principal.js';
-import { eventOf } from '#shared/ingest/attached-events.js';
+import { eventOf } from '#shared/publishing/attached-events.js';
 import { acceptEvent, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
 import { asEventError, type Position } from '../domain/stored-events.js';
 import { TopicRules } from '../publishing/topic-rules.js';

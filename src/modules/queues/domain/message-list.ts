@@ -10,7 +10,7 @@ import type {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { LeasedRun } from '#shared/delivery/engine/lane-leases.js';
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
-import { attachedEventOf } from '#shared/ingest/attached-events.js';
+import { attachedEventOf } from '#shared/publishing/attached-events.js';
 import type { Receipts } from './receipt.js';
 
 /** Bytes of the messages in one response, which leaves space for the rest of 4 MiB. */

@@ -6,7 +6,7 @@ import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { NO_REPLY } from '#kafka/transport/server/special-replies.js';
 import { toErrorOnWire } from '#kafka/transport/wire/wire-error.js';
-import { OwnerUnavailable } from '#shared/queue-owners/owner-directory.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import { QueueOwners } from '../owners/queue-owners.js';
 import type { SentMessages } from '../owners/remote-owner.js';
 import { LeaseForModule } from '../use-cases/lease-for-module.js';

@@ -1,5 +1,5 @@
 import type { PullSubscriber } from '#shared/delivery/engine/pull-subscriber.js';
-import { OwnerUnavailable } from '#shared/queue-owners/owner-directory.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import { LocalOwner } from './local-owner.js';
 
 describe('an owner that loses its queue during a request', () => {

@@ -11,7 +11,7 @@ import type {
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { PullSubscriber } from '#shared/delivery/engine/pull-subscriber.js';
-import { OwnerUnavailable } from '#shared/queue-owners/owner-directory.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import {
   addPeeked,
   endList,

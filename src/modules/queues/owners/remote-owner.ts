@@ -10,7 +10,7 @@ import type {
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
-import type { SendCall } from '#shared/queue-owners/owner-directory.js';
+import type { SendCall } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import { noMessages, type LeasedMessages } from '../domain/message-list.js';
 import type { QueueOwner } from './queue-owner.js';
 

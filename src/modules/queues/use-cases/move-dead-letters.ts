@@ -29,7 +29,7 @@ import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.
 import { PullDelivery } from '#shared/delivery/pull-delivery.js';
 import { QueueMover, type MoverPorts } from '#shared/delivery/queue-mover.js';
 import { FindDeadLetter } from '#shared/delivery/use-cases/find-dead-letter.js';
-import { IngestClient } from '#shared/ingest/ingest-client.js';
+import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { movedEvent, wouldLoop, type Route } from '../domain/moved-event.js';
 import { DeadLetterLoop, DeadLetterTopicInvalid } from '../domain/queues.errors.js';

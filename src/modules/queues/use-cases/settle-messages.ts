@@ -16,7 +16,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { OwnerUnavailable } from '#shared/queue-owners/owner-directory.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import { pauseProblem, settlementOf } from '../domain/queue-policy.js';
 import {
   DelayInvalid,

@@ -6,8 +6,8 @@ import * as s from '#common/json/schema.js';
 import { explanation } from '#common/openapi/explain.decorator.js';
 import type { OpenApiOperation } from '#common/openapi/openapi-registry.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { eventsExamples, eventsInput, problem } from '#shared/ingest/event-routes.dto.js';
-import { EventRoutes, eventsOf, type EventsRequest } from '#shared/ingest/event-routes.js';
+import { eventsExamples, eventsInput, problem } from '#shared/publishing/event-routes.dto.js';
+import { EventRoutes, eventsOf, type EventsRequest } from '#shared/publishing/event-routes.js';
 import { ScheduleEvents } from '../use-cases/schedule-events.js';
 import {
   scheduledEventExample,

@@ -5,7 +5,7 @@ import { CLOCK, type Clock } from '#common/time/clock.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { IngestClient, isFinal, isRateLimited } from '#shared/ingest/ingest-client.js';
+import { IngestClient, isFinal, isRateLimited } from '#shared/publishing/ingest-client.js';
 import { SchedulerMetrics } from '../dispatching/scheduler-metrics.js';
 import { incidentsOf, refusalOf, type DueEvent } from '../domain/batch.js';
 import { fromKept } from '../domain/scheduled-event.js';

@@ -10,9 +10,9 @@ import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { IdempotencyKeyReused, type Idempotency } from '#shared/ingest/idempotency-key.js';
-import { IngestClient } from '#shared/ingest/ingest-client.js';
-import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
+import { IdempotencyKeyReused, type Idempotency } from '#shared/publishing/idempotency-key.js';
+import { IngestClient } from '#shared/publishing/ingest-client.js';
+import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import {
   laneOf,
   MAX_DAILY_BYTES,

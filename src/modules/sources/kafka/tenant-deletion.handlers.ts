@@ -7,7 +7,7 @@ import {
   type ClearRequest,
 } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
-import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
+import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { DeleteSource } from '../use-cases/delete-source.js';
 
 /** This module's part in the deletion of a tenant. */

@@ -5,10 +5,10 @@ import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { CLEARED_AT_ONCE } from '#shared/tenant-fence/tenant-fence.js';
+import { CLEARED_AT_ONCE } from '#shared/auth/tenant-fence/tenant-fence.js';
 import type { Source } from '../domain/source.js';
 import { SourceStore } from '../persistence/source.store.js';
 import { requireVisible } from './get-source.js';

@@ -13,8 +13,8 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import {
   requireChoiceOfId,
   requireScope,
@@ -22,7 +22,7 @@ import {
   tenantFor,
 } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
+import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { settingsFault } from '../domain/check-settings.js';
 import { noActivity } from '../domain/source-activity.js';
 import {

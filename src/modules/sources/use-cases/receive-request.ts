@@ -17,7 +17,7 @@ import {
 import { GrowingHold, type Quota } from '#common/quota/quota.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import { IngestClient, isFinal, isRateLimited } from '#shared/ingest/ingest-client.js';
+import { IngestClient, isFinal, isRateLimited } from '#shared/publishing/ingest-client.js';
 import { REPEAT_WINDOW_SECONDS } from '../domain/receiver.js';
 import type { InboundRequest, ProviderResponse, Reception, Verified } from '../domain/reception.js';
 import type { Reason } from '../domain/source-activity.js';

@@ -7,7 +7,7 @@ import { EventData } from '#common/events/event-data.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import type { StoreEntry } from '#kafka/contracts/ingest.contracts.js';
 import type { LeasedMessage } from '#kafka/contracts/lease-shapes.js';
-import { eventOf } from '#shared/ingest/attached-events.js';
+import { eventOf } from '#shared/publishing/attached-events.js';
 import {
   checkMessageAttributes,
   decodeAttributes,

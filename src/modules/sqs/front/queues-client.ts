@@ -24,7 +24,7 @@ import {
   OwnerDirectory,
   OwnerUnavailable,
   type SendCall,
-} from '#shared/queue-owners/owner-directory.js';
+} from '#shared/subscriptions/queue-owners/owner-directory.js';
 import { Polls, type Poll } from './polls.js';
 
 /** A reply ends with the message that reaches this size. */

@@ -14,7 +14,7 @@ import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { LeasedMessage } from '#kafka/contracts/lease-shapes.js';
 import { KeyVerifier } from '#shared/auth/key-verifier.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { IngestClient } from '#shared/ingest/ingest-client.js';
+import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { deadLetterSourceOf, movedEvent } from '../domain/message.js';
 import { MAX_MOVE_RATE, type MoveStep, type MoveTask } from '../domain/move-task.js';
 import { unfinishedIn, type Queue } from '../domain/queue.js';

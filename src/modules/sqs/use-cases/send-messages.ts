@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { errorCode } from '#common/errors/error-code.js';
 import { requirePublishing } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { IngestClient } from '#shared/ingest/ingest-client.js';
+import { IngestClient } from '#shared/publishing/ingest-client.js';
 import {
   outgoingMessage,
   requireSendableBatch,

@@ -6,7 +6,7 @@ import type { EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
 import { reconcile, type Gap, type LogState, type Reconciled } from '#kafka/client/position.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { Reporter } from '#shared/attempt-log/reporter.js';
+import type { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import {

@@ -11,7 +11,7 @@ import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { Reporter } from '#shared/attempt-log/reporter.js';
+import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { KeyUses } from '#shared/auth/key-uses.js';
 import { ADMIN } from '#shared/auth/principal.js';

@@ -4,10 +4,10 @@ import {
   showFiles,
   type FilesDefinition,
   type FilesInput,
-} from '#shared/file-settings/domain/files-definition.js';
-import { isDirectoryUrl } from '#shared/file-settings/domain/files-url.js';
-import { FilesFieldInvalid } from '#shared/file-settings/domain/files.errors.js';
-import type { InputOf } from '#shared/file-settings/domain/s3-definition.js';
+} from '#shared/subscriptions/file-settings/domain/files-definition.js';
+import { isDirectoryUrl } from '#shared/subscriptions/file-settings/domain/files-url.js';
+import { FilesFieldInvalid } from '#shared/subscriptions/file-settings/domain/files.errors.js';
+import type { InputOf } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
 import { mergePatch } from './merge-patch.js';
 import { BatchLimitInvalid, SettingsMissing } from './subscription.errors.js';
 

@@ -10,9 +10,9 @@ import {
   portalTestSchema,
   portalTestView,
   type PortalTestView,
-} from '#shared/portal/failure.dto.js';
-import { OpaqueIds } from '#shared/portal/opaque-ids.js';
-import { PortalRoute } from '#shared/portal/portal-route.decorator.js';
+} from '#shared/auth/portal/failure.dto.js';
+import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
+import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
 import { GetSecrets } from '../use-cases/get-secrets.js';
 import { RotateSecret } from '../use-cases/rotate-secret.js';
 import { SendAgain } from '../use-cases/send-again.js';

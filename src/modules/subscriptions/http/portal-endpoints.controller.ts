@@ -9,7 +9,7 @@ import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
-import { PortalRoute } from '#shared/portal/portal-route.decorator.js';
+import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
 import { ChangeStatus } from '../use-cases/change-status.js';
 import { ChangeSubscription } from '../use-cases/change-subscription.js';
 import { CreateSubscription } from '../use-cases/create-subscription.js';

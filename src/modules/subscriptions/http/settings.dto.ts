@@ -15,7 +15,7 @@ import {
   webhookInputFields,
   webhookRetrySchema,
 } from '#kafka/contracts/webhook-settings.js';
-import { FilesBody } from '#shared/file-settings/http/files.dto.js';
+import { FilesBody } from '#shared/subscriptions/file-settings/http/files.dto.js';
 import { batchDefaults } from '../domain/batch-definition.js';
 import { queueDefaults } from '../domain/queue-definition.js';
 import { oauth2Defaults } from '../domain/webhook/oauth2-client.js';

@@ -2,7 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { isDeepStrictEqual } from 'node:util';
 
 import type { BatchSettings } from '#kafka/contracts/batch-settings.js';
-import { FilesDefinitions, type Caller } from '#shared/file-settings/files-definitions.js';
+import {
+  FilesDefinitions,
+  type Caller,
+} from '#shared/subscriptions/file-settings/files-definitions.js';
 import { designBatch, showBatch, type BatchInput } from '../domain/batch-definition.js';
 import type { SettingsChange } from '../domain/subscription-input.js';
 

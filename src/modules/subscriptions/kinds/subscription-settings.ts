@@ -4,7 +4,7 @@ import {
   type KindAndSettings,
   type SubscriptionKind,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import type { Caller } from '#shared/file-settings/files-definitions.js';
+import type { Caller } from '#shared/subscriptions/file-settings/files-definitions.js';
 import { showBatch } from '../domain/batch-definition.js';
 import { designQueue, reviseQueue, showQueue } from '../domain/queue-definition.js';
 import type { SettingsInput, SettingsView, SettingsChange } from '../domain/subscription-input.js';

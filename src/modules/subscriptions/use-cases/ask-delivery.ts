@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import { operationEntry } from '#shared/audit/audit-entry.js';
+import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import {

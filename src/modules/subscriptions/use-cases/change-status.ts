@@ -6,8 +6,8 @@ import {
   subscriptionResumed,
   type SubscriptionLifecycle,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { enable, pause, resume, type Subscription } from '../domain/subscription.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';

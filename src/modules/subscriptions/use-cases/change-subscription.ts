@@ -12,8 +12,8 @@ import {
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { requireSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';

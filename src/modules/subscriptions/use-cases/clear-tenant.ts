@@ -6,7 +6,7 @@ import type { Cleared, ClearRequest } from '#kafka/contracts/tenant-deletion.con
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
-import { CLEARED_AT_ONCE, TenantFence } from '#shared/tenant-fence/tenant-fence.js';
+import { CLEARED_AT_ONCE, TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { ClearedSubscriptions } from '../persistence/cleared-subscriptions.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 import { DeleteSubscription } from './delete-subscription.js';

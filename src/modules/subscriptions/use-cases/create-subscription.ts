@@ -12,8 +12,8 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import {
   requireChoiceOfId,
   requireSubscription,
@@ -26,7 +26,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { parseStart } from '#shared/subscriptions/positions/start-position.js';
-import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
+import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { requireWithinRetention } from '../domain/queue-definition.js';
 import { requireNoneAdded, requireRecordHeaders } from '../domain/record-headers.js';
 import { requireKind, type SubscriptionInput } from '../domain/subscription-input.js';

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import { GetSubscription } from './get-subscription.js';

@@ -8,7 +8,7 @@ import {
   type KindAndSettings,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { Reconciliation } from '#kafka/transport/state/reconciliation.js';
-import { withCredentials } from '#shared/file-settings/domain/files-definition.js';
+import { withCredentials } from '#shared/subscriptions/file-settings/domain/files-definition.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 

@@ -4,7 +4,7 @@ import { compileFilter } from '#common/events/filter/compile-filter.js';
 import type { RedriveRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState, RedriveCount } from '#kafka/contracts/delivery-shapes.js';
 import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
-import { operationEntry } from '#shared/audit/audit-entry.js';
+import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { ConfirmationOutdated, RedriveChoiceInvalid } from '../domain/subscription.errors.js';

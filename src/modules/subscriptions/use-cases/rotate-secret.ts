@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 
 import { subscriptionUpdated } from '#kafka/contracts/subscriptions.contracts.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { UnsupportedByKind } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';

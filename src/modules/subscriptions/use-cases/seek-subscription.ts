@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { SeekReply, SoughtPartition } from '#kafka/contracts/delivery-shapes.js';
 import type { PartitionOffsets } from '#kafka/contracts/subscriptions.contracts.js';
-import { operationEntry } from '#shared/audit/audit-entry.js';
+import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
 import type { Principal } from '#shared/auth/principal.js';
-import type { AttemptedEvent } from '#shared/portal/opaque-ids.js';
+import type { AttemptedEvent } from '#shared/auth/portal/opaque-ids.js';
 import { AskDelivery } from './ask-delivery.js';
 
 /**

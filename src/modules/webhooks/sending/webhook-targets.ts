@@ -30,7 +30,7 @@ import type {
   PushPolicy,
 } from '#shared/delivery/engine/ports.js';
 import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
-import { EventTracer } from '#shared/tracing/event-tracer.js';
+import { EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
 import { causeOf, resultOfOnly } from '../domain/batch-response.js';
 import { passedHeaders } from '../domain/passed-headers.js';
 import { batchFrameBytes, batchItemBytes } from '../domain/payload.js';

@@ -1,8 +1,8 @@
 /** Turns the ends of requests and leases into entries of the attempt log. */
 import type { AttemptStatus, AttemptTrigger } from '#kafka/contracts/activity.contracts.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import { namesOf, type EventNames } from '#shared/attempt-log/event-names.js';
-import type { AttemptRecorder, ReportedSubscription } from '#shared/attempt-log/ports.js';
+import { namesOf, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
+import type { AttemptRecorder, ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
 import type { Delivery } from '../core/delivery.js';
 import type { AttemptOutcome } from './ports.js';
 import type { SubscriberLane } from './subscriber.js';

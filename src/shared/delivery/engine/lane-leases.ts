@@ -8,7 +8,7 @@ import type {
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
-import type { ReportedSubscription } from '#shared/attempt-log/ports.js';
+import type { ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { EndedLease, LeaseId } from '../core/checkpoint.js';

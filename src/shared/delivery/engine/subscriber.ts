@@ -1,6 +1,6 @@
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { AttemptRecorder } from '#shared/attempt-log/ports.js';
+import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { Delivery } from '../core/delivery.js';
 import { Lane, type LaneOptions } from '../core/lane.js';

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { DeadLetterDeletion } from '#kafka/contracts/delivery-requests.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
-import { recording } from '#shared/audit/record-action.js';
+import { recording } from '#shared/telemetry/audit/record-action.js';
 import { DeliveryDeadLetterNotFound } from '../delivery.errors.js';
 import { DeadLetterStore } from '../persistence/dead-letter.store.js';
 

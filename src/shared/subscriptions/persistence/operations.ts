@@ -6,7 +6,7 @@ import { columnsOf } from '#common/database/columns-of.js';
 import type { OperationRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
-import { recording } from '#shared/audit/record-action.js';
+import { recording } from '#shared/telemetry/audit/record-action.js';
 import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
 
 /** An operation to start. The caller chooses its id. */

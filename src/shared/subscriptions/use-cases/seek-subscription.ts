@@ -7,7 +7,7 @@ import type {
   SubscriptionState,
 } from '#kafka/contracts/subscriptions.contracts.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
-import { recording } from '#shared/audit/record-action.js';
+import { recording } from '#shared/telemetry/audit/record-action.js';
 import { soughtPartitions } from '../domain/operation.js';
 import { KIND_ADAPTER, type KindAdapter, type Seek } from '../kind-adapter.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';

@@ -13,7 +13,7 @@ import { configureHttp } from '#common/http/configure-http.js';
 import { httpAdapter } from '#common/http/http-adapter.js';
 import type { HttpLimits } from '#common/http/http-limits.js';
 import { PageQuery } from '#common/http/page-query.js';
-import { DocumentsModule } from '#shared/api-docs/documents.controller.js';
+import { DocumentsModule } from '#platform/api-docs/documents.controller.js';
 
 class Inner {
   @IsString()

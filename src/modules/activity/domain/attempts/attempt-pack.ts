@@ -1,6 +1,6 @@
 import type { AttemptFacts } from '#kafka/contracts/activity.contracts.js';
-import { unpackRanges, type AttemptRange } from '#shared/attempt-log/attempt-ranges.js';
-import type { EventNames } from '#shared/attempt-log/event-names.js';
+import { unpackRanges, type AttemptRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
+import type { EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import type { Attempt } from './attempt.js';
 
 /** A row of the attempt log: attempts of one subscription in one partition with the same result. */

@@ -4,7 +4,7 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import { messageId } from '#common/events/message-id.js';
 import type { ChosenEvent } from '#kafka/contracts/delivery-shapes.js';
 import type { RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
-import { namesOf } from '#shared/attempt-log/event-names.js';
+import { namesOf } from '#shared/telemetry/attempt-log/event-names.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { SubscriptionNotFound } from '#shared/subscriptions/subscription.errors.js';
 import { AttemptLog, type Attempt } from '../../domain/attempts/attempt.js';

@@ -10,7 +10,7 @@ import { CursorInvalid, RequestInvalid } from '#common/http/request-errors.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { attemptStatuses, type AttemptStatus } from '#kafka/contracts/activity.contracts.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { keptName, type EventNames } from '#shared/attempt-log/event-names.js';
+import { keptName, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import { holderOf } from '#shared/auth/holder.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';

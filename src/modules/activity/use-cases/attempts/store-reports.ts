@@ -6,7 +6,7 @@ import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import type { LogRecord, LogSlice } from '#kafka/client/event-log.js';
 import type { ActivityReport } from '#kafka/contracts/activity.contracts.js';
 import { ContractViolated } from '#kafka/transport/transport.errors.js';
-import { ReportTopic } from '#shared/attempt-log/report-topic.js';
+import { ReportTopic } from '#shared/telemetry/attempt-log/report-topic.js';
 import {
   isCausedByReports,
   ReportStore,

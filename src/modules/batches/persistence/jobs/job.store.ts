@@ -4,8 +4,8 @@ import { DataSource, type EntityManager } from 'typeorm';
 
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import { TransportRegistry } from '#kafka/transport/transport-registry.js';
-import { recording } from '#shared/audit/record-action.js';
-import { TenantFence } from '#shared/tenant-fence/tenant-fence.js';
+import { recording } from '#shared/telemetry/audit/record-action.js';
+import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { JobCancelled, JobNotFound } from '../../domain/jobs/job.errors.js';
 import type { Job, JobProgress, JobStatus } from '../../domain/jobs/job.js';
 import type { PartitionRange } from '../../domain/jobs/slice.js';

@@ -6,8 +6,11 @@ import { pathToFileURL } from 'node:url';
 
 import { errorCode } from '#common/errors/error-code.js';
 import { makeDurableDirectory, syncDirectory } from '#common/files/durable-directory.js';
-import { directoryPathOf, type DirectoryPath } from '#shared/file-settings/domain/files-url.js';
-import { PathOutsideRoot } from '#shared/file-settings/domain/files.errors.js';
+import {
+  directoryPathOf,
+  type DirectoryPath,
+} from '#shared/subscriptions/file-settings/domain/files-url.js';
+import { PathOutsideRoot } from '#shared/subscriptions/file-settings/domain/files.errors.js';
 import type { Destination, LocalFile } from '../../domain/ports.js';
 import { DirectoryUnwritable, MarkerMissing } from './destination.errors.js';
 import { OWN_FOLDER } from './probed-destination.js';

@@ -9,8 +9,8 @@ import type { MillraceError } from '#common/errors/millrace-error.js';
 import type { AddressGuard } from '#common/net/address-guard.js';
 import { guardedConnector } from '#common/net/guarded-connector.js';
 import { AddressForbidden } from '#common/net/guarded-lookup.js';
-import { FilesAddressForbidden } from '#shared/file-settings/domain/files.errors.js';
-import type { S3Credentials } from '#shared/file-settings/domain/s3-definition.js';
+import { FilesAddressForbidden } from '#shared/subscriptions/file-settings/domain/files.errors.js';
+import type { S3Credentials } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
 import type { LocalFile } from '../../domain/ports.js';
 import { AccessDenied, StoreRefused, StoreUnavailable } from './destination.errors.js';
 

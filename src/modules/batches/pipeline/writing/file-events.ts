@@ -1,6 +1,6 @@
 import type { LogRecord } from '#kafka/client/event-log.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import type { OffsetRange } from '#shared/attempt-log/attempt-ranges.js';
+import type { OffsetRange } from '#shared/telemetry/attempt-log/attempt-ranges.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { FileEvent } from '../../domain/ports.js';

@@ -5,7 +5,7 @@ import type { Gap } from '#kafka/client/position.js';
 import type { WrittenFile } from '#kafka/contracts/batches.contracts.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionOf } from '#kafka/contracts/subscriptions.contracts.js';
-import type { AttemptRecorder } from '#shared/attempt-log/ports.js';
+import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import type { Folder } from '../../domain/layout.js';
@@ -27,7 +27,8 @@ export interface Change {
   readonly recreatedWith?: number;
   /** The writer has failed, or it works and has probed the destination. */
   readonly health?:
-    { readonly error: AttemptFault } | { readonly conditionalWrites: boolean | null };
+    | { readonly error: AttemptFault }
+    | { readonly conditionalWrites: boolean | null };
 }
 
 /** The ownership of a subscription's partition. */

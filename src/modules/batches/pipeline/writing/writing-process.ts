@@ -17,7 +17,7 @@ import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { Reporter } from '#shared/attempt-log/reporter.js';
+import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';

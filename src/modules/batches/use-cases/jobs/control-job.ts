@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
-import { recordAction } from '#shared/audit/record-action.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { Job, JobProgress } from '../../domain/jobs/job.js';
 import { JobStore } from '../../persistence/jobs/job.store.js';

@@ -10,12 +10,15 @@ import { topicsState, usesRegistry, type TopicState } from '#kafka/contracts/cat
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/audit/audit-entry.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { requireChoiceOfId, requireTopic, tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { showFiles, type FilesInput } from '#shared/file-settings/domain/files-definition.js';
-import type { InputOf } from '#shared/file-settings/domain/s3-definition.js';
-import { FilesDefinitions } from '#shared/file-settings/files-definitions.js';
+import {
+  showFiles,
+  type FilesInput,
+} from '#shared/subscriptions/file-settings/domain/files-definition.js';
+import type { InputOf } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
+import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { parseStart } from '#shared/subscriptions/positions/start-position.js';
 import { JobIdTaken } from '../../domain/jobs/job.errors.js';

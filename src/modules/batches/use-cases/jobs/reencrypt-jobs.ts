@@ -6,7 +6,7 @@ import { Cipher, type Reencrypted } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { reencryptRows, type EncryptedRows } from '#common/encryption/reencrypt-rows.js';
 import type { Reencryption, ReencryptionRequest } from '#kafka/contracts/encryption.contracts.js';
-import { withCredentials } from '#shared/file-settings/domain/files-definition.js';
+import { withCredentials } from '#shared/subscriptions/file-settings/domain/files-definition.js';
 import type { Job, JobDefinition } from '../../domain/jobs/job.js';
 import { ExportStore } from '../../persistence/jobs/export.store.js';
 

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 
 import { toRecord } from '#common/events/codec/to-record.js';
 import { LogDiskFull, LogOverloaded } from '#kafka/client/log.errors.js';
-import { IdempotencyKeyReused } from '#shared/ingest/idempotency-key.js';
+import { IdempotencyKeyReused } from '#shared/publishing/idempotency-key.js';
 import { cases } from '../../../../../test/support/property-cases.js';
 import { randomNumbers } from '../../../../../test/support/random-numbers.js';
 import type { AcceptedEvent } from '../../domain/accept-event.js';

@@ -1,5 +1,5 @@
 import { groupBy } from '#common/collections/group-by.js';
-import { IdempotencyKeyReused } from '#shared/ingest/idempotency-key.js';
+import { IdempotencyKeyReused } from '#shared/publishing/idempotency-key.js';
 import type { Identity, Original, Place } from '../../domain/deduplication.js';
 import { LEASE_MS, markOf } from './claim-terms.js';
 import type { ClaimStore, HeldClaim, SearchRange, TopicLog } from './ports.js';

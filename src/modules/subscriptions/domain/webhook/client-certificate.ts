@@ -4,7 +4,7 @@ import { createSecureContext } from 'node:tls';
 import { errorCode } from '#common/errors/error-code.js';
 import type { ClientCertificate } from '#kafka/contracts/webhook-credentials.js';
 import { HIDDEN_VALUE } from '#kafka/contracts/webhook-settings.js';
-import type { InputOf } from '#shared/file-settings/domain/s3-definition.js';
+import type { InputOf } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
 import { WebhookCredentialsInvalid } from './webhook.errors.js';
 
 /** The field `webhook.clientCertificate` in a request. */

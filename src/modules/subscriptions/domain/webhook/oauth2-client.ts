@@ -1,5 +1,5 @@
 import type { OAuth2Client } from '#kafka/contracts/webhook-credentials.js';
-import type { InputOf } from '#shared/file-settings/domain/s3-definition.js';
+import type { InputOf } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
 import { requireWebhookUrl } from './webhook-url.js';
 import { WebhookCredentialsInvalid, WebhookUrlInvalid } from './webhook.errors.js';
 

@@ -1,6 +1,6 @@
 import type * as s from '#common/json/schema.js';
 import { webhookLimits, type webhookDefinitionSchema } from '#kafka/contracts/webhook-settings.js';
-import type { InputOf } from '#shared/file-settings/domain/s3-definition.js';
+import type { InputOf } from '#shared/subscriptions/file-settings/domain/s3-definition.js';
 import { mergePatch } from '../merge-patch.js';
 import { SettingsMissing } from '../subscription.errors.js';
 import { designClientCertificate, type ClientCertificateInput } from './client-certificate.js';

@@ -4,7 +4,7 @@ import type { Observable } from 'rxjs';
 
 import { missingTopicOf } from '#common/events/topic.errors.js';
 import { ProblemFilter } from '#common/http/problem.filter.js';
-import { principalOfCall } from '../auth/current-principal.decorator.js';
+import { principalOfCall } from '#shared/auth/current-principal.decorator.js';
 import { AdoptionOffers } from './adoption-offers.js';
 
 /** Responds like its base class, and adds the offer to the 404 of a topic. */

@@ -1,4 +1,4 @@
-import { eventually } from '../../../test/support/eventually.js';
+import { eventually } from '../../../../test/support/eventually.js';
 import { ReportQueue } from './report-queue.js';
 
 /** A queue with room for two reports, and a Kafka that is down at first. */

@@ -8,8 +8,8 @@ import { missingTopicOf, TopicNotFound } from '#common/events/topic.errors.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { isOfferedName } from '#kafka/contracts/topic-name-rules.js';
-import { hasScope, isUnlimited } from '../auth/permissions.js';
-import type { Principal } from '../auth/principal.js';
+import { hasScope, isUnlimited } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
 
 const WINDOW_MS = 1_000;
 const QUESTIONS_PER_WINDOW = 20;

@@ -11,7 +11,7 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportRegistry } from '#kafka/transport/transport-registry.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
-import { TenantDirectory } from '../auth/tenant-directory.js';
+import { TenantDirectory } from '../tenant-directory.js';
 import { lockFence, raiseFence, shareFences } from './persistence/fences.js';
 
 /** How many definitions one step of a deletion removes. */

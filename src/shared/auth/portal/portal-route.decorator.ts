@@ -2,8 +2,8 @@ import { applyDecorators, Header, SetMetadata, UseFilters } from '@nestjs/common
 import { ApiSecurity } from '@nestjs/swagger';
 
 import { DeclareScope } from '#common/http/route-access.js';
-import { PORTAL_WRITES } from '../auth/auth.guard.js';
-import { PORTAL_SCOPE } from '../auth/portal-tokens.js';
+import { PORTAL_WRITES } from '../auth.guard.js';
+import { PORTAL_SCOPE } from '../portal-tokens.js';
 import { PortalFilter } from './portal.filter.js';
 
 /**

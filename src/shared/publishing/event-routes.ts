@@ -12,13 +12,13 @@ import {
 import { useRawBodies } from '#common/http/body-parsers.js';
 import { sendProblem } from '#common/http/problem.js';
 import { OpenApiRegistry, type OpenApiOperation } from '#common/openapi/openapi-registry.js';
-import { AdoptionOffers } from '../adoption/adoption-offers.js';
-import { principalOfCall, rememberPrincipal } from '../auth/current-principal.decorator.js';
-import { KeyUses } from '../auth/key-uses.js';
-import { KeyVerifier } from '../auth/key-verifier.js';
-import { requirePublishing, requireScope } from '../auth/permissions.js';
-import type { Principal } from '../auth/principal.js';
-import { RequestVerifier } from '../auth/request-verifier.js';
+import { AdoptionOffers } from './adoption/adoption-offers.js';
+import { principalOfCall, rememberPrincipal } from '#shared/auth/current-principal.decorator.js';
+import { KeyUses } from '#shared/auth/key-uses.js';
+import { KeyVerifier } from '#shared/auth/key-verifier.js';
+import { requirePublishing, requireScope } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { RequestVerifier } from '#shared/auth/request-verifier.js';
 import { idempotencyOf, type Idempotency } from './idempotency-key.js';
 
 /** Maximum size of a body with events. */
