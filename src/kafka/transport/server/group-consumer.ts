@@ -8,14 +8,14 @@ import type { HealthState } from '#common/health/health-registry.js';
 import type { EventLog, PartitionGroup, TopicPartition } from '#kafka/client/event-log.js';
 import { PartitionFollower, type TopicLog } from '../follow/partition-follower.js';
 import { toConsumedRecord, withoutContent, type RecordHandler } from './consumed-record.js';
-import { PartitionLane, type LaneRules } from './partition-lane.js';
+import { PartitionWorker, type WorkerRules } from './partition-worker.js';
 
 /** Dependencies of a partition's intake. */
 interface IntakeParts {
   readonly log: TopicLog;
   /** The group's committed offset; undefined: it has none. */
   readonly committed: () => Promise<number | undefined>;
-  readonly rules: LaneRules;
+  readonly rules: WorkerRules;
   readonly handle: RecordHandler;
   /** Settles unreadable records. It gets the last of their offsets, and no content. */
   readonly handleUnreadable: RecordHandler;
@@ -25,25 +25,25 @@ interface IntakeParts {
 
 /** Reads a partition from the group's committed offset, and passes its records to the handler. */
 class PartitionIntake {
-  readonly lane: PartitionLane;
+  readonly worker: PartitionWorker;
   private readonly follower: PartitionFollower;
 
   constructor(
     readonly address: TopicPartition,
     { log, committed, rules, handle, handleUnreadable, onTopicGone }: IntakeParts,
   ) {
-    this.lane = new PartitionLane(rules, handle);
+    this.worker = new PartitionWorker(rules, handle);
     this.follower = new PartitionFollower(log, {
       ...address,
       from: committed,
-      onRecord: (record) => this.lane.enqueue(toConsumedRecord(record)),
-      room: () => this.lane.room(),
+      onRecord: (record) => this.worker.enqueue(toConsumedRecord(record)),
+      room: () => this.worker.room(),
       onReset: () => {
-        this.lane.restart();
+        this.worker.restart();
         onTopicGone();
       },
       onUnreadable: (toOffset) => {
-        this.lane.enqueue(withoutContent(address, toOffset - 1), handleUnreadable);
+        this.worker.enqueue(withoutContent(address, toOffset - 1), handleUnreadable);
       },
     });
     this.follower.start();
@@ -57,13 +57,13 @@ class PartitionIntake {
   /** Stops reading, and waits until the active records are settled. */
   async close(): Promise<void> {
     this.follower.stop();
-    await this.lane.close();
+    await this.worker.close();
   }
 
   /** Like `close`, but leaves an offset to commit after which nothing was handled. */
   async handOver(): Promise<void> {
     this.follower.stop();
-    await this.lane.handOver();
+    await this.worker.handOver();
   }
 }
 
@@ -80,7 +80,7 @@ export interface GroupConsumerParts {
   readonly groupId: string;
   readonly topics: readonly string[];
   /** The rules for each partition of a topic. */
-  readonly rulesOf: (topic: string) => LaneRules;
+  readonly rulesOf: (topic: string) => WorkerRules;
   readonly handle: RecordHandler;
   /** See IntakeParts. */
   readonly handleUnreadable: RecordHandler;
@@ -92,7 +92,7 @@ const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}/${par
 
 /**
  * A module's member of its consumer group. It reads each assigned partition separately, and each
- * has its own lane, so no record waits for the handler of another partition. It commits the offsets
+ * has its own worker, so no record waits for the handler of another partition. It commits the offsets
  * of settled records every 250 ms, and before a partition moves to another process.
  */
 export class GroupConsumer {
@@ -219,14 +219,14 @@ export class GroupConsumer {
 
   /** Commits settled offsets. A failure causes only duplicates, and the next round tries again. */
   private async commit(): Promise<void> {
-    const settled = [...this.intakes.values()].flatMap(({ address, lane }) => {
-      const offset = lane.uncommitted;
-      return offset === undefined ? [] : [{ ...address, offset, lane }];
+    const settled = [...this.intakes.values()].flatMap(({ address, worker }) => {
+      const offset = worker.uncommitted;
+      return offset === undefined ? [] : [{ ...address, offset, worker }];
     });
     if (settled.length === 0 || this.group === undefined) return;
     try {
       await this.group.commit(settled);
-      for (const { lane, offset } of settled) lane.committed = offset;
+      for (const { worker, offset } of settled) worker.committed = offset;
     } catch (error) {
       this.logger.debug(`Offsets could not be committed, will retry: ${String(error)}`);
     }

@@ -13,7 +13,7 @@ import { toConsumedRecord, type ConsumedRecord, type Handling } from './consumed
 import type { EventProcessor, EventRoute } from './event-processor.js';
 import { GroupConsumer } from './group-consumer.js';
 import { CONTRACT_EXTRA } from './handles.decorators.js';
-import type { LaneRules } from './partition-lane.js';
+import type { WorkerRules } from './partition-worker.js';
 import type { RequestProcessor } from './request-processor.js';
 import { concurrencyOf, SharedRequests } from './shared-requests.js';
 
@@ -182,7 +182,7 @@ export class ModuleServer extends Server<never, never> {
       .filter(({ owner }) => owner === this.parts.module);
   }
 
-  private rulesOf(topic: string): LaneRules {
+  private rulesOf(topic: string): WorkerRules {
     if (topic === this.sharedTopic) return this.shared.rules;
     const contract = this.routes.get(topic)?.contract;
     return { concurrency: contract?.kind === 'request' ? concurrencyOf(contract) : 1 };

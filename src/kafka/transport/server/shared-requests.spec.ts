@@ -4,7 +4,7 @@ import { queueRequests } from '#kafka/contracts/queues.contracts.js';
 import { testWebhook } from '#kafka/contracts/webhooks.contracts.js';
 import { MessageSigner } from '../wire/message-signer.js';
 import { withoutContent } from './consumed-record.js';
-import { PartitionLane } from './partition-lane.js';
+import { PartitionWorker } from './partition-worker.js';
 import { SharedRequests } from './shared-requests.js';
 
 describe('a request in a shared topic', () => {
@@ -38,12 +38,12 @@ describe('a request in a shared topic', () => {
   it('starts a test of a webhook while hundreds of other tests hang', () => {
     shared.add({ contract: testWebhook, handler: (async () => undefined) as MessageHandler });
     const started: number[] = [];
-    const lane = new PartitionLane(shared.rules, ({ offset }) => {
+    const worker = new PartitionWorker(shared.rules, ({ offset }) => {
       started.push(offset);
       return new Promise(() => undefined);
     });
     for (let offset = 0; offset <= 500; offset += 1)
-      lane.enqueue({ ...recordOf(testWebhook.name, Number.MAX_SAFE_INTEGER), offset });
+      worker.enqueue({ ...recordOf(testWebhook.name, Number.MAX_SAFE_INTEGER), offset });
     expect(started.at(-1)).toBe(500);
   });
 

@@ -4,7 +4,7 @@ import { ContractUnknown, ModuleOverloaded } from '../transport.errors.js';
 import { headerNames } from '../wire/headers.js';
 import { signedRequestParts, type MessageSigner } from '../wire/message-signer.js';
 import type { ConsumedRecord } from './consumed-record.js';
-import type { LaneRules, Sharing } from './partition-lane.js';
+import type { WorkerRules, Sharing } from './partition-worker.js';
 import { replyUntil, type RequestProcessor, type RequestRoute } from './request-processor.js';
 
 const REQUESTS_AT_ONCE = 16;
@@ -21,7 +21,7 @@ export const concurrencyOf = (contract: RequestContract<unknown, unknown>): numb
  * signature covers that name, and is checked before any other error is replied.
  */
 export class SharedRequests implements Sharing {
-  readonly rules: LaneRules = { concurrency: ERRORS_AT_ONCE, sharing: this };
+  readonly rules: WorkerRules = { concurrency: ERRORS_AT_ONCE, sharing: this };
   private readonly routes = new Map<string, RequestRoute>();
 
   constructor(

@@ -34,7 +34,7 @@ export class OffsetTracker {
   }
 }
 
-/** While more records wait in a lane's main queue, no others are fetched. */
+/** While more records wait in a worker's main queue, no others are fetched. */
 const ENOUGH = 20;
 /** How much may wait for one contract in a shared partition. */
 export const MOST_WAITING = { records: 1_000, bytes: 1024 * 1024 } as const;
@@ -49,8 +49,8 @@ export interface Sharing {
   refuse(record: ConsumedRecord): Promise<void>;
 }
 
-/** How a lane orders its work. */
-export interface LaneRules {
+/** How a worker orders its work. */
+export interface WorkerRules {
   /** How many records may be handled at once, beside those in the queues of contracts. */
   readonly concurrency: number;
   readonly sharing?: Sharing;
@@ -107,10 +107,10 @@ class Queue {
  * several at a time.
  *
  * In a shared partition, each contract has a queue of its own. A full one must not stop the reader,
- * because requests of other contracts follow. So the lane refuses the requests that do not fit.
+ * because requests of other contracts follow. So the worker refuses the requests that do not fit.
  */
-export class PartitionLane {
-  private readonly logger = new Logger(PartitionLane.name);
+export class PartitionWorker {
+  private readonly logger = new Logger(PartitionWorker.name);
   private tracker = new OffsetTracker();
   private readonly closing = new AbortController();
   private readonly active = new Set<Promise<void>>();
@@ -123,7 +123,7 @@ export class PartitionLane {
   committed: number | undefined;
 
   constructor(
-    private readonly rules: LaneRules,
+    private readonly rules: WorkerRules,
     private readonly handle: RecordHandler,
   ) {
     this.main = new Queue(rules.concurrency);
@@ -131,7 +131,7 @@ export class PartitionLane {
 
   /**
    * Adds a record. Call it in the order of offsets.
-   * @param handle replaces the lane's handler for this record
+   * @param handle replaces the worker's handler for this record
    */
   enqueue(record: ConsumedRecord, handle: RecordHandler = this.handle): void {
     if (this.closing.signal.aborted) return;
@@ -142,7 +142,7 @@ export class PartitionLane {
     else this.add(own, { record: copyOf(record), handle, bytes: sizeOf(record) });
   }
 
-  /** Resolves when few records wait, or when the lane is closed. */
+  /** Resolves when few records wait, or when the worker is closed. */
   async room(): Promise<void> {
     if (this.hasRoom) return;
     await new Promise<void>((resolve) => {
@@ -173,7 +173,7 @@ export class PartitionLane {
   }
 
   /**
-   * Closes the lane while this process may still commit. It refuses the waiting records that later
+   * Closes the worker while this process may still commit. It refuses the waiting records that later
    * ones have passed: the commit would stop at them, and the next owner would repeat the later ones.
    */
   async handOver(): Promise<void> {

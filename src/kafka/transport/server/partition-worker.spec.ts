@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import pDefer from 'p-defer';
 
 import type { ConsumedRecord, RecordHandler } from './consumed-record.js';
-import { MOST_WAITING, OffsetTracker, PartitionLane, type Sharing } from './partition-lane.js';
+import { MOST_WAITING, OffsetTracker, PartitionWorker, type Sharing } from './partition-worker.js';
 
 const record = (offset: number): ConsumedRecord => ({
   topic: 't',
@@ -15,12 +15,12 @@ const record = (offset: number): ConsumedRecord => ({
   headers: {},
 });
 
-const give = (lane: PartitionLane, ...offsets: readonly number[]): void => {
-  for (const offset of offsets) lane.enqueue(record(offset));
+const give = (worker: PartitionWorker, ...offsets: readonly number[]): void => {
+  for (const offset of offsets) worker.enqueue(record(offset));
 };
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-describe('the lane of a partition', () => {
+describe('the worker of a partition', () => {
   let log: string[];
   let hold: Map<number, () => void>;
   const handle: RecordHandler = ({ offset }) =>
@@ -28,8 +28,8 @@ describe('the lane of a partition', () => {
       log.push(`take ${offset}`);
       hold.set(offset, resolve);
     });
-  const laneOf = (concurrency: number, handler = handle) =>
-    new PartitionLane({ concurrency }, handler);
+  const workerOf = (concurrency: number, handler = handle) =>
+    new PartitionWorker({ concurrency }, handler);
 
   beforeEach(() => {
     log = [];
@@ -37,7 +37,7 @@ describe('the lane of a partition', () => {
   });
 
   it('handles one record after the other, or several at once', async () => {
-    const single = laneOf(1);
+    const single = workerOf(1);
     give(single, 0, 1, 2);
     expect(log).toEqual(['take 0']);
     hold.get(0)!();
@@ -45,18 +45,18 @@ describe('the lane of a partition', () => {
     expect(log).toEqual(['take 0', 'take 1']);
     expect(single.uncommitted).toBe(1);
     log = [];
-    give(laneOf(2), 0, 1, 2);
+    give(workerOf(2), 0, 1, 2);
     expect(log).toEqual(['take 0', 'take 1']);
   });
 
   it('has no room while too many records wait', async () => {
-    const lane = laneOf(1);
+    const worker = workerOf(1);
     let hasRoom = false;
-    const check = () => lane.room().then(() => (hasRoom = true));
+    const check = () => worker.room().then(() => (hasRoom = true));
     await check();
     hasRoom = false;
     const offsets = Array.from({ length: 22 }, (_, offset) => offset);
-    give(lane, ...offsets);
+    give(worker, ...offsets);
     const checked = check();
     await settled();
     expect(hasRoom).toBe(false);
@@ -66,65 +66,68 @@ describe('the lane of a partition', () => {
   });
 
   it('closes when the active records are settled, and starts no other', async () => {
-    const lane = laneOf(1);
-    give(lane, 0, 1);
-    const closed = lane.close();
+    const worker = workerOf(1);
+    give(worker, 0, 1);
+    const closed = worker.close();
     hold.get(0)!();
     await closed;
     expect(log).toEqual(['take 0']);
-    expect(lane.uncommitted).toBe(1);
-    give(lane, 5);
+    expect(worker.uncommitted).toBe(1);
+    give(worker, 5);
     expect(log).toEqual(['take 0']);
   });
 
   it('reports records before the first commit as possibly tried before', async () => {
     const reported: boolean[] = [];
-    const lane = laneOf(1, async (_, { mayHaveBeenTried }) => void reported.push(mayHaveBeenTried));
-    give(lane, 0, 1);
+    const worker = workerOf(
+      1,
+      async (_, { mayHaveBeenTried }) => void reported.push(mayHaveBeenTried),
+    );
+    give(worker, 0, 1);
     await settled();
-    lane.committed = 2;
-    give(lane, 2);
+    worker.committed = 2;
+    give(worker, 2);
     await settled();
     expect(reported).toEqual([true, true, false]);
   });
 
   it('accepts the offsets of a recreated topic, and drops the records of the former one', async () => {
-    const lane = laneOf(1);
-    give(lane, 0, 1, 2, 3, 4, 5, 6, 7);
+    const worker = workerOf(1);
+    give(worker, 0, 1, 2, 3, 4, 5, 6, 7);
     for (let offset = 0; offset < 5; offset += 1) {
       hold.get(offset)!();
       await settled();
     }
-    lane.committed = lane.uncommitted;
-    lane.restart();
-    give(lane, 0, 1);
+    worker.committed = worker.uncommitted;
+    worker.restart();
+    give(worker, 0, 1);
     hold.get(5)!();
     await settled();
     expect(log.slice(5)).toEqual(['take 5', 'take 0']);
-    expect(lane.uncommitted).toBeUndefined();
+    expect(worker.uncommitted).toBeUndefined();
     hold.get(0)!();
     await settled();
-    expect(lane.uncommitted).toBe(1);
+    expect(worker.uncommitted).toBe(1);
   });
 
   it('does not settle a record whose handler was interrupted', async () => {
-    const lane = laneOf(1, (_, { signal }) => {
+    const worker = workerOf(1, (_, { signal }) => {
       return new Promise((_resolve, reject) => {
         signal.addEventListener('abort', () => reject(signal.reason as Error));
       });
     });
-    give(lane, 0);
-    await lane.close();
-    expect(lane.uncommitted).toBeUndefined();
+    give(worker, 0);
+    await worker.close();
+    expect(worker.uncommitted).toBeUndefined();
   });
 });
 
-describe('the lane of a partition that contracts share', () => {
+describe('the worker of a partition that contracts share', () => {
   let begun: number[];
   let refused: number[];
   let hold: Map<number, () => void>;
   let refusing: Promise<void>;
-  let lane: PartitionLane;
+  let worker: PartitionWorker;
   let next: number;
 
   beforeEach(() => {
@@ -133,7 +136,7 @@ describe('the lane of a partition that contracts share', () => {
       contractOf: ({ headers }) => ({ name: headers['contract']!, concurrency: 2 }),
       refuse: ({ offset }) => refusing.then(() => void refused.push(offset)),
     };
-    lane = new PartitionLane({ concurrency: 4, sharing }, async ({ offset, headers }) => {
+    worker = new PartitionWorker({ concurrency: 4, sharing }, async ({ offset, headers }) => {
       begun.push(offset);
       if (headers['contract'] === 'slow') await new Promise<void>((end) => hold.set(offset, end));
     });
@@ -141,7 +144,7 @@ describe('the lane of a partition that contracts share', () => {
 
   const send = (contract: string, count = 1, value: Buffer | null = null): void => {
     for (let sent = 0; sent < count; sent += 1) {
-      lane.enqueue({ ...record(next++), value, headers: { contract } });
+      worker.enqueue({ ...record(next++), value, headers: { contract } });
     }
   };
   /** Ends the slow requests, also those that begin meanwhile. */
@@ -155,15 +158,15 @@ describe('the lane of a partition that contracts share', () => {
   it('refuses what floods one contract, reads on, and serves the others', async () => {
     const kept = 2 + MOST_WAITING.records;
     send('slow', kept + 500);
-    await lane.room();
+    await worker.room();
     send('quick');
     await settled();
     expect(begun).toEqual([0, 1, kept + 500]);
     expect(refused).toEqual(Array.from({ length: 500 }, (_, n) => kept + n));
-    expect(lane.uncommitted).toBeUndefined();
+    expect(worker.uncommitted).toBeUndefined();
     await endSlow();
     expect(begun).toHaveLength(kept + 1);
-    expect(lane.uncommitted).toBe(next);
+    expect(worker.uncommitted).toBe(next);
   });
 
   it('limits the bytes that wait for a contract, and frees them', async () => {
@@ -181,7 +184,7 @@ describe('the lane of a partition that contracts share', () => {
     refusing = kafka.promise;
     send('slow', MOST_WAITING.records + 100);
     let hasRoom = false;
-    const room = lane.room().then(() => (hasRoom = true));
+    const room = worker.room().then(() => (hasRoom = true));
     await settled();
     expect(hasRoom).toBe(false);
     kafka.resolve();
@@ -192,17 +195,17 @@ describe('the lane of a partition that contracts share', () => {
     send('slow', 4);
     send('quick');
     send('slow', 2);
-    const handedOver = lane.handOver();
+    const handedOver = worker.handOver();
     await endSlow();
     await handedOver;
     expect({ begun, refused }).toEqual({ begun: [0, 1, 4], refused: [2, 3] });
-    expect(lane.uncommitted).toBe(5);
+    expect(worker.uncommitted).toBe(5);
   });
 
   it('refuses nothing when the partition is lost, because its next owner executes it', async () => {
     send('slow', 4);
     send('quick');
-    const closed = lane.close();
+    const closed = worker.close();
     await endSlow();
     await closed;
     expect({ begun, refused }).toEqual({ begun: [0, 1, 4], refused: [] });
