@@ -6,7 +6,7 @@ import { readSources } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');
 const ENGINE = 'src/shared/delivery';
-const page = readFileSync(resolve(root, 'docs/engine.md'), 'utf8');
+const page = readFileSync(resolve(root, 'docs/design/engine.md'), 'utf8');
 const sources = readSources(root, `${ENGINE}/core`, `${ENGINE}/engine`).filter(
   ({ path }) => !/\.spec\.ts$|\/testing\//.test(path),
 );
@@ -38,7 +38,7 @@ function unknownNames(text: string): string[] {
   ];
 }
 
-describe('docs/engine.md', () => {
+describe('docs/design/engine.md', () => {
   it('draws exactly the states of a delivery', () => {
     expect(statesOf(page)).toEqual(deliveryStates.toSorted());
   });

@@ -4,7 +4,7 @@ import type { EndedLease, PendingName, KeptRecord, LeaseId } from './checkpoint.
 import type { Keyed } from './key-table.js';
 import type { RetryPause } from './retry-schedule.js';
 
-/** The states of a delivery. docs/engine.md draws them, and a test compares the names. */
+/** The states of a delivery. docs/design/engine.md draws them, and a test compares the names. */
 export const deliveryStates = [
   // It may be sent, and waits for room under the subscription's limits.
   'ready',
