@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-import { blocksIn, isCommand, ROOT, type Block } from '../docs/support/blocks.js';
+import { blocksIn, isCommand, MODULES_PAGE, ROOT, type Block } from '../docs/support/blocks.js';
 import { runPage } from '../docs/support/run-page.js';
 import { freshDatabase, newDatabaseName } from '../support/fresh-database.js';
 import { notificationsTopicOf } from '../support/notifications.js';
@@ -10,13 +10,13 @@ import { hasNginx } from './support/nginx.js';
 
 const STEPS_MS = 600_000;
 
-/** The blocks of one section of ARCHITECTURE.md. */
+/** The blocks of one section of docs/modules.md. */
 function stepsUnder(heading: string): readonly Block[] {
-  const page = readFileSync(join(ROOT, 'ARCHITECTURE.md'), 'utf8');
+  const page = readFileSync(join(ROOT, MODULES_PAGE), 'utf8');
   const [before, rest] = page.split(`\n## ${heading}\n`) as [string, string];
   // Empty lines keep the locations right.
   const section = `${before.replaceAll(/./g, '')}\n\n${rest.split('\n## ')[0]}`;
-  const blocks = blocksIn('ARCHITECTURE.md', section);
+  const blocks = blocksIn(MODULES_PAGE, section);
   const isRun = (block: Block) =>
     isCommand(block) || 'file' in block.notes || 'edit' in block.notes;
   expect(blocks.filter((block) => !isRun(block))).toEqual([]);
@@ -46,7 +46,7 @@ const hasPostgres = ['initdb', 'pg_dump'].every((name) =>
   existsSync(join(postgresPrograms ?? '', name)),
 );
 
-describe('the steps of ARCHITECTURE.md', () => {
+describe('the steps of docs/modules.md', () => {
   it(
     'add a module that handles a domain event',
     async () => {
@@ -65,7 +65,7 @@ describe('the steps of ARCHITECTURE.md', () => {
 });
 
 (hasPostgres ? describe : describe.skip)(
-  "the steps of ARCHITECTURE.md, with Postgres's programs",
+  "the steps of docs/modules.md, with Postgres's programs",
   () => {
     it(
       'move a module with its data to a database of its own',

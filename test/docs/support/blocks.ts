@@ -11,6 +11,9 @@ export const START_SCRIPT: string = JSON.parse(readFileSync(join(ROOT, 'package.
 /** This page needs librdkafka, so it runs with the foreign clients, in test/clients. */
 export const KAFKA_PAGE = 'docs/kafka.md';
 
+/** This page edits the sources and needs servers of its own, so test/split checks and runs it. */
+export const MODULES_PAGE = 'docs/modules.md';
+
 /** A fenced block, or the commands of a `test-only` comment. */
 export interface Block {
   /** `docs/page.md:12` */
@@ -46,10 +49,11 @@ export function blocksIn(path: string, text: string): readonly Block[] {
   });
 }
 
-/** README and all pages below docs/ that have blocks. */
+/** README and all pages below docs/ that have blocks, except MODULES_PAGE. */
 export function readPages(): readonly { path: string; blocks: readonly Block[] }[] {
   const docs = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' });
   return ['README.md', ...docs.filter((name) => name.endsWith('.md')).map((name) => `docs/${name}`)]
+    .filter((path) => path !== MODULES_PAGE)
     .map((path) => ({ path, blocks: blocksIn(path, readFileSync(join(ROOT, path), 'utf8')) }))
     .filter(({ blocks }) => blocks.length > 0);
 }
