@@ -1,4 +1,4 @@
-# Millrace with a Kafka and a Postgres of its own, on one machine. How to run it, back it up and
+# Millrace with a Kafka and a Postgres of its own, on one machine. How to run it and
 # upgrade it: docs/deployment.md. Needs POSTGRES_PASSWORD, from the environment or a file `.env`.
 name: millrace
 

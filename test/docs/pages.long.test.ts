@@ -14,7 +14,7 @@ import { runPage } from './support/run-page.js';
 
 const PAGE_MS = 1_500_000;
 /** These pages show a first start, so their `npm start` and their first `npx` go through npm. */
-const FIRST_STARTS = ['README.md', 'docs/guide.md', 'docs/embedded.md', 'docs/own-servers.md'];
+const FIRST_STARTS = ['README.md', 'docs/guide.md', 'docs/own-servers.md'];
 const isPythonHere = await hasPython();
 const isMicromambaHere = await hasMicromamba();
 

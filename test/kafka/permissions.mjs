@@ -1,4 +1,4 @@
-/** Kafka's permissions of Millrace's user, as docs/deployment.md lists them. */
+/** Kafka's permissions of Millrace's user, as docs/own-servers.md lists them. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
@@ -6,7 +6,7 @@ import kafkajs from 'kafkajs';
 const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, Kafka } = kafkajs;
 const { logLevel, ResourcePatternTypes } = kafkajs;
 
-const DOCUMENT = join(import.meta.dirname, '../../docs/deployment.md');
+const DOCUMENT = join(import.meta.dirname, '../../docs/own-servers.md');
 const ROW = /^\| (topic|group|cluster) +\| `(.+?)` +\| \w+ +\| (.+?) +\|/gm;
 /**
  * How the names of the tests' topics begin, for each name of the document. `topic` is Millrace's

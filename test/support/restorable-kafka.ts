@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { startBroker } from 'millrace-broker';
 import { startApacheKafka } from '../kafka/apache-kafka.mjs';
 
-/** Apache Kafka counts its leader epochs here. A restore keeps it, as docs/deployment.md says. */
+/** Apache Kafka counts its leader epochs here. A restore keeps it, as docs/backup.md says. */
 const METADATA = 'data/__cluster_metadata-0';
 
 /** A Kafka of a test's own, whose log can be copied and restored. */

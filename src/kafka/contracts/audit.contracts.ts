@@ -3,7 +3,7 @@ import { scopes } from './access.contracts.js';
 import { defineEvent } from './contract.js';
 import * as sample from './samples.js';
 
-/** What the audit log records. docs/audit.md explains each action. */
+/** What the audit log records. docs/keys.md explains each action. */
 export const auditActions = [
   ...(['key.created', 'key.revoked'] as const),
   ...(['tenant.created', 'tenant.changed', 'tenant.deleted', 'tenant.released'] as const),

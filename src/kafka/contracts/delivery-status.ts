@@ -4,7 +4,7 @@ import type { AttemptFault, ChosenEvent, GapReason } from './delivery-shapes.js'
 import type { ModuleName } from './module-names.js';
 import { naturalNumber } from './request-schemas.js';
 
-/** States that a pending record proves for this very event. docs/fate.md explains them. */
+/** States that a pending record proves for this very event. docs/activity.md explains them. */
 export const pendingRecordStates = [
   'due',
   'retrying',

@@ -1,4 +1,4 @@
-/** Turns a registry's schema into a function that decodes its records: docs/decoding-rules.md. */
+/** Turns a registry's schema into a function that decodes its records: docs/schema-registry.md. */
 import { messageOf } from '#common/errors/message-of.js';
 import { SchemaUnusable } from './decoding.errors.js';
 import { decodeJson } from './json-payload.js';

@@ -38,7 +38,7 @@ export interface PermissionCheck {
   readonly isComplete: boolean;
 }
 
-/** The permissions for Millrace's own topics and groups; docs/deployment.md lists the same. */
+/** The permissions for Millrace's own topics and groups; docs/own-servers.md lists the same. */
 export const ownPermissions = (prefix: string): readonly Permission[] => [
   {
     resource: 'topic',

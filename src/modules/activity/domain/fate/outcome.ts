@@ -9,7 +9,7 @@ import type {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { MatchResult } from './match.js';
 
-/** What has become of an event in a subscription. docs/fate.md explains each state. */
+/** What has become of an event in a subscription. docs/activity.md explains each state. */
 export const fateStates = [
   'delivered',
   ...pendingRecordStates,
