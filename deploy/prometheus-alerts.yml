@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. docs/alerts.md says how to load them.
+# Alert rules for Prometheus. docs/metrics.md says how to load them.
 #
 # Every process of a kind shows all its subscriptions, so these rules take the maximum over
 # instances. `namespace` and `job` keep installations apart. A subscription of a tenant has the

@@ -18,8 +18,8 @@ describe('the alert rules and the dashboard', () => {
     ).toEqual([]);
   });
 
-  it('have each rule in docs/alerts.md, with its severity and its time', () => {
-    const rows = read('../docs/alerts.md').matchAll(/^\| `(Millrace\w+)` +\| (\w+) +\| (\w*)/gm);
+  it('have each rule in docs/metrics.md, with its severity and its time', () => {
+    const rows = read('../docs/metrics.md').matchAll(/^\| `(Millrace\w+)` +\| (\w+) +\| (\w*)/gm);
     expect(Array.from(rows, ([, ...cells]) => cells)).toEqual(
       rules.map((rule) => [rule.alert, rule.labels.severity, rule.for ?? '']),
     );

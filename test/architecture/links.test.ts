@@ -49,8 +49,7 @@ function brokenIn(page: string, text: string): readonly string[] {
 function entriesOf(page: string): readonly string[] {
   const [, ...sections] = read(page).split(/^## /m);
   return sections.flatMap((section) => {
-    // llmstxt.org reserves "Optional" for the pages that a reader may skip.
-    const heading = section.split('\n')[0]!.replace(/^Develop$/, 'Optional');
+    const heading = section.split('\n')[0]!;
     return [...section.matchAll(/^- (\[.+?\])\((.+?)\)(.*)/gm)].map(
       ([, name, file, notes]) => `${heading}: ${name}(${join(dirname(page), file!)})${notes}`,
     );
@@ -71,7 +70,7 @@ describe('llms.txt', () => {
 
   it('lists the pages of the index, in its order and with its words', () => {
     expect(entriesOf('llms.txt')).toEqual(entriesOf('docs/README.md'));
-    expect(entriesOf('llms.txt').join()).toContain('Deliver: [queues.md](docs/queues.md): ');
+    expect(entriesOf('llms.txt').join()).toContain('Reference: [queues.md](docs/queues.md): ');
   });
 });
 
