@@ -17,7 +17,7 @@ COPY packages/broker/src packages/broker/src
 COPY packages/client/src packages/client/src
 COPY packages/cli/src packages/cli/src
 COPY web web
-# The content of the tarball `millrace`: docs/adr/0159.
+# The content of the tarball `millrace`: docs/design/start.md.
 RUN node scripts/server-package.mjs /package
 
 FROM node:24.21.0-trixie-slim

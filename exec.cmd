@@ -1,2 +1,2 @@
-@rem `npm start` begins with `exec` (docs/adr/0161). Windows' cmd has none, and finds this file instead.
+@rem `npm start` begins with `exec` (docs/design/start.md). Windows' cmd has none, and finds this file instead.
 @%*

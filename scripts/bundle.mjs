@@ -1,6 +1,6 @@
 /**
  * Bundles Millrace, its broker and its encoder's thread, each with the packages that it imports,
- * unless that is done. `npm start` runs this program in the background. See docs/adr/0083 and 0159.
+ * unless that is done. `npm start` runs this program in the background. See docs/design/start.md.
  */
 import { decode, encode } from '@jridgewell/sourcemap-codec';
 import { existsSync } from 'node:fs';

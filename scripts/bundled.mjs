@@ -1,4 +1,4 @@
-/** Loads the bundle that bundle.mjs has written. See docs/adr/0083. */
+/** Loads the bundle that bundle.mjs has written. See docs/design/start.md. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire, Module } from 'node:module';

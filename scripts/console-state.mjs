@@ -1,4 +1,4 @@
-/** Finds out whether web/dist is up to date, and starts its build. See docs/adr/0102. */
+/** Finds out whether web/dist is up to date, and starts its build. See docs/design/start.md. */
 import { fork } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';

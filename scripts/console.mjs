@@ -1,6 +1,7 @@
 /**
  * `npm run build:console`: builds the console and the portal into web/dist, unless that is done. Any
- * number of builds may run at once, also while Millrace serves the folder. See docs/adr/0102.
+ * number of builds may run at once, also while Millrace serves the folder. See
+ * docs/design/start.md.
  */
 import { mkdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * `millrace serve`: runs Millrace in this process, with the heap flags of `npm start`. The package
- * `millrace` contains this file. See docs/adr/0160.
+ * `millrace` contains this file. See docs/design/start.md.
  */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,6 +1,6 @@
 /**
  * `node scripts/server-package.mjs FOLDER` writes the package `millrace` to an empty FOLDER: server,
- * console and command line. The tarball and the image both contain it. See docs/adr/0159.
+ * console and command line. The tarball and the image both contain it. See docs/design/start.md.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** The embedded broker's second listener, for Kafka clients in other containers (ADR 162). */
+/**
+ * The embedded broker's second listener, for Kafka clients in other containers
+ * (docs/design/start.md).
+ */
 import type { ChildProcess } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import type { ExternalListener } from '#common/config/kafka.config.js';

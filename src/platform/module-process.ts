@@ -26,8 +26,8 @@ const program = fileURLToPath(new URL('../main.js', import.meta.url));
 const HEAP_FLAG = /^--([a-z-]+-space-size|heap-growing-percent)=/;
 
 /**
- * Node's flags for a module's process. It inherits those for the heap (ADR 158), and no others:
- * with `--inspect`, all processes would want the same port.
+ * Node's flags for a module's process. It inherits those for the heap (docs/design/start.md), and
+ * no others: with `--inspect`, all processes would want the same port.
  */
 export const moduleFlags = (parentFlags: readonly string[]): string[] => [
   '--enable-source-maps',

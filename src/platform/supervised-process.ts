@@ -47,7 +47,7 @@ export class SupervisedProcess {
 
   /**
    * @param draining ends the restarts, and leaves the process running until `stop`. A signal that
-   *   begins the drain may have reached the process too (ADR 161).
+   *   begins the drain may have reached the process too (docs/design/start.md).
    */
   constructor(
     private readonly plan: ProcessPlan,

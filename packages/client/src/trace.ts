@@ -1,4 +1,7 @@
-/** Carries traces from the call that publishes an event to its handlers (ADR 130 and 172). */
+/**
+ * Carries traces from the call that publishes an event to its handlers
+ * (docs/design/node-client.md).
+ */
 import type { Message, NewEvent } from './events.js';
 
 type Carrier = Record<string, string>;

@@ -8,8 +8,9 @@ export const DISTANCES = { relay: -1, workers: -2 } as const;
 
 /**
  * Makes a module start after the application's modules, and stop before them. Nest orders hooks by
- * a module's distance from the root, and would stop a global module last: see docs/adr/0147.
- * Call it in the module's constructor, because Nest sorts once, before the first hook.
+ * a module's distance from the root, and would stop a global module last: see
+ * docs/design/node-client.md. Call it in the module's constructor, because Nest sorts once, before
+ * the first hook.
  * @throws MillraceError CLIENT.ARGUMENT_INVALID if the application has the module twice
  */
 export function startLastAndStopFirst(

@@ -1,7 +1,10 @@
 import { escapeLiteral } from 'pg';
 import type { EntityManager } from 'typeorm';
 
-/** The comment of a schema begins with this. Fingerprints follow, separated by spaces (ADR 134). */
+/**
+ * The comment of a schema begins with this. Fingerprints follow, separated by spaces
+ * (docs/design/start.md).
+ */
 export const KEY_MARK = 'Millrace uses the encryption key with the fingerprint ';
 
 /** Whoever changes a mark takes this lock first. */

@@ -1,4 +1,7 @@
-/** A restore over a newer database sets `migrations` back, and leaves the newer tables (ADR 133). */
+/**
+ * A restore over a newer database sets `migrations` back, and leaves the newer tables
+ * (docs/design/start.md).
+ */
 import { escapeIdentifier, escapeLiteral } from 'pg';
 import { StartRefused } from '#common/config/start-refused.js';
 import type { Session } from './session.js';

@@ -81,7 +81,10 @@ export const auditEntrySchema = s.object({
 });
 export type AuditEntry = s.Infer<typeof auditEntrySchema>;
 
-/** Every module publishes it, in the transaction of the change; `activity` stores it (ADR 166). */
+/**
+ * Every module publishes it, in the transaction of the change; `activity` stores it
+ * (docs/design/activity.md).
+ */
 export const actionRecorded = defineEvent({
   name: 'activity.action.recorded.v1',
   owner: 'activity',

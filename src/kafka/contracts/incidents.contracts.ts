@@ -20,7 +20,10 @@ const reportedIncident = s.object({
 });
 export type ReportedIncident = s.Infer<typeof reportedIncident>;
 
-/** A module publishes it with the change, and `activity` makes a notification of it (ADR 99). */
+/**
+ * A module publishes it with the change, and `activity` makes a notification of it
+ * (docs/design/activity.md).
+ */
 export const incidentReported = defineEvent({
   name: 'activity.incident.reported.v1',
   owner: 'activity',

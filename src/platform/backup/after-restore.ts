@@ -12,7 +12,7 @@ export const RESTORED = 'restored';
 /**
  * At the first start after a restore, raises the owner epochs to the seconds since 2026. Otherwise
  * they would repeat those after the backup, and a worker's receipt for a lost event would
- * acknowledge the new event at its offset (ADR 170). Call it before any module runs.
+ * acknowledge the new event at its offset (ADR 169). Call it before any module runs.
  */
 export async function completeRestore(
   dataDir: string,

@@ -114,7 +114,7 @@ function changedHomes(known: InstallationFacts, schemas: readonly Schema[]): Map
 
 /**
  * Compares the database and the encryption key with what Kafka knows of the installation, prepares
- * the database, and makes it the home of the process's modules (ADR 149).
+ * the database, and makes it the home of the process's modules (docs/design/start.md).
  * @param stopping ends the waiting for Kafka
  * @returns the size of each module's pool
  * @throws StartRefused if a module's rows are in another database, and as `prepareDatabase` does

@@ -80,7 +80,8 @@ export interface DatabaseKeys {
 }
 
 /**
- * Compares the process's keys with the marks of all modules' schemas (ADR 134). Only reads.
+ * Compares the process's keys with the marks of all modules' schemas (docs/design/start.md). Only
+ * reads.
  * @throws EncryptionKeyRefused if the database needs another key
  */
 export async function checkEncryptionKey(session: Session, check: KeyCheck): Promise<DatabaseKeys> {

@@ -1,4 +1,4 @@
-/** The rule that keeps a module from starting without its rows (ADR 149). Pure. */
+/** The rule that keeps a module from starting without its rows (docs/design/start.md). Pure. */
 import { createHash } from 'node:crypto';
 import { StartRefused } from '#common/config/start-refused.js';
 

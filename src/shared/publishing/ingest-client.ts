@@ -56,8 +56,9 @@ interface TopicQueues {
 }
 
 /**
- * How a module publishes: through `ingest`, which checks each event and stores it once (ADR 179).
- * Concurrent calls for one partition share a request, so a slow partition holds up no other.
+ * How a module publishes: through `ingest`, which checks each event and stores it once
+ * (docs/design/publishing.md). Concurrent calls for one partition share a request, so a slow
+ * partition holds up no other.
  */
 export class IngestClient {
   private readonly topics: StateIndex<TopicState>;

@@ -10,13 +10,14 @@ const PATIENCE_MS = 500;
 
 /** The response to `receive`. */
 export type Received<Data> = { messages: QueueMessage<Data>[]; results?: Result[] } & (
-  ({ status: 'stalled' } & QueueStall) | { status?: 'paused' | 'disabled' }
+  | ({ status: 'stalled' } & QueueStall)
+  | { status?: 'paused' | 'disabled' }
 );
 
 /**
- * Asks a queue for messages, and chooses the way of acks (ADR 154). After a full response more
- * messages probably wait, so the next `receive` carries the acks. Otherwise it must be a long poll,
- * and they take their own route.
+ * Asks a queue for messages, and chooses the way of acks (docs/design/node-client.md). After a full
+ * response more messages probably wait, so the next `receive` carries the acks. Otherwise it must
+ * be a long poll, and they take their own route.
  */
 export class Receiver<Data> {
   readonly #connection: Connection;

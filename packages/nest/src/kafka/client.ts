@@ -76,7 +76,7 @@ function nestOptionsOf(options: MillraceKafkaClientOptions): NestKafkaOptions {
 /**
  * Nest's `ClientKafka` with the options of `millraceKafkaClient`. Inject the client with this type.
  * All instances of a service read its one reply topic, and each takes the replies that it waits
- * for: see ADR 148.
+ * for: see docs/design/node-client.md.
  */
 export class MillraceKafka extends ClientKafka {
   private readonly prefix: string;

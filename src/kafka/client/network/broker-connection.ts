@@ -26,7 +26,8 @@ interface Waiting {
  * A TCP connection to a broker. It connects at the first request, and reconnects after a loss. If
  * the connection breaks or a response is late, the request fails with LogUnavailable, and Kafka may
  * or may not have executed it. A timeout closes the connection, so a late response cannot be taken
- * for another one. Requests keep their order, also while it signs in again (ADR 198).
+ * for another one. Requests keep their order, also while it signs in again
+ * (docs/design/kafka-client.md).
  */
 export class BrokerConnection {
   private session: Session | undefined;

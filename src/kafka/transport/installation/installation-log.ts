@@ -87,8 +87,8 @@ export interface InstallationListener {
 }
 
 /**
- * The compacted topic with the `InstallationFacts` (ADR 149, ADR 173). It follows the topic from the
- * first `read` until `stop`. Each method fails or waits while Kafka is down.
+ * The compacted topic with the `InstallationFacts` (docs/design/start.md, ADR 173). It follows the
+ * topic from the first `read` until `stop`. Each method fails or waits while Kafka is down.
  */
 export class InstallationLog {
   /** The newest record of each key. */

@@ -25,7 +25,7 @@ const MAX_KNOWN_TOPICS = 10_000;
 
 /**
  * Decides where replies may go. Millrace may write to many more topics than a caller, so it replies
- * only to topics whose names are reserved for that (ADR 143).
+ * only to topics whose names are reserved for that (docs/design/transport.md).
  */
 export class ReplyAddresses {
   /** The partitions of callers' topics. */

@@ -7,8 +7,8 @@ import type { FileEvent } from './ports.js';
 const MAX_SKEW_MS = HOUR_MS;
 
 /**
- * Decides the hour of one file, and before which event the file ends (ADR 129). All times are Unix
- * milliseconds.
+ * Decides the hour of one file, and before which event the file ends (docs/design/files.md). All
+ * times are Unix milliseconds.
  *
  * The first event that is neither late nor without a usable timestamp sets the hour. Those others
  * stay with their neighbours, so each period causes one cut at most.

@@ -1,4 +1,4 @@
-/** Kafka deletes only whole segments, so they must be small compared with the retention (ADR 131). */
+/** Kafka deletes only whole segments, so they must be small compared with the retention. */
 import type { KafkaFacts } from './topic.js';
 
 const SEGMENTS_PER_RETENTION = 10;

@@ -11,7 +11,7 @@ import { SubscriptionDirectory } from '#shared/subscriptions/subscription-direct
 import { ExampleNotFound, SchemaNotFound } from '../domain/catalog.errors.js';
 import { SchemaStore } from '../persistence/schema.store.js';
 
-/** Tests a webhook with the first example of an event type of its topic (ADR 189). */
+/** Tests a webhook with the first example of an event type of its topic. */
 @Injectable()
 export class SendExample {
   constructor(

@@ -1,4 +1,4 @@
-/** The rules for moving a dead letter to a topic. See ADR 202. */
+/** The rules for moving a dead letter to a topic. See docs/design/engine.md. */
 import { plainEvent, type CloudEvent } from '#common/events/cloud-event.js';
 import { DEAD_LETTER_DELIVERIES, DEAD_LETTER_SOURCE } from '#common/events/dead-letter.js';
 

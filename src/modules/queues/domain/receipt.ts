@@ -48,10 +48,10 @@ interface Run {
 }
 
 /**
- * Converts between leased offsets and receipts (ADR 153). A receipt has a signed run of offsets that
- * were leased together, and names one of them. So a worker cannot finish an offset that it has never
- * received. The mark and the timestamp only protect a worker from its own mistakes, so they have a
- * checksum instead of a signature.
+ * Converts between leased offsets and receipts (docs/design/engine.md). A receipt has a signed run
+ * of offsets that were leased together, and names one of them. So a worker cannot finish an offset
+ * that it has never received. The mark and the timestamp only protect a worker from its own
+ * mistakes, so they have a checksum instead of a signature.
  */
 export class Receipts {
   private readonly keys: readonly string[];

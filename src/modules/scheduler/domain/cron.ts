@@ -32,7 +32,7 @@ function wallClock(time: number, timezone: string): number {
 
 /**
  * The times that a cron expression names in a time zone. When daylight saving begins or ends, a
- * fixed time runs once, and an interval keeps running (ADR 181).
+ * fixed time runs once, and an interval keeps running (docs/design/publishing.md).
  */
 export class CronTimes {
   private readonly cron: Cron;

@@ -18,8 +18,9 @@ const isUndecided = (error: Error | undefined): boolean =>
   error !== undefined && !isFinal(error) && !isRateLimited(error);
 
 /**
- * Publishes one batch of a topic's due events (ADR 180). Postgres marks the events first, and
- * removes them last. After a crash in between they are sent again, and `ingest` drops the repeats.
+ * Publishes one batch of a topic's due events (docs/design/publishing.md). Postgres marks the
+ * events first, and removes them last. After a crash in between they are sent again, and `ingest`
+ * drops the repeats.
  */
 @Injectable()
 export class PublishDueEvents {

@@ -82,7 +82,9 @@ export class Breaker {
   }
 }
 
-/** Helps a breaker to tell bad events from a receiver that is down (ADR 92). Pure. */
+/**
+ * Helps a breaker to tell bad events from a receiver that is down (docs/design/engine.md). Pure.
+ */
 export class ProbeSearch {
   private accepted = 0;
   private newestTurn = true;

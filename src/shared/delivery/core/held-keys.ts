@@ -2,7 +2,7 @@ import type { Delivery } from './delivery.js';
 
 /**
  * Deliveries that stay out of the key table, because the lane may yet read an earlier event of
- * their key. That happens after a late change of the filter (ADR 135). Pure.
+ * their key. That happens after a late change of the filter (docs/design/engine.md). Pure.
  */
 export class HeldKeys {
   /** The held deliveries that have rows. The others are only later events of their keys. */

@@ -33,8 +33,9 @@ export const isDue = (rows: number, since: number, now: number): boolean =>
   Math.floor(now / MINUTE_MS) !== Math.floor(since / MINUTE_MS);
 
 /**
- * Reports the attempts and counts of all modules of a process to `activity` (ADR 96). Its callers
- * never wait and never get an error. It has no timer while there is nothing to report.
+ * Reports the attempts and counts of all modules of a process to `activity`
+ * (docs/design/activity.md). Its callers never wait and never get an error. It has no timer while
+ * there is nothing to report.
  */
 @Injectable()
 export class Reporter implements AttemptRecorder, BeforeApplicationShutdown {

@@ -1,6 +1,6 @@
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
-/** The attempt log (ADR 96), the counters per minute, and incidents. */
+/** The attempt log (docs/design/activity.md), the counters per minute, and incidents. */
 export class CreateActivity1798228800016 implements MigrationInterface {
   readonly name = 'CreateActivity1798228800016';
 

@@ -1,6 +1,9 @@
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
-/** The audit log (ADR 166). Columns repeat what queries need of `entry`. No tenant is ''. */
+/**
+ * The audit log (docs/design/activity.md). Columns repeat what queries need of `entry`. No tenant
+ * is ''.
+ */
 export class AddAuditLog1798243320002 implements MigrationInterface {
   readonly name = 'AddAuditLog1798243320002';
 

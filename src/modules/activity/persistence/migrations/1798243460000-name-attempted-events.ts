@@ -1,6 +1,6 @@
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
-/** The types and ids of a pack's events (ADR 186). Older rows have none. */
+/** The types and ids of a pack's events (docs/design/activity.md). Older rows have none. */
 export class NameAttemptedEvents1798243460000 implements MigrationInterface {
   readonly name = 'NameAttemptedEvents1798243460000';
 

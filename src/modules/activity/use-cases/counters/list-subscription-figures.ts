@@ -87,7 +87,10 @@ function rowOf(subscription: SubscriptionState, survey: Survey, withLag: boolean
   };
 }
 
-/** Lists the subscriptions that a key sees with the figures of the last hour (ADR 192). */
+/**
+ * Lists the subscriptions that a key sees with the figures of the last hour
+ * (docs/design/activity.md).
+ */
 @Injectable()
 export class ListSubscriptionFigures {
   constructor(

@@ -42,7 +42,7 @@ export interface TopicList extends Page<TopicFigures> {
   readonly since: string;
 }
 
-/** Lists the topics that a key sees with the figures of the last hour (ADR 192). */
+/** Lists the topics that a key sees with the figures of the last hour (docs/design/activity.md). */
 @Injectable()
 export class ListTopicFigures {
   constructor(

@@ -13,7 +13,10 @@ import { SpoolQuota } from './spool-quota.js';
 
 let isTuned = false;
 
-/** Sets V8's flags for a process that collects files. Only memory depends on them: see ADR 90. */
+/**
+ * Sets V8's flags for a process that collects files. Only memory depends on them: see
+ * docs/design/files.md.
+ */
 function tuneHeaps(): void {
   if (isTuned) return;
   isTuned = true;
@@ -26,7 +29,7 @@ function tuneHeaps(): void {
 const logger = new Logger('Spool');
 const onFailure = (error: unknown): void => logger.warn(`The spool failed: ${messageOf(error)}`);
 
-/** The spool of one process, below the directory `root`: see ADR 90. */
+/** The spool of one process, below the directory `root`: see docs/design/files.md. */
 export class DiskSpool implements Spool, OnModuleInit, OnApplicationShutdown {
   private readonly parts: SpoolParts;
 

@@ -61,7 +61,7 @@ export class BatchBuilder {
     if (batch === undefined) return Infinity;
     const { clock } = owned.services;
     const now = clock.now().getTime();
-    // The file would lack the events that the retention removes meanwhile (ADR 137).
+    // The file would lack the events that the retention removes meanwhile (docs/design/files.md).
     const riskInMs = atRiskInMs(owned.retention, now - batch.firstTimestamp, batch.laterBytes);
     return Math.min(
       batch.waitsSince + owned.batchWaitMs - clock.monotonicMs(),

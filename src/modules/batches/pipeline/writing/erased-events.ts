@@ -10,8 +10,8 @@ export interface BatchStart {
 
 /**
  * Whether compaction or DeleteRecords may have erased events since the batch collected them. The
- * retention moves the log's start just like DeleteRecords, so its events count too (ADR 137).
- * False if Kafka cannot answer, because the batch may be the only copy.
+ * retention moves the log's start just like DeleteRecords, so its events count too
+ * (docs/design/files.md). False if Kafka cannot answer, because the batch may be the only copy.
  */
 export async function mayHaveErasedEvents(
   { services, partition }: OwnedPartition,

@@ -1,4 +1,6 @@
-/** The steps that put each event in exactly one file: seal, write, commit (ADR 88). */
+/**
+ * The steps that put each event in exactly one file: seal, write, commit (docs/design/files.md).
+ */
 import { randomBytes } from 'node:crypto';
 
 import { sleep } from '#common/async/wait.js';

@@ -1,10 +1,10 @@
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
 /**
- * The claims of deduplicated events, and one receipt for all events of a request (ADR 178). Neither
- * is ever updated. `key` and `fingerprint` are hashes: `uuid` is Postgres's type for 16 bytes.
- * `places` is not compressed, so that Postgres can read a part of it. `claim_counts` has the
- * number of each tenant's claims by the time at which they have expired.
+ * The claims of deduplicated events, and one receipt for all events of a request
+ * (docs/design/publishing.md). Neither is ever updated. `key` and `fingerprint` are hashes: `uuid`
+ * is Postgres's type for 16 bytes. `places` is not compressed, so that Postgres can read a part of
+ * it. `claim_counts` has the number of each tenant's claims by the time at which they have expired.
  */
 export class AddClaims1798243380000 implements MigrationInterface {
   readonly name = 'AddClaims1798243380000';

@@ -38,9 +38,10 @@ export interface DeduplicatorParts {
 }
 
 /**
- * Stores each event once: it claims the event's identities, sends it, and saves a receipt (ADR 178).
- * A request sends only when it holds all its claims, which keeps the order of its events. It holds
- * none while it waits, so requests that overlap cannot block each other.
+ * Stores each event once: it claims the event's identities, sends it, and saves a receipt
+ * (docs/design/publishing.md). A request sends only when it holds all its claims, which keeps the
+ * order of its events. It holds none while it waits, so requests that overlap cannot block each
+ * other.
  */
 export class Deduplicator {
   constructor(private readonly parts: DeduplicatorParts) {}

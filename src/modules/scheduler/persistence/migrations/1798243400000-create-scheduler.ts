@@ -1,6 +1,8 @@
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
-/** ADR 180 explains why an event has two rows, and what the row of its lane does. */
+/**
+ * docs/design/publishing.md explains why an event has two rows, and what the row of its lane does.
+ */
 const TABLES = `
   CREATE TABLE scheduled_events (
     message_id text PRIMARY KEY,

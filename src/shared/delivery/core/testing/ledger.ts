@@ -81,7 +81,8 @@ export class Ledger {
         topicId === event.topicId && key === event.key && id < event.id && !gone,
     );
     for (const each of earlier) {
-      // The row of an event that was cut off waits for no event that a changed filter adds (ADR 135).
+      // The row of an event that was cut off waits for no event that a changed filter adds
+      // (docs/design/engine.md).
       if (event.gone === 'cut' && this.filters.wasEverRejected(each)) continue;
       const isThrough =
         this.isThrough(each) || this.of(each).isRedriven || !this.filters.wants(each);
