@@ -9,10 +9,10 @@ import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js'
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
-import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
 import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
-import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
+import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
+import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { subscriptionStateOf, type Subscription } from './domain/subscription.js';
 import { SubscriptionDeadLettersController } from './http/dead-letters.controller.js';
 import { DeliveriesController } from './http/deliveries.controller.js';
@@ -46,51 +46,35 @@ import { SubscriptionWriter } from './persistence/subscription-writer.js';
 import { SubscriptionEntity } from './persistence/subscription.entity.js';
 import { SubscriptionStore } from './persistence/subscription.store.js';
 import { AskDelivery } from './use-cases/ask-delivery.js';
-import { BreakSubscriptions } from './use-cases/break-subscriptions.js';
 import { ChangeStatus } from './use-cases/change-status.js';
 import { ChangeSubscription } from './use-cases/change-subscription.js';
 import { ClearTenant } from './use-cases/clear-tenant.js';
 import { CreateSubscription } from './use-cases/create-subscription.js';
-import { DeleteDeadLetter } from './use-cases/delete-dead-letter.js';
 import { DeleteSubscription } from './use-cases/delete-subscription.js';
-import { DisableSubscription } from './use-cases/disable-subscription.js';
-import { GetDeadLetter } from './use-cases/get-dead-letter.js';
-import { GetOperation } from './use-cases/get-operation.js';
-import { GetSecrets } from './use-cases/get-secrets.js';
-import { GetSubscription } from './use-cases/get-subscription.js';
-import { ListSubscriptions } from './use-cases/list-subscriptions.js';
+import { ManageDeadLetters } from './use-cases/manage-dead-letters.js';
+import { ManageSecrets } from './use-cases/manage-secrets.js';
 import { PatchSubscription } from './use-cases/patch-subscription.js';
 import { PutSubscription } from './use-cases/put-subscription.js';
+import { ReadSubscriptions } from './use-cases/read-subscriptions.js';
 import { ReencryptSubscriptions } from './use-cases/reencrypt-subscriptions.js';
-import { RequestRedrive } from './use-cases/request-redrive.js';
-import { RotateSecret } from './use-cases/rotate-secret.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
 import { SendAgain } from './use-cases/send-again.js';
-import { TestWebhook } from './use-cases/test-webhook.js';
 
 const useCases = [
   AskDelivery,
-  BreakSubscriptions,
   ChangeStatus,
   ChangeSubscription,
   ClearTenant,
   CreateSubscription,
-  DeleteDeadLetter,
   DeleteSubscription,
-  DisableSubscription,
-  GetDeadLetter,
-  GetOperation,
-  GetSecrets,
-  GetSubscription,
-  ListSubscriptions,
+  ManageDeadLetters,
+  ManageSecrets,
   PatchSubscription,
   PutSubscription,
+  ReadSubscriptions,
   ReencryptSubscriptions,
-  RequestRedrive,
-  RotateSecret,
   SeekSubscription,
   SendAgain,
-  TestWebhook,
 ];
 
 /** Libraries that depend on settings. */

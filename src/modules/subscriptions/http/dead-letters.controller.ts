@@ -19,9 +19,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
-import { DeleteDeadLetter } from '../use-cases/delete-dead-letter.js';
-import { GetDeadLetter } from '../use-cases/get-dead-letter.js';
-import { RequestRedrive } from '../use-cases/request-redrive.js';
+import { ManageDeadLetters } from '../use-cases/manage-dead-letters.js';
 import {
   deadLetterWithEventSchema,
   failedExample,
@@ -40,9 +38,7 @@ const letter = { id: '7', ...failedExample, deadAt: sample.later };
 export class SubscriptionDeadLettersController {
   constructor(
     private readonly askDelivery: AskDelivery,
-    private readonly deleteDeadLetter: DeleteDeadLetter,
-    private readonly getDeadLetter: GetDeadLetter,
-    private readonly requestRedrive: RequestRedrive,
+    private readonly deadLetters: ManageDeadLetters,
   ) {}
 
   @Get()
@@ -81,7 +77,7 @@ export class SubscriptionDeadLettersController {
     @Param('id') id: string,
     @Param('deadLetterId') deadLetterId: string,
   ): Promise<DeadLetterWithEventView> {
-    const { deadLetter, ...more } = await this.getDeadLetter.execute(principal, id, deadLetterId);
+    const { deadLetter, ...more } = await this.deadLetters.get(principal, id, deadLetterId);
     return { ...deadLetter, ...more };
   }
 
@@ -97,7 +93,7 @@ export class SubscriptionDeadLettersController {
     @Param('id') id: string,
     @Param('deadLetterId') deadLetterId: string,
   ): Promise<void> {
-    await this.deleteDeadLetter.execute(principal, id, deadLetterId);
+    await this.deadLetters.delete(principal, id, deadLetterId);
   }
 
   @Post('redrive')
@@ -121,7 +117,7 @@ export class SubscriptionDeadLettersController {
     @Body() body: RedriveBody,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<OperationState | RedriveCountView> {
-    const redrive = await this.requestRedrive.execute(principal, id, body);
+    const redrive = await this.deadLetters.redrive(principal, id, body);
     return 'id' in redrive ? accepted(reply.code(202), redrive) : redrive;
   }
 }

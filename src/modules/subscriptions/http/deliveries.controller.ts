@@ -17,7 +17,6 @@ import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { accepted, acceptedHeaders } from '#shared/subscriptions/http/operation.dto.js';
 import { AskDelivery } from '../use-cases/ask-delivery.js';
-import { TestWebhook } from '../use-cases/test-webhook.js';
 import {
   failedExample,
   ResendBody,
@@ -31,10 +30,7 @@ import {
 @PathExamples({ id: 'mail' })
 @Controller('subscriptions/:id')
 export class DeliveriesController {
-  constructor(
-    private readonly askDelivery: AskDelivery,
-    private readonly testWebhook: TestWebhook,
-  ) {}
+  constructor(private readonly askDelivery: AskDelivery) {}
 
   @Get('waiting')
   @RequireScope('manage')
@@ -132,6 +128,6 @@ export class DeliveriesController {
     @Param('id') id: string,
     @Body() body: TestBody,
   ): Promise<TestDelivery> {
-    return this.testWebhook.execute(principal, id, body.event ?? undefined);
+    return this.askDelivery.test(principal, id, body.event ?? undefined);
   }
 }

@@ -7,14 +7,14 @@ import { operationSchema, type OperationState } from '#kafka/contracts/delivery-
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { GetOperation } from '../use-cases/get-operation.js';
+import { AskDelivery } from '../use-cases/ask-delivery.js';
 
 /** Operations, which continue after their request was answered with 202. */
 @ApiTags('operations')
 @PathExamples({ id: sample.operation('redrive').id })
 @Controller('operations')
 export class OperationsController {
-  constructor(private readonly getOperation: GetOperation) {}
+  constructor(private readonly askDelivery: AskDelivery) {}
 
   /** The scope depends on the operation, so the use case checks it. */
   @Get(':id')
@@ -32,6 +32,6 @@ export class OperationsController {
   })
   @ApiResponse({ status: 200, schema: operationSchema })
   get(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<OperationState> {
-    return this.getOperation.execute(principal, id);
+    return this.askDelivery.operation(principal, id);
   }
 }

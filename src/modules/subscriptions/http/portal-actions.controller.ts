@@ -4,7 +4,6 @@ import { ApiBody, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
 import {
   portalTestExample,
   portalTestSchema,
@@ -13,10 +12,10 @@ import {
 } from '#shared/auth/portal/failure.dto.js';
 import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
 import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
-import { GetSecrets } from '../use-cases/get-secrets.js';
-import { RotateSecret } from '../use-cases/rotate-secret.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { AskDelivery } from '../use-cases/ask-delivery.js';
+import { ManageSecrets } from '../use-cases/manage-secrets.js';
 import { SendAgain } from '../use-cases/send-again.js';
-import { TestWebhook } from '../use-cases/test-webhook.js';
 import {
   endpointExample,
   RecoverBody,
@@ -35,9 +34,8 @@ const secrets = { secrets: [{ secret: 'whsec_…', expiresAt: null }] };
 @Controller('portal/endpoints/:id')
 export class PortalActionsController {
   constructor(
-    private readonly getSecrets: GetSecrets,
-    private readonly rotateSecret: RotateSecret,
-    private readonly testWebhook: TestWebhook,
+    private readonly manageSecrets: ManageSecrets,
+    private readonly askDelivery: AskDelivery,
     private readonly sendAgain: SendAgain,
     private readonly ids: OpaqueIds,
   ) {}
@@ -55,7 +53,7 @@ export class PortalActionsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<SecretsView> {
-    return { secrets: await this.getSecrets.execute(principal, id) };
+    return { secrets: await this.manageSecrets.get(principal, id) };
   }
 
   @Post('secret/rotate')
@@ -74,7 +72,7 @@ export class PortalActionsController {
     @Param('id') id: string,
     @Body() body: RotateEndpointSecretBody,
   ): Promise<SecretsView> {
-    return { secrets: await this.rotateSecret.execute(principal, id, body) };
+    return { secrets: await this.manageSecrets.rotate(principal, id, body) };
   }
 
   @Post('test')
@@ -90,7 +88,7 @@ export class PortalActionsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<PortalTestView> {
-    return portalTestView(await this.testWebhook.execute(principal, id, undefined));
+    return portalTestView(await this.askDelivery.test(principal, id, undefined));
   }
 
   @Post('deliveries/:deliveryId/resend')

@@ -7,15 +7,14 @@ import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { maxEndpointsOf } from '#shared/auth/portal-tokens.js';
+import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
-import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
 import { ChangeStatus } from '../use-cases/change-status.js';
 import { ChangeSubscription } from '../use-cases/change-subscription.js';
 import { CreateSubscription } from '../use-cases/create-subscription.js';
 import { DeleteSubscription } from '../use-cases/delete-subscription.js';
-import { GetSubscription } from '../use-cases/get-subscription.js';
-import { ListSubscriptions } from '../use-cases/list-subscriptions.js';
+import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
 import {
   CreateEndpointBody,
   endpointExample,
@@ -38,8 +37,7 @@ const { url, name, eventTypes } = endpointExample;
 export class PortalEndpointsController {
   constructor(
     private readonly createSubscription: CreateSubscription,
-    private readonly getSubscription: GetSubscription,
-    private readonly listSubscriptions: ListSubscriptions,
+    private readonly subscriptions: ReadSubscriptions,
     private readonly changeSubscription: ChangeSubscription,
     private readonly deleteSubscription: DeleteSubscription,
     private readonly changeStatus: ChangeStatus,
@@ -58,7 +56,7 @@ export class PortalEndpointsController {
     @CurrentPrincipal() principal: Principal,
     @Query() query: PageQuery,
   ): Promise<EndpointPageView> {
-    const page = await this.listSubscriptions.execute(principal, { ...query, kind: 'webhook' });
+    const page = await this.subscriptions.list(principal, { ...query, kind: 'webhook' });
     const maxEndpoints = maxEndpointsOf(this.tenants.get(principal.tenant));
     return { ...mapPage(page, endpointView), maxEndpoints };
   }
@@ -92,7 +90,7 @@ export class PortalEndpointsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<EndpointView> {
-    return endpointView(await this.getSubscription.execute(principal, id));
+    return endpointView(await this.subscriptions.get(principal, id));
   }
 
   @Patch(':id')

@@ -6,8 +6,7 @@ import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { GetSecrets } from '../use-cases/get-secrets.js';
-import { RotateSecret } from '../use-cases/rotate-secret.js';
+import { ManageSecrets } from '../use-cases/manage-secrets.js';
 import { RotateSecretBody, secretsSchema, type SecretsView } from './secret.dto.js';
 
 const secret = { secret: 'whsec_…', expiresAt: null };
@@ -17,10 +16,7 @@ const secret = { secret: 'whsec_…', expiresAt: null };
 @PathExamples({ id: 'mail' })
 @Controller('subscriptions/:id/secret')
 export class SecretsController {
-  constructor(
-    private readonly getSecrets: GetSecrets,
-    private readonly rotateSecret: RotateSecret,
-  ) {}
+  constructor(private readonly manageSecrets: ManageSecrets) {}
 
   @Get()
   @RequireScope('manage')
@@ -34,7 +30,7 @@ export class SecretsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<SecretsView> {
-    return { secrets: await this.getSecrets.execute(principal, id) };
+    return { secrets: await this.manageSecrets.get(principal, id) };
   }
 
   @Post('rotate')
@@ -57,6 +53,6 @@ export class SecretsController {
     @Param('id') id: string,
     @Body() body: RotateSecretBody,
   ): Promise<SecretsView> {
-    return { secrets: await this.rotateSecret.execute(principal, id, body) };
+    return { secrets: await this.manageSecrets.rotate(principal, id, body) };
   }
 }

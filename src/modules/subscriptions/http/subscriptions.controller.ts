@@ -18,8 +18,8 @@ import type { FastifyReply } from 'fastify';
 import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
 import { ExactNumbers } from '#common/http/body-parsers.js';
-import { EntityIdPipe } from '#common/http/entity-id.js';
 import { DryRunQuery } from '#common/http/dry-run-query.js';
+import { EntityIdPipe } from '#common/http/entity-id.js';
 import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import * as sample from '#kafka/contracts/samples.js';
@@ -35,10 +35,9 @@ import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import type { Subscription } from '../domain/subscription.js';
 import { CreateSubscription } from '../use-cases/create-subscription.js';
 import { DeleteSubscription } from '../use-cases/delete-subscription.js';
-import { GetSubscription } from '../use-cases/get-subscription.js';
-import { ListSubscriptions } from '../use-cases/list-subscriptions.js';
 import { PatchSubscription } from '../use-cases/patch-subscription.js';
 import { PutSubscription } from '../use-cases/put-subscription.js';
+import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
 import { SubscriptionViews } from './subscription-views.js';
 import {
   CreateSubscriptionBody,
@@ -56,8 +55,7 @@ import {
 export class SubscriptionsController {
   constructor(
     private readonly createSubscription: CreateSubscription,
-    private readonly getSubscription: GetSubscription,
-    private readonly listSubscriptions: ListSubscriptions,
+    private readonly subscriptions: ReadSubscriptions,
     private readonly putSubscription: PutSubscription,
     private readonly patchSubscription: PatchSubscription,
     private readonly deleteSubscription: DeleteSubscription,
@@ -100,7 +98,7 @@ export class SubscriptionsController {
     @CurrentPrincipal() principal: Principal,
     @Query() query: SubscriptionListQuery,
   ): Promise<Page<SubscriptionView>> {
-    const page = await this.listSubscriptions.execute(principal, query);
+    const page = await this.subscriptions.list(principal, query);
     return mapPage(page, (subscription) => this.views.show(subscription));
   }
 
@@ -117,7 +115,7 @@ export class SubscriptionsController {
     @Param('id') id: string,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SubscriptionView> {
-    return this.show(reply, await this.getSubscription.execute(principal, id));
+    return this.show(reply, await this.subscriptions.get(principal, id));
   }
 
   @Put(':id')

@@ -32,10 +32,9 @@ import {
 import { ChangeStatus } from '../use-cases/change-status.js';
 import { CreateSubscription } from '../use-cases/create-subscription.js';
 import { DeleteSubscription } from '../use-cases/delete-subscription.js';
-import { GetSubscription } from '../use-cases/get-subscription.js';
-import { ListSubscriptions } from '../use-cases/list-subscriptions.js';
 import { PatchSubscription } from '../use-cases/patch-subscription.js';
 import { PutSubscription } from '../use-cases/put-subscription.js';
+import { ReadSubscriptions } from '../use-cases/read-subscriptions.js';
 
 /** Commands about subscriptions over Kafka. REST's bodies check them, and its views answer. */
 @Controller()
@@ -44,8 +43,7 @@ export class SubscriptionCommandsHandlers {
     private readonly creating: CreateSubscription,
     private readonly putting: PutSubscription,
     private readonly patching: PatchSubscription,
-    private readonly getting: GetSubscription,
-    private readonly listing: ListSubscriptions,
+    private readonly subscriptions: ReadSubscriptions,
     private readonly deleting: DeleteSubscription,
     private readonly changeStatus: ChangeStatus,
     private readonly views: SubscriptionViews,
@@ -91,7 +89,7 @@ export class SubscriptionCommandsHandlers {
     @CurrentPrincipal() principal: Principal,
     @Payload('id') id: string,
   ): Promise<SubscriptionView> {
-    return this.views.show(await this.getting.execute(principal, id));
+    return this.views.show(await this.subscriptions.get(principal, id));
   }
 
   @HandlesRequest(listSubscriptions)
@@ -100,7 +98,7 @@ export class SubscriptionCommandsHandlers {
     @CurrentPrincipal() principal: Principal,
     @Payload() query: RequestOf<typeof listSubscriptions>,
   ): Promise<Page<SubscriptionView>> {
-    const page = await this.listing.execute(principal, { limit: DEFAULT_PAGE_LIMIT, ...query });
+    const page = await this.subscriptions.list(principal, { limit: DEFAULT_PAGE_LIMIT, ...query });
     const shown = mapPage(page, (subscription) => this.views.show(subscription));
     return fitPage(shown, MAX_REPLY_BYTES, ({ id }) => [id]);
   }

@@ -24,16 +24,14 @@ import {
 import { HandlesEvent, HandlesRequest } from '#kafka/transport/server/handles.decorators.js';
 import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
-import { BreakSubscriptions } from '../use-cases/break-subscriptions.js';
-import { DisableSubscription } from '../use-cases/disable-subscription.js';
+import { ChangeStatus } from '../use-cases/change-status.js';
 import { ReencryptSubscriptions } from '../use-cases/reencrypt-subscriptions.js';
 
 /** The events and requests that other modules send to this one. */
 @Controller()
 export class SubscriptionsHandlers {
   constructor(
-    private readonly breakSubscriptions: BreakSubscriptions,
-    private readonly disableSubscription: DisableSubscription,
+    private readonly changeStatus: ChangeStatus,
     private readonly reencryptUseCase: ReencryptSubscriptions,
     private readonly store: SubscriptionStore,
   ) {}
@@ -43,7 +41,7 @@ export class SubscriptionsHandlers {
     @Payload() topic: { readonly uid: string },
     @Ctx() context: MessageContext,
   ): Promise<void> {
-    await this.breakSubscriptions.execute(context.transaction, topic.uid);
+    await this.changeStatus.breakAll(context.transaction, topic.uid);
   }
 
   @HandlesEvent(webhookEndpointDisabled, 'subscriptions')
@@ -51,7 +49,7 @@ export class SubscriptionsHandlers {
     @Payload() endpoint: EndpointDisabled,
     @Ctx() context: MessageContext,
   ): Promise<void> {
-    await this.disableSubscription.execute(context.transaction, endpoint);
+    await this.changeStatus.disable(context.transaction, endpoint);
   }
 
   @HandlesEvent(streamHealthReported, 'subscriptions')

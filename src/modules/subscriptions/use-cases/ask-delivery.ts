@@ -1,16 +1,24 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
-import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
-import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
+import { newUid } from '#common/entities/ids.js';
+import { CLOCK, type Clock } from '#common/time/clock.js';
+import type { OperationState, TestDelivery } from '#kafka/contracts/delivery-shapes.js';
+import type { JsonCloudEvent } from '#kafka/contracts/ingest.contracts.js';
+import { testTimeoutMs } from '#kafka/contracts/webhooks.contracts.js';
+import { hasScope, requireScope, seesSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
-import { newOperationId } from '#shared/subscriptions/domain/operation.js';
+import { kindOfOperation, newOperationId } from '#shared/subscriptions/domain/operation.js';
+import { OperationNotFound } from '#shared/subscriptions/subscription.errors.js';
+import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
+import { completeTestEvent } from '../domain/webhook/test-event.js';
 import {
   DeliveryKinds,
   type KindRequest,
   type ReplyOf,
   type RequestOf,
 } from '../kinds/delivery-kinds.js';
-import { GetSubscription } from './get-subscription.js';
+import { SubscriptionStore } from '../persistence/subscription.store.js';
+import { ReadSubscriptions } from './read-subscriptions.js';
 
 /** The requests that start an operation, with their actions in the audit log. */
 const ACTIONS = {
@@ -25,8 +33,10 @@ type Operation = keyof typeof ACTIONS;
 @Injectable()
 export class AskDelivery {
   constructor(
-    private readonly getSubscription: GetSubscription,
+    private readonly subscriptions: ReadSubscriptions,
     private readonly kinds: DeliveryKinds,
+    private readonly store: SubscriptionStore,
+    @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
   /** @throws SubscriptionNotFound, UnsupportedByKind, RequestTimedOut, RemoteError */
@@ -36,7 +46,7 @@ export class AskDelivery {
     name: Name,
     more: Omit<RequestOf<Name>, 'subscriptionUid'>,
   ): Promise<ReplyOf<Name>> {
-    const { uid, kind } = await this.getSubscription.execute(principal, id);
+    const { uid, kind } = await this.subscriptions.get(principal, id);
     const request = { ...more, subscriptionUid: uid } as unknown as RequestOf<Name>;
     return this.kinds.ask(kind, name, request);
   }
@@ -48,11 +58,48 @@ export class AskDelivery {
     name: Name,
     more: Omit<RequestOf<Name>, 'subscriptionUid' | 'operationId' | 'audit'>,
   ): Promise<OperationState> {
-    const subscription = await this.getSubscription.execute(principal, id);
+    const subscription = await this.subscriptions.get(principal, id);
     const { uid, kind } = subscription;
     const operationId = newOperationId(kind);
     const audit = operationEntry(principal, ACTIONS[name], subscription, operationId);
     const request = { ...more, subscriptionUid: uid, operationId, audit };
     return this.kinds.ask(kind, name, request as unknown as RequestOf<Name>);
+  }
+
+  /**
+   * Returns an operation's progress to callers that may see its subscription. They need the scope
+   * `manage`. For a purge, `consume` is enough, because that scope starts it.
+   * @throws ScopeMissing, OperationNotFound, RequestTimedOut, RemoteError
+   */
+  async operation(principal: Principal, id: string): Promise<OperationState> {
+    if (!hasScope(principal, 'consume')) requireScope(principal, 'manage');
+    const kind = kindOfOperation(id);
+    if (kind === undefined) throw new OperationNotFound(id);
+    const operation = await this.kinds.ask(kind, 'operation', { operationId: id });
+    const subscription = await this.store.findByUid(operation.subscriptionUid);
+    if (subscription === undefined || !seesSubscription(principal, subscription))
+      throw new OperationNotFound(id);
+    if (operation.type !== 'purge') requireScope(principal, 'manage');
+    return operation;
+  }
+
+  /**
+   * Sends one event to the endpoint now, and returns the result.
+   * @param event undefined: an event of type `millrace.test`
+   * @throws SubscriptionNotFound, UnsupportedByKind, EventError, TestEventTooLarge,
+   * RequestTimedOut, RemoteError
+   */
+  async test(
+    principal: Principal,
+    id: string,
+    event: JsonCloudEvent | undefined,
+  ): Promise<TestDelivery> {
+    const subscription = await this.subscriptions.get(principal, id);
+    const { uid, kind, topic } = subscription;
+    const defaults = { topic, id: newUid(), at: this.clock.now() };
+    const complete = event === undefined ? null : completeTestEvent(event, defaults);
+    const request = { subscriptionUid: uid, event: complete };
+    const seconds = subscription.kind === 'webhook' ? subscription.settings.timeoutSeconds : 0;
+    return this.kinds.ask(kind, 'test', request, { timeoutMs: testTimeoutMs(seconds) });
   }
 }

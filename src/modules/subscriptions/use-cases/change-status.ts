@@ -1,21 +1,40 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
 import {
+  subscriptionBroken,
+  subscriptionDisabled,
   subscriptionPaused,
   subscriptionResumed,
   type SubscriptionLifecycle,
 } from '#kafka/contracts/subscriptions.contracts.js';
+import type { EndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import type { Principal } from '#shared/auth/principal.js';
-import { enable, pause, resume, type Subscription } from '../domain/subscription.js';
+import {
+  breakOff,
+  disable,
+  enable,
+  pause,
+  resume,
+  type Subscription,
+} from '../domain/subscription.js';
+import { DeletedTopics } from '../persistence/deleted-topics.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
+import { SubscriptionStore } from '../persistence/subscription.store.js';
 
 /** Changes the status of a subscription while its row is locked. */
 @Injectable()
 export class ChangeStatus {
-  constructor(private readonly writer: SubscriptionWriter) {}
+  constructor(
+    private readonly writer: SubscriptionWriter,
+    @Inject(CLOCK) private readonly clock: Clock,
+    private readonly store: SubscriptionStore,
+    private readonly deletedTopics: DeletedTopics,
+  ) {}
 
   /**
    * Stops delivery. Events that were delivered before can still be committed.
@@ -40,6 +59,30 @@ export class ChangeStatus {
     const rule = (present: Subscription, at: Date) =>
       (present.status === 'disabled' ? enable : resume)(present, at);
     return this.apply(principal, id, rule, subscriptionResumed);
+  }
+
+  /**
+   * Disables a subscription whose endpoint is gone or has failed for too long. Ignores a deleted one.
+   */
+  async disable(tx: UnitOfWorkTransaction, endpoint: EndpointDisabled): Promise<void> {
+    const { subscriptionUid, reason } = endpoint;
+    const present = await this.store.lockByUid(tx.manager, subscriptionUid);
+    if (present === undefined) return;
+    // Somebody has paused or enabled it since that failure, so its time starts again.
+    if (reason === 'failing' && present.since > new Date(endpoint.at)) return;
+    const at = this.clock.now();
+    const disabled = disable(present, reason, at);
+    if (disabled !== present) await this.writer.update(tx, disabled, subscriptionDisabled, at);
+  }
+
+  /** Marks the subscriptions of a deleted topic as broken, and prevents new ones. */
+  async breakAll(tx: UnitOfWorkTransaction, topicUid: string): Promise<void> {
+    await this.deletedTopics.remember(tx.manager, topicUid);
+    const at = this.clock.now();
+    for (const present of await this.store.lockByTopic(tx.manager, topicUid)) {
+      const broken = breakOff(present, 'topic-deleted', at);
+      if (broken !== present) await this.writer.update(tx, broken, subscriptionBroken, at);
+    }
   }
 
   /** @param rule returns the subscription itself if nothing changes */

@@ -6,21 +6,21 @@ import { soughtPartitions } from '#shared/subscriptions/domain/operation.js';
 import type { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { Confirmations } from '../kinds/confirmations.js';
 import type { DeliveryKinds } from '../kinds/delivery-kinds.js';
-import type { GetSubscription } from './get-subscription.js';
+import type { ReadSubscriptions } from './read-subscriptions.js';
 import { SeekSubscription, type SeekChoice } from './seek-subscription.js';
 
 /** Makes a dry run from offset 40 of 100, and then changes the state. */
 async function previewed(to: unknown, change: object) {
   const harness = { uid: 'uid-1', topicId: 'topic-1', ends: { 0: 100 }, position: 40, nowMs: 0 };
   const moves: SeekRequest['offsets'][] = [];
-  const execute = async () => ({ uid: harness.uid, kind: 'stream', filters: [] });
+  const get = async () => ({ uid: harness.uid, kind: 'stream', filters: [] });
   const fixStart = async () => ({ kafkaTopicId: harness.topicId, offsets: harness.ends });
   const ask = async (_kind: string, _name: string, { offsets, dryRun }: SeekRequest) => {
     if (!dryRun) moves.push(offsets);
     return { partitions: soughtPartitions(offsets, new Map([[0, harness.position]])) };
   };
   const useCase = new SeekSubscription(
-    { execute } as unknown as GetSubscription,
+    { get } as unknown as ReadSubscriptions,
     { fixStart } as unknown as LogPositions,
     { ask } as unknown as DeliveryKinds,
     new Confirmations(new Cipher(Buffer.alloc(32)), {

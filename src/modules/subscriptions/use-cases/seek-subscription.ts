@@ -3,16 +3,16 @@ import { Injectable } from '@nestjs/common';
 import type { SeekRequest } from '#kafka/contracts/delivery-requests.js';
 import type { SeekReply, SoughtPartition } from '#kafka/contracts/delivery-shapes.js';
 import type { PartitionOffsets } from '#kafka/contracts/subscriptions.contracts.js';
-import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { parseStart, type StartPosition } from '#shared/subscriptions/positions/start-position.js';
+import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
 import { ConfirmationOutdated, TransitionRefused } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import { Confirmations, requireAlone, type Confirmable } from '../kinds/confirmations.js';
 import { DeliveryKinds } from '../kinds/delivery-kinds.js';
-import { GetSubscription } from './get-subscription.js';
+import { ReadSubscriptions } from './read-subscriptions.js';
 
 /**
  * Whether a seek would now skip events that its dry run did not show as skipped. This happens if
@@ -41,7 +41,7 @@ type Move = Pick<SeekRequest, 'operationId' | 'topicId' | 'offsets' | 'leaderEpo
 @Injectable()
 export class SeekSubscription {
   constructor(
-    private readonly getSubscription: GetSubscription,
+    private readonly subscriptions: ReadSubscriptions,
     private readonly positions: LogPositions,
     private readonly kinds: DeliveryKinds,
     private readonly confirmations: Confirmations,
@@ -57,7 +57,7 @@ export class SeekSubscription {
     id: string,
     { confirmation, ...choice }: SeekChoice,
   ): Promise<SeekReply & Partial<Confirmable>> {
-    const subscription = await this.getSubscription.execute(principal, id);
+    const subscription = await this.subscriptions.get(principal, id);
     if (subscription.status === 'broken') throw new TransitionRefused('seek', 'broken');
     if (confirmation !== undefined) {
       requireAlone(choice);

@@ -1,9 +1,12 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
+import { CLOCK, type Clock } from '#common/time/clock.js';
 import { subscriptionUpdated } from '#kafka/contracts/subscriptions.contracts.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { UnsupportedByKind } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import {
@@ -15,6 +18,7 @@ import {
 } from '../domain/webhook/signing-secrets.js';
 import { WebhookEncryption } from '../kinds/webhook-encryption.js';
 import { SubscriptionWriter } from '../persistence/subscription-writer.js';
+import { ReadSubscriptions } from './read-subscriptions.js';
 
 /** Gives receivers a day to learn the new secret. */
 const DEFAULT_PREVIOUS_SECONDS = 86_400;
@@ -27,26 +31,45 @@ export interface Rotation {
   readonly previousExpiresInSeconds?: number;
 }
 
-/** Gives a webhook a new signing secret. The former ones also sign until they expire. */
+/** Reads and rotates the signing secrets of a webhook. The audit log records both. */
 @Injectable()
-export class RotateSecret {
+export class ManageSecrets {
   constructor(
-    private readonly writer: SubscriptionWriter,
+    @Inject(CLOCK) private readonly clock: Clock,
+    @InjectUnitOfWork('subscriptions') private readonly unitOfWork: UnitOfWork,
+    private readonly subscriptions: ReadSubscriptions,
     private readonly encryption: WebhookEncryption,
+    private readonly writer: SubscriptionWriter,
   ) {}
 
   /**
+   * Returns the secrets that sign a webhook's requests now, newest first, and records the reading.
+   * @throws SubscriptionNotFound, UnsupportedByKind, DecryptionFailed, DatabaseUnavailable
+   */
+  async get(principal: Principal, id: string): Promise<readonly SigningSecret[]> {
+    const subscription = await this.subscriptions.get(principal, id);
+    const { uid, kind, settings } = subscription;
+    if (kind !== 'webhook') throw new UnsupportedByKind(kind, 'secret');
+    const secrets = validSecrets(this.encryption.secretsOf(uid, settings), this.clock.now());
+    const entry = auditEntry(principal, 'secret.read', subjectOf('subscription', subscription));
+    // No secret leaves before its reading is committed.
+    await this.unitOfWork.runWithoutWaiting(async (tx) => recordAction(tx, entry));
+    return secrets;
+  }
+
+  /**
+   * Gives a webhook a new signing secret. The former ones also sign until they expire.
    * @returns the secrets that sign from now on, newest first
    * @throws SubscriptionNotFound, UnsupportedByKind, WebhookSecretInvalid, TooManySecrets,
    * DecryptionFailed
    */
-  async execute(
+  async rotate(
     principal: Principal,
     id: string,
     rotation: Rotation,
   ): Promise<readonly SigningSecret[]> {
     return this.writer.change(principal, id, async (tx, present, at) => {
-      const { changed, secrets } = this.rotate(present, rotation, at);
+      const { changed, secrets } = this.rotated(present, rotation, at);
       if (changed !== present) await this.writer.update(tx, changed, subscriptionUpdated, at);
       // A repeated rotation changes nothing, but it returns the secrets too.
       const action = changed === present ? 'secret.read' : 'secret.rotated';
@@ -55,7 +78,7 @@ export class RotateSecret {
     });
   }
 
-  private rotate(
+  private rotated(
     present: Subscription,
     { secret, previousExpiresInSeconds = DEFAULT_PREVIOUS_SECONDS }: Rotation,
     at: Date,

@@ -2,17 +2,21 @@ import { Injectable } from '@nestjs/common';
 
 import { compileFilter } from '#common/events/filter/compile-filter.js';
 import type { RedriveRequest } from '#kafka/contracts/delivery-requests.js';
-import type { OperationState, RedriveCount } from '#kafka/contracts/delivery-shapes.js';
+import type {
+  DeadLetterWithEvent,
+  OperationState,
+  RedriveCount,
+} from '#kafka/contracts/delivery-shapes.js';
 import type { FilterExpression } from '#kafka/contracts/subscriptions.contracts.js';
-import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
+import { auditEntry, operationEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { ConfirmationOutdated, RedriveChoiceInvalid } from '../domain/subscription.errors.js';
 import type { Subscription } from '../domain/subscription.js';
 import { Confirmations, requireAlone, type Confirmable } from '../kinds/confirmations.js';
 import { DeliveryKinds } from '../kinds/delivery-kinds.js';
 import { AskDelivery } from './ask-delivery.js';
-import { GetSubscription } from './get-subscription.js';
+import { ReadSubscriptions } from './read-subscriptions.js';
 
 /** Selects dead letters by id, by a filter over their events, or all. */
 export interface RedriveChoice {
@@ -24,21 +28,44 @@ export interface RedriveChoice {
   readonly confirmation?: string;
 }
 
-/** Starts a redrive, at once or after a dry run. */
+/** Reads, deletes and redrives dead letters. The module of the subscription's kind stores them. */
 @Injectable()
-export class RequestRedrive {
+export class ManageDeadLetters {
   constructor(
     private readonly askDelivery: AskDelivery,
-    private readonly getSubscription: GetSubscription,
+    private readonly subscriptions: ReadSubscriptions,
     private readonly kinds: DeliveryKinds,
     private readonly confirmations: Confirmations,
   ) {}
 
+  /** Returns a dead letter with its event. @throws the errors of AskDelivery */
+  async get(principal: Principal, id: string, deadLetterId: string): Promise<DeadLetterWithEvent> {
+    const request = { id: deadLetterId };
+    const found = await this.askDelivery.execute(principal, id, 'deadLetter', request);
+    // As for a topic's events, only the operator sees the headers that applications add.
+    return principal.tenant === null ? found : { ...found, headers: [] };
+  }
+
   /**
+   * Asks the module of a subscription's kind to delete a dead letter, and to record who did it.
+   * @throws SubscriptionNotFound, UnsupportedByKind, RequestTimedOut, RemoteError
+   */
+  async delete(principal: Principal, id: string, deadLetterId: string): Promise<void> {
+    const subscription = await this.subscriptions.get(principal, id);
+    const subject = subjectOf('subscription', subscription);
+    await this.kinds.ask(subscription.kind, 'deleteDeadLetter', {
+      subscriptionUid: subscription.uid,
+      id: deadLetterId,
+      audit: auditEntry(principal, 'dead-letter.deleted', subject, { deadLetterId }),
+    });
+  }
+
+  /**
+   * Starts a redrive, at once or after a dry run.
    * @throws RedriveChoiceInvalid, FilterInvalid, ConfirmationNotAlone, ConfirmationOutdated, and
    *   the errors of AskDelivery
    */
-  async execute(
+  async redrive(
     principal: Principal,
     id: string,
     { confirmation, ...choice }: RedriveChoice,
@@ -51,7 +78,7 @@ export class RequestRedrive {
     if (ids !== null && filter !== null) throw new RedriveChoiceInvalid();
     compileFilter(filter);
     return dryRun === true
-      ? this.count(await this.getSubscription.execute(principal, id), { ids, filter })
+      ? this.count(await this.subscriptions.get(principal, id), { ids, filter })
       : this.askDelivery.start(principal, id, 'redrive', { ids, filter });
   }
 
@@ -66,7 +93,7 @@ export class RequestRedrive {
   }
 
   private async confirm(principal: Principal, id: string, confirmation: string) {
-    const subscription = await this.getSubscription.execute(principal, id);
+    const subscription = await this.subscriptions.get(principal, id);
     const { uid, kind } = subscription;
     const plan = this.confirmations.open('redrive', uid, confirmation);
     const audit = operationEntry(

@@ -1,17 +1,28 @@
 import { Injectable } from '@nestjs/common';
 
 import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import { requireSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { Subscription } from '../domain/subscription.js';
+import { requireVisible } from '../persistence/subscription-writer.js';
 import { SubscriptionStore, type SubscriptionSearch } from '../persistence/subscription.store.js';
 
-/** Returns a page of the subscriptions that the caller may see, sorted by id. */
+/** Reads the subscriptions that a caller may see. */
 @Injectable()
-export class ListSubscriptions {
+export class ReadSubscriptions {
   constructor(private readonly store: SubscriptionStore) {}
 
-  /** @throws CursorInvalid */
-  async execute(
+  /** Returns a subscription. @throws SubscriptionNotFound */
+  async get(principal: Principal, id: string): Promise<Subscription> {
+    requireSubscription(principal, id);
+    return requireVisible(id, await this.store.findById(id), principal);
+  }
+
+  /**
+   * Returns a page of the subscriptions that the caller may see, sorted by id.
+   * @throws CursorInvalid
+   */
+  async list(
     principal: Principal,
     query: SubscriptionSearch & { readonly limit: number; readonly cursor?: string },
   ): Promise<Page<Subscription>> {
