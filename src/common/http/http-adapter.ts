@@ -1,13 +1,14 @@
-import { FastifyAdapter } from '@nestjs/platform-fastify';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 
 import type { MillraceError } from '#common/errors/millrace-error.js';
 import { readsOwnBody, useJsonBodies } from './body-parsers.js';
 import { answerClientError } from './client-errors.js';
 import { DEFAULT_HTTP_LIMITS, type HttpLimits } from './http-limits.js';
-import { closeWithConnection } from './pipelined-responses.js';
 import { sendProblem } from './problem.js';
 import {
   MalformedHttp,
@@ -18,6 +19,27 @@ import {
   UnsupportedContentEncoding,
 } from './request-errors.js';
 import { RouteTable } from './route-table.js';
+
+const waiting = new WeakMap<Socket, Set<ServerResponse>>();
+
+function waitingOn(socket: Socket): Set<ServerResponse> {
+  const known = waiting.get(socket);
+  if (known !== undefined) return known;
+  const responses = new Set<ServerResponse>();
+  waiting.set(socket, responses);
+  socket.once('close', () => responses.forEach((response) => response.destroy().emit('close')));
+  return responses;
+}
+
+/**
+ * Makes a response close with its connection, also while it waits behind an earlier one (RFC 9112,
+ * section 9.3.2). Node emits no `close` then, so the request would keep its shares for ever.
+ */
+function closeWithConnection(response: ServerResponse): void {
+  if (response.socket !== null) return;
+  const responses = waitingOn(response.req.socket).add(response);
+  response.once('socket', () => responses.delete(response));
+}
 
 const processPart = randomBytes(5).toString('hex');
 let count = 0;

@@ -32,11 +32,9 @@ import { TenantEntity } from './persistence/tenant.entity.js';
 import { TenantStore } from './persistence/tenant.store.js';
 import { AnnounceExpiries } from './use-cases/announce-expiries.js';
 import { ClearTenants } from './use-cases/clear-tenants.js';
-import { CreateKey } from './use-cases/create-key.js';
 import { DeleteTenant } from './use-cases/delete-tenant.js';
 import { FindTenants } from './use-cases/find-tenants.js';
-import { GetKey } from './use-cases/get-key.js';
-import { ListKeys } from './use-cases/list-keys.js';
+import { ManageKeys } from './use-cases/manage-keys.js';
 import { PortalLinks } from './use-cases/portal-links.js';
 import { PutTenant } from './use-cases/put-tenant.js';
 import { ReencryptKeys } from './use-cases/reencrypt-keys.js';
@@ -74,11 +72,9 @@ import { SurveyRotation } from './use-cases/survey-rotation.js';
   providers: [
     AnnounceExpiries,
     ClearTenants,
-    CreateKey,
+    ManageKeys,
     DeleteTenant,
     ReleaseTenant,
-    ListKeys,
-    GetKey,
     Reencrypt,
     ReencryptKeys,
     SaveKeyUses,

@@ -35,18 +35,12 @@ import { TopicReconciler } from './provisioning/topic-reconciler.js';
 import { ChangeTopic } from './use-cases/change-topic.js';
 import { CheckTopicUsers } from './use-cases/check-topic-users.js';
 import { CreateTopic } from './use-cases/create-topic.js';
-import { DeleteSchema } from './use-cases/delete-schema.js';
 import { DeleteTopic } from './use-cases/delete-topic.js';
-import { GetOffsets } from './use-cases/get-offsets.js';
-import { GetSchema } from './use-cases/get-schema.js';
-import { GetTopic } from './use-cases/get-topic.js';
-import { ListAdoptableTopics } from './use-cases/list-adoptable-topics.js';
-import { ListSchemas } from './use-cases/list-schemas.js';
-import { ListTopics } from './use-cases/list-topics.js';
+import { InspectTopics } from './use-cases/inspect-topics.js';
+import { ManageSchemas } from './use-cases/manage-schemas.js';
 import { PutSchema } from './use-cases/put-schema.js';
 import { PutTopic } from './use-cases/put-topic.js';
 import { ReconcileTopics } from './use-cases/reconcile-topics.js';
-import { RefreshTopic } from './use-cases/refresh-topic.js';
 import { SendExample } from './use-cases/send-example.js';
 
 /** Topics, and the types and schemas of their events. */
@@ -80,19 +74,13 @@ import { SendExample } from './use-cases/send-example.js';
     ChangeTopic,
     CheckTopicUsers,
     CreateTopic,
-    DeleteSchema,
+    ManageSchemas,
     DeleteTopic,
-    GetOffsets,
-    GetSchema,
-    GetTopic,
+    InspectTopics,
     KafkaTopics,
-    ListAdoptableTopics,
-    ListSchemas,
-    ListTopics,
     PutSchema,
     PutTopic,
     ReconcileTopics,
-    RefreshTopic,
     SchemaStore,
     SendExample,
     SubscriptionDirectory,

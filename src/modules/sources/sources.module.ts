@@ -9,8 +9,8 @@ import { sourcesState } from '#kafka/contracts/sources.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
-import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
+import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { sourceStateOf } from './domain/source.js';
 import { InboundHttpRoute } from './http/inbound.controller.js';
 import { SourcesController } from './http/sources.controller.js';
@@ -22,10 +22,7 @@ import { SourceEntity } from './persistence/source.entity.js';
 import { SourceStore } from './persistence/source.store.js';
 import { OpenSources } from './receiving/open-sources.js';
 import { SourceMetrics } from './receiving/source-metrics.js';
-import { DeleteSource } from './use-cases/delete-source.js';
-import { GetSource } from './use-cases/get-source.js';
-import { ListRefusals } from './use-cases/list-refusals.js';
-import { ListSources } from './use-cases/list-sources.js';
+import { ManageSources } from './use-cases/manage-sources.js';
 import { PutSource } from './use-cases/put-source.js';
 import { ReceiveRequest } from './use-cases/receive-request.js';
 import { RecordActivity } from './use-cases/record-activity.js';
@@ -47,10 +44,7 @@ import { ReencryptSources } from './use-cases/reencrypt-sources.js';
   ],
   controllers: [SourcesController, EncryptionHandlers, TenantDeletionHandlers],
   providers: [
-    DeleteSource,
-    GetSource,
-    ListRefusals,
-    ListSources,
+    ManageSources,
     PutSource,
     ReceiveRequest,
     RecordActivity,

@@ -20,11 +20,9 @@ import { CreateSqs1798243600000 } from './persistence/migrations/1798243600000-c
 import { MoveTaskStore } from './persistence/move-task.store.js';
 import { ChangeQueue } from './use-cases/change-queue.js';
 import { CreateQueue } from './use-cases/create-queue.js';
-import { DeleteQueue } from './use-cases/delete-queue.js';
 import { DescribeQueues } from './use-cases/describe-queues.js';
 import { ManageMoveTasks } from './use-cases/manage-move-tasks.js';
 import { MoveMessages } from './use-cases/move-messages.js';
-import { PurgeQueue } from './use-cases/purge-queue.js';
 import { ReceiveMessages } from './use-cases/receive-messages.js';
 import { SendMessages } from './use-cases/send-messages.js';
 import { SettleMessages } from './use-cases/settle-messages.js';
@@ -43,11 +41,9 @@ import { SettleMessages } from './use-cases/settle-messages.js';
   providers: [
     ChangeQueue,
     CreateQueue,
-    DeleteQueue,
     DescribeQueues,
     ManageMoveTasks,
     MoveMessages,
-    PurgeQueue,
     ReceiveMessages,
     SendMessages,
     SettleMessages,

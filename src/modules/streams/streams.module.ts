@@ -1,12 +1,10 @@
 import { Module } from '@nestjs/common';
+
+import { readSilentPeers } from '#common/net/silent-peers.js';
 import { streamHealthReported } from '#kafka/contracts/health.contracts.js';
 import { streamRequests } from '#kafka/contracts/streams.contracts.js';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
-import { streamTables } from './persistence/stream-tables.js';
-import { StreamAdapter } from './reading/stream-adapter.js';
-
-import { readSilentPeers } from '#common/net/silent-peers.js';
 import { BrowseController } from './http/browse.controller.js';
 import { ReadTokensController } from './http/read-tokens.controller.js';
 import { StreamResponder } from './http/stream-responder.js';
@@ -21,6 +19,7 @@ import { CreateStreams1798228800014 } from './persistence/migrations/17982288000
 import { AddPositionEpochs1798243210001 } from './persistence/migrations/1798243210001-add-position-epochs.js';
 import { AddWatchedStreams1798243220003 } from './persistence/migrations/1798243220003-add-watched-streams.js';
 import { PositionStore } from './persistence/position.store.js';
+import { streamTables } from './persistence/stream-tables.js';
 import { WatchedStore } from './persistence/watched.store.js';
 import { BrowseStart } from './reading/browse-start.js';
 import { LeaseKeeper } from './reading/lease-keeper.js';
@@ -28,17 +27,17 @@ import { LeaseProof } from './reading/lease-proof.js';
 import { RangeStart } from './reading/range-start.js';
 import { Readers } from './reading/readers.js';
 import { SkipCommitter } from './reading/skip-committer.js';
+import { StreamAdapter } from './reading/stream-adapter.js';
 import { defaultStreamLimits, STREAM_LIMITS } from './reading/stream-limits.js';
 import { TopicWatch } from './reading/topic-watch.js';
 import { Watchers } from './reading/watchers.js';
 import { BrowseEvents } from './use-cases/browse-events.js';
 import { CommitCursor } from './use-cases/commit-cursor.js';
-import { GetEvent } from './use-cases/get-event.js';
+import { InspectEvents } from './use-cases/inspect-events.js';
 import { IssueReadToken } from './use-cases/issue-read-token.js';
 import { OpenReader } from './use-cases/open-reader.js';
 import { OpenTopicReader } from './use-cases/open-topic-reader.js';
 import { PollEvents } from './use-cases/poll-events.js';
-import { TryFilter } from './use-cases/try-filter.js';
 
 /**
  * Subscriptions of kind `stream`, which clients read over their own connections. They end first at
@@ -70,7 +69,7 @@ import { TryFilter } from './use-cases/try-filter.js';
       { provide: SILENT_PEERS, useValue: readSilentPeers },
       CommitCursor,
       GapStore,
-      GetEvent,
+      InspectEvents,
       InstanceStore,
       IssueReadToken,
       LeaseKeeper,
@@ -87,7 +86,6 @@ import { TryFilter } from './use-cases/try-filter.js';
       SkipCommitter,
       StreamResponder,
       TopicWatch,
-      TryFilter,
       UnresponsiveClients,
       WatchedStore,
       Watchers,

@@ -36,10 +36,8 @@ import { AddDecoding1798243540000 } from './persistence/migrations/1798243540000
 import { OperationStore } from './persistence/operations.js';
 import { SUBSCRIPTION_KIND, SubscriptionDirectory } from './subscription-directory.js';
 import { CheckHealth, HEALTH_REPORTED } from './use-cases/check-health.js';
-import { FindOperation } from './use-cases/find-operation.js';
-import { GetDeliveryStatuses } from './use-cases/get-delivery-statuses.js';
 import { GetStats } from './use-cases/get-stats.js';
-import { ListBacklogs } from './use-cases/list-backlogs.js';
+import { InspectSubscriptions } from './use-cases/inspect-subscriptions.js';
 import { ReadBacklogs } from './use-cases/read-backlogs.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
 
@@ -110,11 +108,9 @@ export class SubscriptionKitModule {
         DecodingReports,
         DeliveryMetrics,
         EventSampler,
-        FindOperation,
-        GetDeliveryStatuses,
+        InspectSubscriptions,
         GetStats,
         HealthSignals,
-        ListBacklogs,
         ReadBacklogs,
         SeekSubscription,
         SubscriptionDirectory,

@@ -1,7 +1,14 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+
 import { ClientKafka } from '@nestjs/microservices';
-import type { ICustomPartitioner, ISocketFactory } from 'kafkajs';
+import type {
+  ICustomPartitioner,
+  ISocketFactory,
+  AuthenticationProviderArgs,
+  Mechanism,
+  SASLOptions,
+} from 'kafkajs';
 import { lastValueFrom } from 'rxjs';
 
 import type { BrokerAddress } from '#kafka/client/network/broker-connection.js';
@@ -11,10 +18,51 @@ import {
   credentialsOf,
   type ClusterOptions,
 } from '#kafka/client/network/connection-options.js';
+import type { Sasl } from '#kafka/client/network/sasl.js';
 import { partitionFor } from '#kafka/client/publish/batcher.js';
-import { kafkajsSasl } from './kafkajs-sasl.js';
 import type { OutgoingMessage } from './outgoing-messages.js';
 import { suppressKafkajsTimerWarning } from './timer-warning.js';
+
+/** kafkajs leaves the length before SASL's bytes to the mechanism. */
+const LENGTH_BYTES = 4;
+
+function withLength(bytes: Buffer): Buffer {
+  const length = Buffer.alloc(LENGTH_BYTES);
+  length.writeInt32BE(bytes.length);
+  return Buffer.concat([length, bytes]);
+}
+
+async function sendToken(
+  sasl: Sasl,
+  { host, port, saslAuthenticate }: AuthenticationProviderArgs,
+): Promise<void> {
+  const token = await sasl.token();
+  if (token === undefined) return;
+  const response = {
+    decode: (raw: Buffer) => raw.subarray(LENGTH_BYTES),
+    parse: (challenge: Buffer) => challenge,
+  };
+  try {
+    await sasl.present(token, async (bytes) => {
+      const request = { encode: () => withLength(bytes) };
+      return (await saslAuthenticate({ request, response })) as Buffer;
+    });
+  } catch (error) {
+    const { name, message } = error as Error;
+    const isRefusal = name === 'Error' || name === 'KafkaJSProtocolError';
+    throw isRefusal ? sasl.refused(`${host}:${port}`, message, token) : error;
+  }
+}
+
+/** The option `sasl` of kafkajs. Its own OAUTHBEARER takes a refused token for accepted. */
+const kafkajsSasl = (sasl: Sasl): SASLOptions | Mechanism =>
+  'password' in sasl.settings
+    ? // A copy, because kafkajs stores a function with the password in this object.
+      ({ ...sasl.settings } as SASLOptions)
+    : {
+        mechanism: sasl.mechanism,
+        authenticationProvider: (broker) => ({ authenticate: () => sendToken(sasl, broker) }),
+      };
 
 const ALL_REPLICAS = -1;
 /** How long the leader waits for its replicas. */

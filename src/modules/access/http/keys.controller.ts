@@ -14,17 +14,13 @@ import { ApiCreatedResponse, ApiNoContentResponse, ApiOkResponse, ApiTags } from
 
 import { mapPage, type Page } from '#common/collections/paging.js';
 import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { KeyStore } from '../persistence/key.store.js';
-import { CreateKey } from '../use-cases/create-key.js';
-import { GetKey } from '../use-cases/get-key.js';
-import { ListKeys } from '../use-cases/list-keys.js';
+import { ManageKeys } from '../use-cases/manage-keys.js';
 import {
   createdKeySchema,
   CreateKeyBody,
@@ -33,6 +29,9 @@ import {
   type CreatedKeyView,
   type KeyView,
 } from './key.dto.js';
+
+import * as s from '#common/json/schema.js';
+import * as sample from '#kafka/contracts/samples.js';
 
 const rights = { id: 'shop', scopes: ['publish'], topics: ['orders'] };
 const keyExample = {
@@ -53,10 +52,8 @@ const keyExample = {
 @Controller('keys')
 export class KeysController {
   constructor(
-    private readonly createKey: CreateKey,
-    private readonly listKeys: ListKeys,
-    private readonly getKey: GetKey,
-    private readonly keys: KeyStore,
+    private readonly keys: ManageKeys,
+    private readonly store: KeyStore,
     @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
@@ -75,7 +72,7 @@ export class KeysController {
     @CurrentPrincipal() principal: Principal,
     @Body() body: CreateKeyBody,
   ): Promise<CreatedKeyView> {
-    const { record, key, secretAccessKey } = await this.createKey.execute(principal, {
+    const { record, key, secretAccessKey } = await this.keys.create(principal, {
       id: body.id,
       expiresAt: body.expiresAt ?? null,
       scopes: body.scopes,
@@ -97,9 +94,7 @@ export class KeysController {
   })
   @ApiOkResponse({ schema: s.page(keySchema) })
   async list(@Query() { limit, cursor }: PageQuery): Promise<Page<KeyView>> {
-    return mapPage(await this.listKeys.execute(limit, cursor), (key) =>
-      keyView(key, this.clock.now()),
-    );
+    return mapPage(await this.keys.list(limit, cursor), (key) => keyView(key, this.clock.now()));
   }
 
   @Get(':id')
@@ -112,7 +107,7 @@ export class KeysController {
   })
   @ApiOkResponse({ schema: keySchema })
   async read(@Param('id') id: string): Promise<KeyView> {
-    return keyView(await this.getKey.execute(id), this.clock.now());
+    return keyView(await this.keys.get(id), this.clock.now());
   }
 
   @Delete(':id')
@@ -125,6 +120,6 @@ export class KeysController {
   })
   @ApiNoContentResponse()
   async revoke(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<void> {
-    await this.keys.remove(principal, id);
+    await this.store.remove(principal, id);
   }
 }

@@ -1,19 +1,30 @@
-import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
+import {
+  Body,
+  Controller,
+  Get,
+  HttpCode,
+  Param,
+  Post,
+  Query,
+  Res,
+  type PipeTransform,
+  type Type,
+} from '@nestjs/common';
 import { ApiBody, ApiOkResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
 
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { RequestInvalid } from '#common/http/request-errors.js';
+import { validationPipe } from '#common/http/validation-pipe.js';
+import { isJsonObject } from '#common/json/json-object.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { leaseText } from '../domain/jobs/slice.js';
 import { WorkOnSlice } from '../use-cases/jobs/work-on-slice.js';
-import { keepResult } from './keep-result.pipe.js';
 import {
   claimSchema,
   CompleteSliceBody,
@@ -28,6 +39,21 @@ import {
   type ClaimView,
   type SliceView,
 } from './slice.dto.js';
+
+import * as sample from '#kafka/contracts/samples.js';
+
+const validation = validationPipe();
+
+/**
+ * Checks a body, but leaves its `result` untouched: the global pipe drops keys such as `constructor`
+ * at any depth. Declare the parameter as `Readonly<Body>`, so that the global pipe skips it.
+ */
+const keepResult = (metatype: Type): PipeTransform => ({
+  async transform(body: unknown): Promise<unknown> {
+    const { result, ...rest }: Record<string, unknown> = isJsonObject(body) ? body : {};
+    return { ...(await validation.transform(rest, { type: 'body', metatype })), result };
+  },
+});
 
 const lease = 'MDE5…';
 const result = { revenue: 1198 };

@@ -2,17 +2,18 @@ import { Controller, Get, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
 import { DeclareScope } from '#common/http/route-access.js';
-import * as s from '#common/json/schema.js';
 import { Explain } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
-import { ListAdoptableTopics } from '../use-cases/list-adoptable-topics.js';
+import { InspectTopics } from '../use-cases/inspect-topics.js';
 import { TopicListQuery } from './topic.dto.js';
+
+import * as s from '#common/json/schema.js';
+import * as sample from '#kafka/contracts/samples.js';
 
 /** Its path is not below `/v1/topics`, where each word can be the name of a topic. */
 @ApiTags('catalog')
 @Controller('adoptable-topics')
 export class AdoptableTopicsController {
-  constructor(private readonly listTopics: ListAdoptableTopics) {}
+  constructor(private readonly inspectTopics: InspectTopics) {}
 
   @Get()
   @DeclareScope('manage', undefined, { unlimited: true })
@@ -24,6 +25,6 @@ export class AdoptableTopicsController {
   })
   @ApiOkResponse({ schema: s.page(s.object({ name: s.string() })) })
   list(@Query() { limit, cursor, q }: TopicListQuery) {
-    return this.listTopics.execute(limit, cursor, q);
+    return this.inspectTopics.listAdoptable(limit, cursor, q);
   }
 }

@@ -2,9 +2,7 @@ import { Controller, Get, HttpCode, Param, Post } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
-import type { Principal } from '#shared/auth/principal.js';
 import {
   portalTestExample,
   portalTestSchema,
@@ -12,9 +10,9 @@ import {
   type PortalTestView,
 } from '#shared/auth/portal/failure.dto.js';
 import { PortalRoute } from '#shared/auth/portal/portal-route.decorator.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { ANY_TYPE } from '../domain/event-schema.js';
-import { GetSchema } from '../use-cases/get-schema.js';
-import { ListSchemas } from '../use-cases/list-schemas.js';
+import { ManageSchemas } from '../use-cases/manage-schemas.js';
 import { SendExample } from '../use-cases/send-example.js';
 import {
   eventTypeSchema,
@@ -23,6 +21,8 @@ import {
   type EventTypesView,
   type EventTypeView,
 } from './portal.dto.js';
+
+import * as sample from '#kafka/contracts/samples.js';
 
 /** Nobody can choose from more. */
 const MAX_TYPES_OF_GROUP = 5_000;
@@ -41,8 +41,7 @@ const example = {
 @Controller('portal')
 export class PortalCatalogueController {
   constructor(
-    private readonly listSchemas: ListSchemas,
-    private readonly getSchema: GetSchema,
+    private readonly schemas: ManageSchemas,
     private readonly sendExample: SendExample,
   ) {}
 
@@ -58,7 +57,7 @@ export class PortalCatalogueController {
     const groups = principal.topics ?? [];
     const data = [];
     for (const group of groups) {
-      const page = await this.listSchemas.execute(principal, group, MAX_TYPES_OF_GROUP, undefined);
+      const page = await this.schemas.list(principal, group, MAX_TYPES_OF_GROUP, undefined);
       const types = page.data.filter(({ type }) => type !== ANY_TYPE);
       data.push(...types.map((subject) => eventTypeSummaryView(group, subject)));
     }
@@ -78,7 +77,7 @@ export class PortalCatalogueController {
     @Param('group') group: string,
     @Param('type') type: string,
   ): Promise<EventTypeView> {
-    const { subject, version } = await this.getSchema.execute(principal, group, type);
+    const { subject, version } = await this.schemas.get(principal, group, type);
     const { examples } = subject;
     const summary = eventTypeSummaryView(group, { ...subject, exampleCount: examples.length });
     return { ...summary, schema: version?.schema ?? null, examples };

@@ -2,7 +2,6 @@ import { Matches, registerDecorator } from 'class-validator';
 
 import { OptionalField } from '#common/http/fields.js';
 import { isJsonObject } from '#common/json/json-object.js';
-import * as s from '#common/json/schema.js';
 import {
   compatibilityModes,
   schemaCheckings,
@@ -11,7 +10,9 @@ import {
 } from '#kafka/contracts/catalog.contracts.js';
 import type { SchemaDocument, SubjectSummary } from '../domain/event-schema.js';
 import { exampleLimits } from '../domain/type-documentation.js';
-import type { FoundSchema } from '../use-cases/get-schema.js';
+import type { FoundSchema } from '../use-cases/manage-schemas.js';
+
+import * as s from '#common/json/schema.js';
 
 const isSchema = (value: unknown): boolean => typeof value === 'boolean' || isJsonObject(value);
 

@@ -9,6 +9,8 @@ import {
   Put,
   Query,
   Res,
+  Injectable,
+  type PipeTransform,
 } from '@nestjs/common';
 import { ApiNoContentResponse, ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
@@ -17,15 +19,12 @@ import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
 import { DryRunQuery } from '#common/http/dry-run-query.js';
 import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
+import { RequestInvalid } from '#common/http/request-errors.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { DeleteSchema } from '../use-cases/delete-schema.js';
-import { GetSchema, type FoundSchema } from '../use-cases/get-schema.js';
-import { ListSchemas } from '../use-cases/list-schemas.js';
+import { ManageSchemas, type FoundSchema } from '../use-cases/manage-schemas.js';
 import { PutSchema, type PutSchemaInput } from '../use-cases/put-schema.js';
 import {
   SchemaBody,
@@ -36,7 +35,21 @@ import {
   type SchemaSummaryView,
   type SchemaView,
 } from './schema.dto.js';
-import { VersionPipe } from './version.pipe.js';
+
+import * as s from '#common/json/schema.js';
+import * as sample from '#kafka/contracts/samples.js';
+
+const MESSAGE = 'The version must be a positive integer.';
+
+/** Parses a version number in the path. */
+@Injectable()
+class VersionPipe implements PipeTransform<string, number> {
+  /** @throws RequestInvalid */
+  transform(text: string): number {
+    if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+    throw new RequestInvalid(MESSAGE, [{ path: 'version', message: MESSAGE }]);
+  }
+}
 
 const show = (reply: FastifyReply, found: FoundSchema): SchemaView => {
   reply.header('etag', etagOf(found.subject));
@@ -74,9 +87,7 @@ const versionExample = {
 export class SchemasController {
   constructor(
     private readonly putSchema: PutSchema,
-    private readonly getSchema: GetSchema,
-    private readonly listSchemas: ListSchemas,
-    private readonly deleteSchema: DeleteSchema,
+    private readonly schemas: ManageSchemas,
   ) {}
 
   @Get()
@@ -93,7 +104,7 @@ export class SchemasController {
     @Param('topic') topic: string,
     @Query() { limit, cursor }: PageQuery,
   ): Promise<Page<SchemaSummaryView>> {
-    const page = await this.listSchemas.execute(principal, topic, limit, cursor);
+    const page = await this.schemas.list(principal, topic, limit, cursor);
     return mapPage(page, schemaSummaryView);
   }
 
@@ -111,7 +122,7 @@ export class SchemasController {
     @Param('type') type: string,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SchemaView> {
-    return show(reply, await this.getSchema.execute(principal, topic, type));
+    return show(reply, await this.schemas.get(principal, topic, type));
   }
 
   @Get(':type/:version')
@@ -129,7 +140,7 @@ export class SchemasController {
     @Param('version', VersionPipe) version: number,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SchemaView> {
-    return show(reply, await this.getSchema.execute(principal, topic, type, version));
+    return show(reply, await this.schemas.get(principal, topic, type, version));
   }
 
   @Put(':type')
@@ -197,7 +208,7 @@ export class SchemasController {
     @Param('type') type: string,
     @Headers('if-match') ifMatch: string | undefined,
   ): Promise<void> {
-    await this.deleteSchema.execute(principal, topic, type, ifMatch);
+    await this.schemas.delete(principal, topic, type, ifMatch);
   }
 
   private async store(

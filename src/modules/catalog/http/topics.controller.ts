@@ -16,7 +16,6 @@ import type { FastifyReply } from 'fastify';
 import { mapPage, type Page } from '#common/collections/paging.js';
 import { etagOf } from '#common/entities/etag.js';
 import { DeclareScope } from '#common/http/route-access.js';
-import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import {
   topicExample,
@@ -24,15 +23,12 @@ import {
   topicSchema,
   type TopicView,
 } from '#kafka/contracts/catalog.contracts.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import type { Topic } from '../domain/topic.js';
 import { DeleteTopic } from '../use-cases/delete-topic.js';
-import { GetOffsets } from '../use-cases/get-offsets.js';
-import { GetTopic } from '../use-cases/get-topic.js';
-import { ListTopics } from '../use-cases/list-topics.js';
+import { InspectTopics } from '../use-cases/inspect-topics.js';
 import { PutTopic } from '../use-cases/put-topic.js';
 import {
   DeleteTopicQuery,
@@ -42,6 +38,9 @@ import {
   TopicListQuery,
   topicView,
 } from './topic.dto.js';
+
+import * as s from '#common/json/schema.js';
+import * as sample from '#kafka/contracts/samples.js';
 
 const show = (reply: FastifyReply, topic: Topic): TopicView => {
   reply.header('etag', etagOf(topic));
@@ -54,9 +53,7 @@ const show = (reply: FastifyReply, topic: Topic): TopicView => {
 export class TopicsController {
   constructor(
     private readonly putTopic: PutTopic,
-    private readonly getTopic: GetTopic,
-    private readonly getOffsets: GetOffsets,
-    private readonly listTopics: ListTopics,
+    private readonly inspectTopics: InspectTopics,
     private readonly deleteTopic: DeleteTopic,
   ) {}
 
@@ -74,7 +71,7 @@ export class TopicsController {
     @CurrentPrincipal() principal: Principal,
     @Query() { limit, cursor, q }: TopicListQuery,
   ): Promise<Page<TopicView>> {
-    return mapPage(await this.listTopics.execute(principal, limit, cursor, q), topicView);
+    return mapPage(await this.inspectTopics.list(principal, limit, cursor, q), topicView);
   }
 
   @Get(':topic')
@@ -90,7 +87,7 @@ export class TopicsController {
     @Param('topic') name: string,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<TopicView> {
-    return show(reply, await this.getTopic.execute(principal, name));
+    return show(reply, await this.inspectTopics.get(principal, name));
   }
 
   @Get(':topic/offsets')
@@ -103,7 +100,7 @@ export class TopicsController {
   })
   @ApiResponse({ status: 200, schema: offsetsSchema })
   offsets(@CurrentPrincipal() principal: Principal, @Param('topic') name: string) {
-    return this.getOffsets.execute(principal, name);
+    return this.inspectTopics.offsetRanges(principal, name);
   }
 
   @Put(':topic')

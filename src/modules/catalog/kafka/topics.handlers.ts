@@ -16,8 +16,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { topicView } from '../http/topic.dto.js';
 import { DeleteTopic } from '../use-cases/delete-topic.js';
-import { GetTopic } from '../use-cases/get-topic.js';
-import { ListTopics } from '../use-cases/list-topics.js';
+import { InspectTopics } from '../use-cases/inspect-topics.js';
 import { PutTopic } from '../use-cases/put-topic.js';
 
 /** Commands about topics over Kafka. */
@@ -25,8 +24,7 @@ import { PutTopic } from '../use-cases/put-topic.js';
 export class TopicsHandlers {
   constructor(
     private readonly putting: PutTopic,
-    private readonly getting: GetTopic,
-    private readonly listing: ListTopics,
+    private readonly inspectTopics: InspectTopics,
     private readonly deleting: DeleteTopic,
   ) {}
 
@@ -46,7 +44,7 @@ export class TopicsHandlers {
     @CurrentPrincipal() principal: Principal,
     @Payload() { name }: RequestOf<typeof getTopic>,
   ): Promise<TopicView> {
-    return topicView(await this.getting.execute(principal, name));
+    return topicView(await this.inspectTopics.get(principal, name));
   }
 
   @HandlesRequest(listTopics)
@@ -55,7 +53,7 @@ export class TopicsHandlers {
     @CurrentPrincipal() principal: Principal,
     @Payload() { limit = DEFAULT_PAGE_LIMIT, cursor, q }: RequestOf<typeof listTopics>,
   ): Promise<Page<TopicView>> {
-    const page = await this.listing.execute(principal, limit, cursor, q);
+    const page = await this.inspectTopics.list(principal, limit, cursor, q);
     return fitPage(mapPage(page, topicView), MAX_REPLY_BYTES, ({ name }) => [name]);
   }
 

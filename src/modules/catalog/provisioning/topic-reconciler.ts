@@ -18,12 +18,12 @@ export class TopicReconciler implements OnApplicationBootstrap, BeforeApplicatio
   private readonly logger = new Logger('Catalog');
   private readonly task = new PeriodicTask({
     pauseMs: () => INTERVAL_MS,
-    run: (stopped) => this.reconcileTopics.execute(() => !stopped.aborted),
+    run: (stopped) => this.reconcile.execute(() => !stopped.aborted),
     onError: (error) =>
       this.logger.warn(`Cannot compare the catalog with Kafka: ${messageOf(error)}`),
   });
 
-  constructor(private readonly reconcileTopics: ReconcileTopics) {}
+  constructor(private readonly reconcile: ReconcileTopics) {}
 
   onApplicationBootstrap(): void {
     this.task.start({ now: true });

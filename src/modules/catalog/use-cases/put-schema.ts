@@ -9,10 +9,10 @@ import { schemaCheckingOf, schemasState } from '#kafka/contracts/catalog.contrac
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { requireTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { CatalogReadOnly, SchemaVersionConflict } from '../domain/catalog.errors.js';
 import { requireDecidable } from '../domain/compatibility/compatibility.js';
 import type { Fits } from '../domain/compatibility/inclusion.js';
@@ -37,7 +37,7 @@ import {
 } from '../domain/type-documentation.js';
 import { SchemaStore } from '../persistence/schema.store.js';
 import { TopicStore } from '../persistence/topic.store.js';
-import type { FoundSchema } from './get-schema.js';
+import type { FoundSchema } from './manage-schemas.js';
 
 /** Input of PutSchema. */
 export interface PutSchemaInput extends SchemaRequest {

@@ -1,12 +1,15 @@
 import { Injectable, Logger } from '@nestjs/common';
 
 import { messageOf } from '#common/errors/message-of.js';
-import type { Topic } from '../domain/topic.js';
+import { topicsState } from '#kafka/contracts/catalog.contracts.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { type Topic, differs, topicStateOf, withFacts } from '../domain/topic.js';
 import { TopicStore } from '../persistence/topic.store.js';
+import { KafkaTopics } from '../provisioning/kafka-topics.js';
 import { TopicIntents } from '../provisioning/topic-intents.js';
-import { RefreshTopic } from './refresh-topic.js';
 
-/** Finishes interrupted creations and deletions, and refreshes every topic from Kafka. */
+/** Keeps the catalog in step with Kafka. */
 @Injectable()
 export class ReconcileTopics {
   private readonly logger = new Logger('Catalog');
@@ -14,7 +17,8 @@ export class ReconcileTopics {
   constructor(
     private readonly topics: TopicStore,
     private readonly intents: TopicIntents,
-    private readonly refreshTopic: RefreshTopic,
+    private readonly kafka: KafkaTopics,
+    @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
   ) {}
 
   /**
@@ -28,7 +32,7 @@ export class ReconcileTopics {
     }
     for await (const topic of this.topics.all()) {
       if (!shouldContinue()) return;
-      await this.attempt(topic, () => this.refreshTopic.execute(topic));
+      await this.attempt(topic, () => this.refresh(topic));
     }
   }
 
@@ -38,5 +42,29 @@ export class ReconcileTopics {
     } catch (error) {
       this.logger.warn(`Cannot compare topic ${topic.name} with Kafka: ${messageOf(error)}`);
     }
+  }
+
+  /**
+   * Updates a topic's row from Kafka, where other programs may change, delete and create topics.
+   * @returns the current topic
+   * @throws LogUnavailable
+   */
+  async refresh(topic: Topic): Promise<Topic> {
+    const seen = withFacts(topic, await this.kafka.facts(topic.name));
+    return differs(topic, seen) ? this.store(topic) : topic;
+  }
+
+  /** Reads the facts again while the row is locked, because a request may be changing the topic. */
+  private store(topic: Topic): Promise<Topic> {
+    return this.unitOfWork.run(async ({ manager, publishState }) => {
+      const locked = await this.topics.lock(manager, topic.uid);
+      if (locked === undefined || locked.status !== 'active') return topic;
+      const seen = withFacts(locked, await this.kafka.facts(locked.name));
+      if (!differs(locked, seen)) return locked;
+      const stored = { ...seen, version: locked.version + 1 };
+      await this.topics.update(manager, stored);
+      publishState(topicsState, stored.uid, stored.version, topicStateOf(stored));
+      return stored;
+    });
   }
 }

@@ -2,13 +2,9 @@ import { Controller, Get, Param, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiTags } from '@nestjs/swagger';
 
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { CheckPermissions } from '../use-cases/check-permissions.js';
-import { DescribeCluster } from '../use-cases/describe-cluster.js';
-import { DescribeGroup } from '../use-cases/describe-group.js';
-import { ListGroups } from '../use-cases/list-groups.js';
-import { ListTopics } from '../use-cases/list-topics.js';
+import { InspectCluster } from '../use-cases/inspect-cluster.js';
+import { InspectGroups } from '../use-cases/inspect-groups.js';
 import {
   clusterSchema,
   ClusterTopicsQuery,
@@ -22,6 +18,8 @@ import {
   permissionsSchema,
   topicsSchema,
 } from './cluster.dto.js';
+
+import * as sample from '#kafka/contracts/samples.js';
 
 const observed = { observedAt: sample.at, omissions: [] };
 const listOf = (row: object) => ({ ...sample.page(row), total: 1, ...observed });
@@ -55,11 +53,8 @@ const groupExample = {
 @Controller('cluster')
 export class ClusterController {
   constructor(
-    private readonly describeCluster: DescribeCluster,
-    private readonly listTopics: ListTopics,
-    private readonly listGroups: ListGroups,
-    private readonly describeGroup: DescribeGroup,
-    private readonly checkPermissions: CheckPermissions,
+    private readonly inspectCluster: InspectCluster,
+    private readonly inspectGroups: InspectGroups,
   ) {}
 
   @Get()
@@ -80,7 +75,7 @@ export class ClusterController {
   })
   @ApiOkResponse({ schema: clusterSchema })
   read() {
-    return this.describeCluster.execute();
+    return this.inspectCluster.describe();
   }
 
   @Get('permissions')
@@ -105,7 +100,7 @@ export class ClusterController {
   })
   @ApiOkResponse({ schema: permissionsSchema })
   permissions() {
-    return this.checkPermissions.execute();
+    return this.inspectCluster.permissions();
   }
 
   @Get('topics')
@@ -126,7 +121,7 @@ export class ClusterController {
   })
   @ApiOkResponse({ schema: topicsSchema })
   topics(@Query() query: ClusterTopicsQuery) {
-    return this.listTopics.execute(query);
+    return this.inspectCluster.topics(query);
   }
 
   @Get('partitions')
@@ -151,7 +146,7 @@ export class ClusterController {
   })
   @ApiOkResponse({ schema: partitionsSchema })
   partitions(@Query() query: PartitionsQuery) {
-    return this.listTopics.partitions(query);
+    return this.inspectCluster.partitions(query);
   }
 
   @Get('groups')
@@ -163,7 +158,7 @@ export class ClusterController {
   })
   @ApiOkResponse({ schema: groupsSchema })
   groups(@Query() query: GroupsQuery) {
-    return this.listGroups.execute(query);
+    return this.inspectGroups.list(query);
   }
 
   @Get('groups/:group')
@@ -175,7 +170,7 @@ export class ClusterController {
   })
   @ApiOkResponse({ schema: groupSchema })
   group(@Param('group') group: string) {
-    return this.describeGroup.execute(group);
+    return this.inspectGroups.describe(group);
   }
 
   @Get('groups/:group/partitions')
@@ -195,6 +190,6 @@ export class ClusterController {
   })
   @ApiOkResponse({ schema: groupPartitionsSchema })
   groupPartitions(@Param('group') group: string, @Query() query: GroupPartitionsQuery) {
-    return this.describeGroup.partitions(group, query);
+    return this.inspectGroups.partitions(group, query);
   }
 }

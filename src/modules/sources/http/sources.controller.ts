@@ -19,18 +19,13 @@ import { etagOf } from '#common/entities/etag.js';
 import { DryRunQuery } from '#common/http/dry-run-query.js';
 import { EntityIdPipe } from '#common/http/entity-id.js';
 import { PageQuery } from '#common/http/page-query.js';
-import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { originOf } from '#shared/auth/sessions/browser-request.js';
 import type { Source } from '../domain/source.js';
-import { DeleteSource } from '../use-cases/delete-source.js';
-import { GetSource } from '../use-cases/get-source.js';
-import { ListRefusals } from '../use-cases/list-refusals.js';
-import { ListSources } from '../use-cases/list-sources.js';
+import { ManageSources } from '../use-cases/manage-sources.js';
 import { PutSource } from '../use-cases/put-source.js';
 import {
   bodyExample,
@@ -48,6 +43,9 @@ import {
   type SourceView,
 } from './source.dto.js';
 
+import * as s from '#common/json/schema.js';
+import * as sample from '#kafka/contracts/samples.js';
+
 /** The result of a dry run does not exist, so it has no ETag. */
 function show(reply: FastifyReply, source: Source, dryRun = false): SourceView {
   if (dryRun) reply.code(200);
@@ -62,10 +60,7 @@ function show(reply: FastifyReply, source: Source, dryRun = false): SourceView {
 export class SourcesController {
   constructor(
     private readonly putSource: PutSource,
-    private readonly getSource: GetSource,
-    private readonly listSources: ListSources,
-    private readonly listRefusals: ListRefusals,
-    private readonly deleteSource: DeleteSource,
+    private readonly sources: ManageSources,
   ) {}
 
   @Post()
@@ -103,7 +98,7 @@ export class SourcesController {
     @Query() query: SourceListQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Page<SourceView>> {
-    const page = await this.listSources.execute(principal, query);
+    const page = await this.sources.list(principal, query);
     return mapPage(page, (source) => sourceView(source, originOf(reply.request)));
   }
 
@@ -120,7 +115,7 @@ export class SourcesController {
     @Param('id') id: string,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<SourceView> {
-    return show(reply, await this.getSource.execute(principal, id));
+    return show(reply, await this.sources.get(principal, id));
   }
 
   @Put(':id')
@@ -160,7 +155,7 @@ export class SourcesController {
     @Param('id') id: string,
     @Headers('if-match') ifMatch: string | undefined,
   ): Promise<void> {
-    await this.deleteSource.execute(principal, id, ifMatch);
+    await this.sources.delete(principal, id, ifMatch);
   }
 
   @Get(':id/refusals')
@@ -177,6 +172,6 @@ export class SourcesController {
     @Param('id') id: string,
     @Query() query: PageQuery,
   ): Promise<Page<RefusalView>> {
-    return mapPage(await this.listRefusals.execute(principal, id, query), refusalView);
+    return mapPage(await this.sources.refusals(principal, id, query), refusalView);
   }
 }

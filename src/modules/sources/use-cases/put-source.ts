@@ -1,5 +1,6 @@
-import { Inject, Injectable } from '@nestjs/common';
 import { isDeepStrictEqual } from 'node:util';
+
+import { Inject, Injectable } from '@nestjs/common';
 
 import { Cipher } from '#common/encryption/cipher.js';
 import { requireIfMatch } from '#common/entities/etag.js';
@@ -13,8 +14,6 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import type { StateIndex } from '#kafka/transport/state/state-index.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable, InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
-import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import {
   requireChoiceOfId,
   requireScope,
@@ -23,6 +22,8 @@ import {
 } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import { settingsFault } from '../domain/check-settings.js';
 import { noActivity } from '../domain/source-activity.js';
 import {
@@ -33,7 +34,7 @@ import {
 } from '../domain/source.errors.js';
 import { changedFields, type Source, type SourceInput } from '../domain/source.js';
 import { SourceStore } from '../persistence/source.store.js';
-import { requireVisible } from './get-source.js';
+import { requireVisible } from './manage-sources.js';
 
 /** Every process holds all sources in memory. The operator's keys have no such limit. */
 const MAX_SOURCES_OF_TENANT = 100;

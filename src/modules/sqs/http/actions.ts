@@ -6,10 +6,8 @@ import { urlOf } from '../domain/queue.js';
 import { pageOf, type Action, type Input } from '../domain/requests.js';
 import { ChangeQueue } from '../use-cases/change-queue.js';
 import { CreateQueue } from '../use-cases/create-queue.js';
-import { DeleteQueue } from '../use-cases/delete-queue.js';
 import { DescribeQueues } from '../use-cases/describe-queues.js';
 import { ManageMoveTasks } from '../use-cases/manage-move-tasks.js';
-import { PurgeQueue } from '../use-cases/purge-queue.js';
 import { ReceiveMessages, type Worker } from '../use-cases/receive-messages.js';
 import { SendMessages } from '../use-cases/send-messages.js';
 import { SettleMessages } from '../use-cases/settle-messages.js';
@@ -60,13 +58,11 @@ export class Actions {
 
   constructor(
     creating: CreateQueue,
-    deleting: DeleteQueue,
     changing: ChangeQueue,
     describing: DescribeQueues,
     sending: SendMessages,
     receiving: ReceiveMessages,
     settling: SettleMessages,
-    purging: PurgeQueue,
     tasks: ManageMoveTasks,
   ) {
     this.handlers = {
@@ -74,7 +70,7 @@ export class Actions {
         await creating.execute(principal, input, region);
         return { QueueUrl: urlOf(origin, input.QueueName) };
       },
-      DeleteQueue: ({ principal }, { QueueUrl }) => deleting.execute(principal, QueueUrl),
+      DeleteQueue: ({ principal }, { QueueUrl }) => changing.delete(principal, QueueUrl),
       GetQueueUrl: async ({ principal, origin }, { QueueName }) => ({
         QueueUrl: urlOf(origin, await describing.nameOf(principal, QueueName)),
       }),
@@ -125,7 +121,7 @@ export class Actions {
         batch('ChangeMessageVisibilityBatch', input, (entries) =>
           settling.changeVisibility(principal, input.QueueUrl, entries),
         ),
-      PurgeQueue: ({ principal }, { QueueUrl }) => purging.execute(principal, QueueUrl),
+      PurgeQueue: ({ principal }, { QueueUrl }) => changing.purge(principal, QueueUrl),
 
       StartMessageMoveTask: async ({ principal }, input) => ({
         TaskHandle: await tasks.start(principal, input),

@@ -1,8 +1,11 @@
 import { Injectable } from '@nestjs/common';
 
-import { putTopic } from '#kafka/contracts/catalog.contracts.js';
-import { updateSubscription } from '#kafka/contracts/subscription-commands.contracts.js';
-import { requireTopic } from '#shared/auth/permissions.js';
+import { putTopic, deleteTopic, type TopicState } from '#kafka/contracts/catalog.contracts.js';
+import {
+  updateSubscription,
+  deleteSubscription,
+} from '#kafka/contracts/subscription-commands.contracts.js';
+import { requireTopic, seesTopic } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {
   checkAttributes,
@@ -15,17 +18,22 @@ import {
 } from '../domain/queue-attributes.js';
 import { ownsTopic } from '../domain/queue.js';
 import { invalid, missing } from '../domain/sqs.errors.js';
-import { Commands } from '../front/commands.js';
+import { Commands, expecting } from '../front/commands.js';
 import { QueueDirectory } from '../front/queue-directory.js';
+import { QueuesClient } from '../front/queues-client.js';
 import { MetadataStore } from '../persistence/metadata.store.js';
 
-/** Changes a queue's attributes and tags. Every method throws SqsError for wrong input. */
+const mayDelete = (principal: Principal, { name, managed }: TopicState): boolean =>
+  managed && principal.tenant === null && seesTopic(principal, name);
+
+/** Changes, purges and deletes a queue. Every method throws SqsError for wrong input. */
 @Injectable()
 export class ChangeQueue {
   constructor(
     private readonly directory: QueueDirectory,
     private readonly commands: Commands,
     private readonly store: MetadataStore,
+    private readonly queues: QueuesClient,
   ) {}
 
   /** It checks all attributes first. After an outage some may be set: a repeat sets the rest. */
@@ -78,5 +86,44 @@ export class ChangeQueue {
     await this.store.change(queue, ({ tags }) => ({
       tags: Object.fromEntries(Object.entries(tags).filter(([key]) => !keys.includes(key))),
     }));
+  }
+
+  /**
+   * Deletes all messages of a queue. As in SQS, a FIFO queue then takes the same ones again.
+   * @throws the errors of `QueueDirectory.require`, and of a request
+   */
+  async purge(principal: Principal, url: string): Promise<void> {
+    const queue = await this.directory.require(principal, url);
+    await this.queues.purge(principal, queue.subscription.uid);
+    if (!queue.isFifo) return;
+    await this.store.change(queue, ({ purges }) => ({ purges: purges + 1 }));
+    await this.directory.catchUp();
+  }
+
+  /**
+   * Deletes a queue. Its topic goes too, if CreateQueue has made it and no subscription is left.
+   * @throws SqsError, and the errors of the commands
+   */
+  async delete(principal: Principal, url: string): Promise<void> {
+    const queue = await this.directory.requireCurrent(principal, url);
+    const { subscription, topic, metadata } = queue;
+    const deletesTopic =
+      this.directory.neighboursOf(queue).length === 0 &&
+      ownsTopic(metadata, topic) &&
+      mayDelete(principal, topic!);
+    const [source] = this.directory
+      .sourcesLeftBy(subscription)
+      .flatMap((id) => this.directory.find(principal, id) ?? []);
+    // Without the topic, dead letters wait in their queue. With it, they would reach no queue.
+    if (source && !deletesTopic)
+      throw invalid(
+        `The dead letters of ${source.name} would reach no queue. Remove its RedrivePolicy first.`,
+      );
+    await this.commands.send(principal, deleteSubscription, { id: subscription.id });
+    if (deletesTopic)
+      await this.commands
+        .send(principal, deleteTopic, { name: subscription.topic, data: 'delete' })
+        .catch(expecting('CATALOG.TOPIC_HAS_SUBSCRIPTIONS'));
+    await this.directory.catchUp();
   }
 }

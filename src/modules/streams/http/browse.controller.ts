@@ -8,18 +8,19 @@ import { RequestInvalid } from '#common/http/request-errors.js';
 import { parseExactly } from '#common/json/exact-numbers.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { BrowseEvents } from '../use-cases/browse-events.js';
-import { GetEvent } from '../use-cases/get-event.js';
+import { InspectEvents } from '../use-cases/inspect-events.js';
 import { OpenTopicReader } from '../use-cases/open-topic-reader.js';
 import { eventBody, listBody } from './event-bodies.js';
 import { negotiate } from './stream-format.js';
 import { StreamResponder } from './stream-responder.js';
 import { BrowseQueryParameters, EventQuery, oneEvent, pageOfEvents } from './streams.dto.js';
+
+import * as sample from '#kafka/contracts/samples.js';
 
 const JSON_BODY = 'application/json; charset=utf-8';
 
@@ -32,7 +33,7 @@ const stored = { ...sample.envelope, storedAt: sample.at };
 export class BrowseController {
   constructor(
     private readonly browseEvents: BrowseEvents,
-    private readonly getEvent: GetEvent,
+    private readonly inspect: InspectEvents,
     private readonly openReader: OpenTopicReader,
     private readonly responder: StreamResponder,
     private readonly quotas: Quotas,
@@ -95,7 +96,7 @@ export class BrowseController {
     @Res() reply: FastifyReply,
   ): Promise<void> {
     const found = await this.quotas.scan(holderOf(principal), gone, () =>
-      this.getEvent.execute(principal, topic, partition, offset, raw),
+      this.inspect.get(principal, topic, partition, offset, raw),
     );
     await reply.type(JSON_BODY).send(eventBody(found));
   }

@@ -6,13 +6,14 @@ import { ExactNumbers } from '#common/http/body-parsers.js';
 import { ClientGone } from '#common/http/client-gone.decorator.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
 import { Quotas } from '#common/quota/quotas.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { TryFilter } from '../use-cases/try-filter.js';
+import { InspectEvents } from '../use-cases/inspect-events.js';
 import { filterTrialSchema, TryFilterBody, type FilterTrialView } from './streams.dto.js';
+
+import * as sample from '#kafka/contracts/samples.js';
 
 /** Lets a client see a filter's effect before a subscription has it. */
 @ApiTags('topics')
@@ -20,7 +21,7 @@ import { filterTrialSchema, TryFilterBody, type FilterTrialView } from './stream
 @Controller('topics/:topic/try-filter')
 export class TryFilterController {
   constructor(
-    private readonly tryFilter: TryFilter,
+    private readonly inspect: InspectEvents,
     private readonly quotas: Quotas,
   ) {}
 
@@ -54,7 +55,7 @@ export class TryFilterController {
     @Body() body: TryFilterBody,
   ): Promise<FilterTrialView> {
     const tried = await this.quotas.scan(holderOf(principal), gone, () =>
-      this.tryFilter.execute(principal, topic, body),
+      this.inspect.tryFilter(principal, topic, body),
     );
     const events = tried.map(({ storedAtMs, ...event }) => ({
       ...event,

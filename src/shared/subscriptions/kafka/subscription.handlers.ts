@@ -22,10 +22,8 @@ import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { GapList } from '../persistence/gaps.js';
 import { KindStore } from '../persistence/kind.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
-import { FindOperation } from '../use-cases/find-operation.js';
-import { GetDeliveryStatuses } from '../use-cases/get-delivery-statuses.js';
 import { GetStats } from '../use-cases/get-stats.js';
-import { ListBacklogs } from '../use-cases/list-backlogs.js';
+import { InspectSubscriptions } from '../use-cases/inspect-subscriptions.js';
 import { SeekSubscription } from '../use-cases/seek-subscription.js';
 
 /** Creates the controller for the messages that every delivery kind handles. */
@@ -37,10 +35,8 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
       private readonly store: KindStore,
       private readonly gapList: GapList,
       private readonly getStats: GetStats,
-      private readonly getStatuses: GetDeliveryStatuses,
-      private readonly listBacklogs: ListBacklogs,
+      private readonly inspect: InspectSubscriptions,
       private readonly seekSubscription: SeekSubscription,
-      private readonly findOperation: FindOperation,
     ) {}
 
     @HandlesEvent(subscriptionDeleted, module)
@@ -64,12 +60,12 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
 
     @HandlesRequest(requests.deliveryStatuses)
     deliveryStatuses(@Payload() request: DeliveryStatusRequest): Promise<DeliveryStatuses> {
-      return this.getStatuses.execute(request);
+      return this.inspect.deliveryStatuses(request);
     }
 
     @HandlesRequest(requests.backlogs)
     backlogs(@Payload() request: BacklogRequest): Promise<BacklogPage> {
-      return this.listBacklogs.execute(request);
+      return this.inspect.backlogs(request);
     }
 
     @HandlesRequest(requests.gaps)
@@ -84,7 +80,7 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
 
     @HandlesRequest(requests.operation)
     operation(@Payload() request: { readonly operationId: string }): Promise<OperationState> {
-      return this.findOperation.execute(request.operationId);
+      return this.inspect.operation(request.operationId);
     }
   }
   return SubscriptionHandlers;

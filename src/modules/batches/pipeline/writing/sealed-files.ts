@@ -4,7 +4,9 @@
 import { randomBytes } from 'node:crypto';
 
 import { sleep } from '#common/async/wait.js';
+import { LogError } from '#kafka/client/log.errors.js';
 import type { Gap } from '#kafka/client/position.js';
+import { FRESH_MS } from '#kafka/client/read/chunk-cache.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { FilePeriod } from '../../domain/file-period.js';
 import { fileNameOf, folderOf } from '../../domain/layout.js';
@@ -13,9 +15,38 @@ import { contentOf, withContent, type EpochPosition, type Seal } from '../../dom
 import { spoolHolderOf } from '../../domain/store-holder.js';
 import { faultOf } from '../../domain/writer.errors.js';
 import { readRange } from '../reading/read-range.js';
-import { mayHaveErasedEvents, type BatchStart } from './erased-events.js';
 import { FileOffsets, matchingEvents, startFileAttempt } from './file-events.js';
 import type { OwnedPartition } from './owned-partition.js';
+
+/** When a batch got its first event, in Unix milliseconds, and that event's offset. */
+interface BatchStart {
+  readonly openedAt: number;
+  readonly firstOffset: number;
+}
+
+/**
+ * Whether compaction or DeleteRecords may have erased events since the batch collected them. The
+ * retention moves the log's start just like DeleteRecords, so its events count too
+ * (docs/design/files.md). False if Kafka cannot answer, because the batch may be the only copy.
+ */
+async function mayHaveErasedEvents(
+  { services, partition }: OwnedPartition,
+  { openedAt, firstOffset }: BatchStart,
+): Promise<boolean> {
+  const now = services.clock.now().getTime();
+  if (now - openedAt <= FRESH_MS) return false;
+  const { admin } = services.eventLog;
+  const { topic } = services.subscription;
+  try {
+    const configs = await admin.topicConfigs(topic);
+    if (configs['cleanup.policy']?.includes('compact')) return true;
+    const starts = await admin.knownOffsets(topic, 'earliest', [partition]);
+    return (starts.get(partition) ?? 0) > firstOffset;
+  } catch (error) {
+    if (error instanceof LogError) return false;
+    throw error;
+  }
+}
 
 const SEAL_BYTES = 6;
 const REREAD_PERMIT_MS = 10_000;

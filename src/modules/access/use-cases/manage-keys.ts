@@ -1,12 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
 
+import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { hashOf, newApiKey } from '#shared/auth/api-key.js';
 import { ADMIN, type Principal } from '#shared/auth/principal.js';
 import { newSecretAccessKey } from '#shared/auth/secret-access-key.js';
-import { KeyExists } from '../domain/access.errors.js';
+import { KeyExists, KeyNotFound } from '../domain/access.errors.js';
 import type { ApiKeyRecord } from '../domain/api-key-record.js';
 import { checkedExpiry } from '../domain/key-expiry.js';
 import { checkedRights, type KeyRights } from '../domain/key-rights.js';
@@ -29,20 +30,21 @@ export interface CreatedKey {
   readonly secretAccessKey: string | null;
 }
 
-/**
- * Creates an API key and stores only its hash. The secret for SQS is stored encrypted, because a
- * hash cannot verify a signature.
- */
+/** Creates and reads API keys. */
 @Injectable()
-export class CreateKey {
+export class ManageKeys {
   constructor(
     private readonly store: KeyStore,
     private readonly cipher: Cipher,
     @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
-  /** @throws KeyRightsInvalid, KeyExpiryInvalid, KeyOutlivesCreator, KeyExists */
-  async execute(
+  /**
+   * Creates an API key and stores only its hash. The secret for SQS is stored encrypted, because a
+   * hash cannot verify a signature.
+   * @throws KeyRightsInvalid, KeyExpiryInvalid, KeyOutlivesCreator, KeyExists
+   */
+  async create(
     creator: Principal,
     { id, expiresAt, sqs, ...rights }: KeyInput,
   ): Promise<CreatedKey> {
@@ -64,5 +66,19 @@ export class CreateKey {
     };
     await this.store.add(creator, record);
     return { record, key, secretAccessKey };
+  }
+
+  /** Reads a key's rights. @throws KeyNotFound */
+  async get(id: string): Promise<ApiKeyRecord> {
+    const key = await this.store.find(id);
+    if (!key) throw new KeyNotFound(id);
+    return key;
+  }
+
+  /** Lists keys by id, a page at a time. @throws CursorInvalid */
+  async list(limit: number, cursor: string | undefined): Promise<Page<ApiKeyRecord>> {
+    const [afterId] = cursor === undefined ? [null] : decodePageCursor(cursor, 1);
+    const after = afterId === null ? null : String(afterId);
+    return pageOf(await this.store.list(limit + 1, after), limit, ({ id }) => [id]);
   }
 }

@@ -2,13 +2,19 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { DEFAULT_PAGE_LIMIT } from '#common/collections/paging.js';
 import { compileFilter } from '#common/events/filter/compile-filter.js';
-import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { EventNotFound } from '#common/events/topic.errors.js';
+import { EVENT_LOG, type EventLog, type LogRecord } from '#kafka/client/event-log.js';
+import { LogOffsetOutOfRange } from '#kafka/client/log.errors.js';
+import { readRecord } from '#kafka/client/read-record.js';
 import { tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { readOnce } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
-import { BrowseStart } from '../reading/browse-start.js';
+import { BrowseStart, foundEvent, type BrowsedTopic } from '../reading/browse-start.js';
+import type { FoundEvent } from '../reading/reader-items.js';
 import { BackwardScan } from '../reading/reverse-scan.js';
+
+const WAIT_MS = 2_000;
 
 /** A filter, and the events to try it on. */
 export interface FilterTrial {
@@ -30,9 +36,9 @@ export interface TriedEvent {
   readonly matches: boolean;
 }
 
-/** Applies a filter to the last events of each partition. */
+/** Reads a few events of a topic once, without a cursor. */
 @Injectable()
-export class TryFilter {
+export class InspectEvents {
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
     private readonly start: BrowseStart,
@@ -40,11 +46,46 @@ export class TryFilter {
   ) {}
 
   /**
+   * Returns the event at a position.
+   * @throws TopicNotFound, TopicForbidden, EventNotFound, LogUnavailable, RegistryUnavailable
+   */
+  async get(
+    principal: Principal,
+    name: string,
+    partition: number,
+    offset: number,
+    raw = false,
+  ): Promise<FoundEvent> {
+    const topic = await this.start.requireTopic(principal, name);
+    const record = await this.recordAt(topic, partition, offset);
+    if (record === undefined) throw new EventNotFound({ topic: name, partition, offset });
+    const event = await readOnce(this.decoder, record, { tenant: principal.tenant, raw });
+    if (event === undefined) throw new EventNotFound({ topic: name, partition, offset });
+    return foundEvent(principal, record, event);
+  }
+
+  private async recordAt(
+    { name, id }: BrowsedTopic,
+    partition: number,
+    offset: number,
+  ): Promise<LogRecord | undefined> {
+    const ends = await this.log.admin.offsets(name, 'latest', [partition]);
+    if (offset >= (ends.get(partition) ?? 0)) return undefined;
+    try {
+      return await readRecord(this.log, { topic: name, topicId: id, partition, offset }, WAIT_MS);
+    } catch (error) {
+      if (error instanceof LogOffsetOutOfRange) return undefined;
+      throw error;
+    }
+  }
+
+  /**
+   * Applies a filter to the last events of each partition.
    * @returns the events, newest first
    * @throws TopicNotFound, TopicForbidden, TenantForbidden, FilterInvalid, LogUnavailable,
    *   RegistryUnavailable
    */
-  async execute(principal: Principal, name: string, trial: FilterTrial): Promise<TriedEvent[]> {
+  async tryFilter(principal: Principal, name: string, trial: FilterTrial): Promise<TriedEvent[]> {
     const tenant = tenantFor(principal, trial.tenant);
     const passes = compileFilter(trial.filter);
     const limit = trial.limit ?? DEFAULT_PAGE_LIMIT;

@@ -1,24 +1,44 @@
 import { Injectable } from '@nestjs/common';
 
-import { sortedPage, type ColumnOf, type PageRequest } from '#common/collections/sorted-page.js';
+import {
+  contains,
+  passes,
+  sortedPage,
+  type ColumnOf,
+  type PageRequest,
+} from '#common/collections/sorted-page.js';
 import { LogUnavailable } from '#kafka/client/log.errors.js';
 import { GroupNotFound } from '../domain/cluster.errors.js';
 import { membersOf } from '../domain/groups.js';
-import { positionList } from '../domain/lists.js';
+import { groupList, positionList } from '../domain/lists.js';
 import { ClusterReadings } from '../readings/cluster-readings.js';
 
-/** Describes one group. */
+interface GroupFilter {
+  readonly q?: string;
+  readonly owner?: string;
+}
+
+/** Lists and describes Kafka's consumer groups. */
 @Injectable()
-export class DescribeGroup {
+export class InspectGroups {
   constructor(private readonly readings: ClusterReadings) {}
 
-  /** Its state and members. @throws GroupNotFound, LogUnavailable */
-  async execute(id: string) {
+  /** Lists the groups of Millrace and of other programs. @throws LogUnavailable, CursorInvalid */
+  async list(query: GroupFilter & PageRequest<ColumnOf<typeof groupList>>) {
+    const { groups, ...observed } = await this.readings.groups.get();
+    const rows = groups
+      .map(({ summary }) => summary)
+      .filter(({ id, owner }) => contains(id, query.q) && passes(owner, query.owner));
+    return { ...sortedPage(rows, groupList, query), ...observed };
+  }
+
+  /** A group's state and members. @throws GroupNotFound, LogUnavailable */
+  async describe(id: string) {
     const { summary, facts, observed } = await this.find(id);
     return { ...summary, members: membersOf(facts), ...observed };
   }
 
-  /** A page of its partitions. @throws GroupNotFound, LogUnavailable, CursorInvalid */
+  /** A page of a group's partitions. @throws GroupNotFound, LogUnavailable, CursorInvalid */
   async partitions(id: string, query: PageRequest<ColumnOf<typeof positionList>>) {
     const { positions, observed } = await this.find(id);
     return { ...sortedPage(positions, positionList, query), ...observed };

@@ -1,0 +1,92 @@
+import { Injectable } from '@nestjs/common';
+
+import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import { requireIfMatch } from '#common/entities/etag.js';
+import {
+  schemaCheckingOf,
+  type SchemaChecking,
+  schemasState,
+} from '#kafka/contracts/catalog.contracts.js';
+import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { auditEntry, topicSubject } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
+import { SchemaNotFound, CatalogReadOnly } from '../domain/catalog.errors.js';
+import type { SchemaSubject, SchemaVersion, SubjectSummary } from '../domain/event-schema.js';
+import { SchemaStore } from '../persistence/schema.store.js';
+import { TopicStore } from '../persistence/topic.store.js';
+import { InspectTopics } from './inspect-topics.js';
+
+/** An event type with a version of its schema, and how its topic uses schemas. */
+export interface FoundSchema {
+  readonly subject: SchemaSubject;
+  /** Undefined: the type has no schema. */
+  readonly version: SchemaVersion | undefined;
+  readonly checking: SchemaChecking;
+}
+
+/** Reads and deletes a topic's event types. `PutSchema` creates and changes them. */
+@Injectable()
+export class ManageSchemas {
+  constructor(
+    private readonly inspectTopics: InspectTopics,
+    private readonly schemas: SchemaStore,
+    private readonly topics: TopicStore,
+    @InjectUnitOfWork('catalog') private readonly unitOfWork: UnitOfWork,
+  ) {}
+
+  /**
+   * Reads an event type with the newest version of its schema, or with a given one.
+   * @throws TopicForbidden, TopicNotFound, SchemaNotFound
+   */
+  async get(
+    principal: Principal,
+    topic: string,
+    type: string,
+    number?: number,
+  ): Promise<FoundSchema> {
+    const stored = await this.inspectTopics.stored(principal, topic);
+    const subject = await this.schemas.find(stored.uid, type);
+    const version =
+      subject && (await this.schemas.findVersion(subject.uid, number ?? subject.newest));
+    if (subject === undefined || (number !== undefined && version === undefined))
+      throw new SchemaNotFound(topic, type, number);
+    return { subject, version, checking: schemaCheckingOf(stored) };
+  }
+
+  /**
+   * Lists the event types of a topic, sorted by name.
+   * @throws TopicForbidden, TopicNotFound, CursorInvalid
+   */
+  async list(
+    principal: Principal,
+    topic: string,
+    limit: number,
+    cursor: string | undefined,
+  ): Promise<Page<SubjectSummary>> {
+    const { uid } = await this.inspectTopics.stored(principal, topic);
+    const afterType = cursor === undefined ? undefined : String(decodePageCursor(cursor, 1)[0]);
+    const rows = await this.schemas.list(uid, limit + 1, afterType);
+    return pageOf(rows, limit, ({ type }) => [type]);
+  }
+
+  /**
+   * Removes an event type from its topic's catalogue, with all versions of its schema.
+   * @throws TopicForbidden, TopicNotFound, CatalogReadOnly, SchemaNotFound, PreconditionFailed
+   */
+  async delete(principal: Principal, name: string, type: string, ifMatch?: string): Promise<void> {
+    if (principal.tenant !== null) throw new CatalogReadOnly();
+    const topic = await this.inspectTopics.stored(principal, name);
+    await this.unitOfWork.run(async (tx) => {
+      await this.topics.lock(tx.manager, topic.uid);
+      const subject = await this.schemas.find(topic.uid, type, tx.manager);
+      if (subject === undefined) throw new SchemaNotFound(name, type);
+      requireIfMatch(ifMatch, subject);
+      await this.schemas.remove(tx.manager, subject.uid);
+      tx.publishState(schemasState, subject.uid, subject.version + 1, null);
+      const details = { eventType: type, version: subject.newest };
+      recordAction(tx, auditEntry(principal, 'schema.deleted', topicSubject(topic), details));
+    });
+  }
+}

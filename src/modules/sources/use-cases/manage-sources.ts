@@ -1,0 +1,105 @@
+import { Injectable } from '@nestjs/common';
+
+import { decodePageCursor, pageOf, type Page, afterId } from '#common/collections/paging.js';
+import { requireIfMatch } from '#common/entities/etag.js';
+import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
+import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { seesTenant, seesTopic } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
+import { CLEARED_AT_ONCE } from '#shared/auth/tenant-fence/tenant-fence.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
+import type { Refusal } from '../domain/source-activity.js';
+import { SourceNotFound } from '../domain/source.errors.js';
+import type { Source } from '../domain/source.js';
+import { ActivityStore } from '../persistence/activity.store.js';
+import { SourceStore } from '../persistence/source.store.js';
+
+/** A source of another tenant or topic than the key's looks like a missing one. @throws SourceNotFound */
+export function requireVisible(principal: Principal, source: Source | undefined): Source {
+  const isVisible =
+    source !== undefined &&
+    seesTenant(principal, source.tenant) &&
+    seesTopic(principal, source.topic);
+  if (!isVisible) throw new SourceNotFound();
+  return source;
+}
+
+interface SourceQuery {
+  readonly topic?: string;
+  readonly tenant?: string;
+  readonly limit: number;
+  readonly cursor?: string;
+}
+
+/** Reads and deletes sources. `PutSource` creates and changes them. */
+@Injectable()
+export class ManageSources {
+  constructor(
+    private readonly store: SourceStore,
+    private readonly activity: ActivityStore,
+    @InjectUnitOfWork('sources') private readonly unitOfWork: UnitOfWork,
+  ) {}
+
+  /** Returns a source. @throws SourceNotFound */
+  async get(principal: Principal, id: string): Promise<Source> {
+    return requireVisible(principal, await this.store.find(id));
+  }
+
+  /** Returns a page of the sources that the caller may see, sorted by id. @throws CursorInvalid */
+  async list(principal: Principal, query: SourceQuery): Promise<Page<Source>> {
+    const { topic, tenant, limit, cursor } = query;
+    const rows = await this.store.list({
+      tenants: [principal.tenant, tenant].filter((each) => typeof each === 'string'),
+      topic,
+      amongTopics: principal.topics,
+      afterId: cursor === undefined ? '' : String(decodePageCursor(cursor, 1)[0]),
+      limit: limit + 1,
+    });
+    return pageOf(rows, limit, ({ id }) => [id]);
+  }
+
+  /**
+   * Returns a page of the last refusals of a source, from all processes, newest first.
+   * @throws SourceNotFound, CursorInvalid
+   */
+  async refusals(
+    principal: Principal,
+    id: string,
+    { limit, cursor }: { readonly limit: number; readonly cursor?: string },
+  ): Promise<Page<Refusal>> {
+    const { uid } = await this.get(principal, id);
+    const rows = await this.activity.refusalsOf(uid, afterId(cursor ?? null), limit + 1);
+    return pageOf(rows, limit, (row) => [row.id]);
+  }
+
+  /**
+   * Deletes a source, which closes its URL in every process.
+   * @throws SourceNotFound, PreconditionFailed
+   */
+  async delete(principal: Principal, id: string, ifMatch: string | undefined): Promise<void> {
+    await this.unitOfWork.run(async (tx) => {
+      const source = requireVisible(principal, await this.store.lockId(tx.manager, id));
+      requireIfMatch(ifMatch, source);
+      await this.remove(tx, principal, source);
+    });
+  }
+
+  /** Deletes some sources of a deleted tenant. @returns how many */
+  async ofTenant(tx: UnitOfWorkTransaction, { id, actor }: ClearRequest): Promise<number> {
+    const sources = await this.store.lockByTenant(tx.manager, id, CLEARED_AT_ONCE);
+    for (const source of sources) await this.remove(tx, actor, source);
+    return sources.length;
+  }
+
+  private async remove(
+    tx: UnitOfWorkTransaction,
+    actor: ClearRequest['actor'],
+    source: Source,
+  ): Promise<void> {
+    await this.store.remove(tx, source);
+    recordAction(tx, auditEntry(actor, 'source.deleted', subjectOf('source', source)));
+  }
+}

@@ -1,0 +1,72 @@
+import { Inject, Injectable } from '@nestjs/common';
+
+import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
+import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
+import type {
+  DeliveryStatus,
+  DeliveryStatuses,
+  DeliveryStatusRequest,
+} from '#kafka/contracts/delivery-status.js';
+import { backlogOf } from '../domain/backlog.js';
+import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
+import { KindStore } from '../persistence/kind.store.js';
+import { OperationStore } from '../persistence/operations.js';
+import { SubscriptionDirectory } from '../subscription-directory.js';
+import { OperationNotFound } from '../subscription.errors.js';
+import { PAGE_SIZE, ReadBacklogs } from './read-backlogs.js';
+
+/** Answers questions about the progress of one kind's subscriptions. */
+@Injectable()
+export class InspectSubscriptions {
+  constructor(
+    @Inject(KIND_ADAPTER) private readonly adapter: KindAdapter,
+    private readonly directory: SubscriptionDirectory,
+    private readonly store: KindStore,
+    private readonly read: ReadBacklogs,
+    private readonly operations: OperationStore,
+  ) {}
+
+  /**
+   * Returns the delivery status of one event in several subscriptions. It waits up to 1 s for
+   * subscriptions that this process lacks.
+   * @throws DatabaseUnavailable
+   */
+  async deliveryStatuses(request: DeliveryStatusRequest): Promise<DeliveryStatuses> {
+    const { directory } = this;
+    const rows = await this.store.statusRows(request);
+    if (rows.some(({ uid }) => directory.find(uid) === undefined)) await directory.caughtUp();
+    const statuses: Record<string, DeliveryStatus> = {};
+    for (const row of rows) {
+      const subscription = directory.find(row.uid);
+      if (subscription === undefined) continue;
+      statuses[row.uid] = {
+        ...this.adapter.statusOf(subscription, request, row),
+        truncatedAt: row.truncatedAt?.toISOString(),
+      };
+    }
+    return { statuses };
+  }
+
+  /**
+   * Returns the backlogs and the health of all subscriptions of a kind, in pages.
+   * @throws LogUnavailable, DatabaseUnavailable
+   */
+  async backlogs({ after }: BacklogRequest): Promise<BacklogPage> {
+    const remaining = [...this.directory.values()]
+      .filter(({ uid }) => uid > (after ?? ''))
+      .sort((a, b) => (a.uid < b.uid ? -1 : 1));
+    const page = remaining.slice(0, PAGE_SIZE);
+    const backlogs = (await this.read.execute(page)).flatMap(
+      ({ state, facts, bounds, stored }) =>
+        backlogOf(state, facts, bounds, stored?.judgement.health) ?? [],
+    );
+    return { backlogs, next: remaining.length > PAGE_SIZE ? page.at(-1)!.uid : null };
+  }
+
+  /** Returns the progress of an operation. @throws OperationNotFound, DatabaseUnavailable */
+  async operation(id: string): Promise<OperationState> {
+    const found = await this.operations.find(id);
+    if (found === undefined) throw new OperationNotFound(id);
+    return found;
+  }
+}
