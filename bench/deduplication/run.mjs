@@ -30,7 +30,7 @@ const publish = (topic, size) =>
     measureMs,
   });
 
-/** The least that a claim costs: Postgres alone inserts bare keys. @returns keys a second */
+/** The least that a reservation costs: Postgres alone inserts bare keys. @returns keys a second */
 async function floor() {
   await database.query('CREATE TABLE floor (key uuid PRIMARY KEY)');
   const began = performance.now();
@@ -51,23 +51,23 @@ async function floor() {
 async function fill(ids) {
   await database.query(`
     SET maintenance_work_mem = '512MB';
-    TRUNCATE claims, receipts;
-    ALTER TABLE claims DROP CONSTRAINT claims_pkey;
-    DROP INDEX claims_by_expiry;
-    INSERT INTO claims (key, attempt, expires_at, from_offset, window_seconds, partition, event_index)
+    TRUNCATE reservations, stored_offsets;
+    ALTER TABLE reservations DROP CONSTRAINT reservations_pkey;
+    DROP INDEX reservations_by_expiry;
+    INSERT INTO reservations (key, attempt, expires_at, from_offset, window_seconds, partition, event_index)
     SELECT md5(n::text)::uuid, '00000000-0000-0000-0000-000000000000', now() + interval '1 hour',
       0, 3600, 0, 0
     FROM (SELECT generate_series(1, ${ids}) AS n) AS numbers;
-    CREATE INDEX claims_by_expiry ON claims (expires_at);
-    ALTER TABLE claims ADD PRIMARY KEY (key) WITH (fillfactor = 70)`);
-  await database.query('VACUUM ANALYZE claims');
+    CREATE INDEX reservations_by_expiry ON reservations (expires_at);
+    ALTER TABLE reservations ADD PRIMARY KEY (key) WITH (fillfactor = 70)`);
+  await database.query('VACUUM ANALYZE reservations');
   await database.query('CHECKPOINT');
 }
 
 async function compare(ids, size) {
   const rounds = [];
   for (let round = 0; round < Number(values.rounds); round += 1) {
-    if (ids === 0) await database.query('TRUNCATE claims, receipts');
+    if (ids === 0) await database.query('TRUNCATE reservations, stored_offsets');
     const results = {};
     for (const topic of round % 2 === 0 ? ['plain', 'once'] : ['once', 'plain'])
       results[topic] = await publish(topic, size);
@@ -95,9 +95,9 @@ try {
     process.stdout.write(`${formatTable([await compare(ids, 1), await compare(ids, 100)])}\n`);
   }
   const { rows: sizes } = await database.query(
-    `SELECT pg_total_relation_size('claims') / count(*) AS bytes FROM claims`,
+    `SELECT pg_total_relation_size('reservations') / count(*) AS bytes FROM reservations`,
   );
-  process.stdout.write(`A claim takes ${sizes[0].bytes} bytes.\n`);
+  process.stdout.write(`A reservation takes ${sizes[0].bytes} bytes.\n`);
 } finally {
   await database.end();
   await platform.remove();

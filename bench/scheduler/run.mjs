@@ -146,10 +146,10 @@ const SEED = `
       fingerprint, key_id, publish_at, sweep_at)
     SELECT c.id, c.seq, c.uid, topic, topic_uid, tenant, source, c.id, type, fingerprint, key_id, at, at
     FROM copies c, scheduled_events WHERE topic = 'rest'
-  ), counted AS (UPDATE lanes SET waiting = $1, bytes = bytes * $1 WHERE topic = 'rest')
-  INSERT INTO unpublished_events (seq, message_id, uid, lane, topic, topic_uid, publish_at, bytes,
+  ), counted AS (UPDATE due_lists SET waiting = $1, bytes = bytes * $1 WHERE topic = 'rest')
+  INSERT INTO unpublished_events (seq, message_id, uid, list, topic, topic_uid, publish_at, bytes,
     attributes, data)
-  SELECT c.seq, c.id, c.uid, lane, topic, topic_uid, at, bytes, attributes, data
+  SELECT c.seq, c.id, c.uid, list, topic, topic_uid, at, bytes, attributes, data
   FROM copies c, unpublished_events WHERE topic = 'rest'`;
 
 /** The processor time of the application and of its connections to Postgres. */

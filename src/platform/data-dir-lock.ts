@@ -63,13 +63,13 @@ async function isStale(path: string): Promise<boolean> {
  * Links a listening socket to the path, unless another process has. Rivals may see the same stale
  * socket, and a late one would remove its successor. So the removal needs a lock of the same kind.
  */
-async function claim(draft: string, path: string): Promise<boolean> {
+async function tryLock(draft: string, path: string): Promise<boolean> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     if (await linkTo(draft, path)) return true;
     if (await isAnswered(path)) return false;
     if (!(await isStale(path))) continue;
     const removal = `${path}.x`;
-    if (!(await claim(draft, removal))) return false;
+    if (!(await tryLock(draft, removal))) return false;
     try {
       if (await isStale(path)) await rm(path, { force: true });
     } finally {
@@ -100,7 +100,7 @@ export async function lockDataDir(dataDir: string): Promise<DataDirLock> {
     new Promise<void>((resolve) => {
       server.close(() => resolve());
     });
-  if (!(await claim(draft, path))) {
+  if (!(await tryLock(draft, path))) {
     await close();
     await rm(draft, { force: true });
     throw new StartRefused(

@@ -124,9 +124,10 @@ async function explained(dataDir: string, error: unknown): Promise<unknown> {
 
 /**
  * Provides everything that the settings do not name: keys, an embedded Postgres and an embedded
- * broker. With an embedded server, it locks the data directory. Then it claims the database.
- * @param stopping ends the servers' restarts, and the waiting for Kafka and Postgres; the start then
- *   rejects with its reason
+ * broker. With an embedded server, it locks the data directory. Then it binds the database to this
+ * installation.
+ * @param stopping ends the servers' restarts, and the waiting for Kafka and Postgres; the start
+ *   then rejects with its reason
  * @param onSpawned called when both servers are starting: only then is there time for other work
  * @throws StartRefused if something fails; no server is running then
  */
@@ -160,14 +161,14 @@ export async function startPlatform(
       kafka: { brokers, ssl, tlsFiles, sasl, prefix },
     };
     // The Kafka client loads only now, so that it does not delay the servers.
-    const { claimDatabase } = await import('./database/claim-database.js');
+    const { bindDatabase } = await import('./database/bind-database.js');
     const { describeMissingPermissions } = await import('./kafka-permissions.js');
     const lacking = started.broker
       ? undefined
       : await unlessAborted(describeMissingPermissions(settings.kafka), stopping);
     // The start goes on, because somebody may be granting them now.
     if (lacking) log.warn(lacking);
-    const claimed = claimDatabase(settings, log, stopping).catch(async (error: unknown) => {
+    const bound = bindDatabase(settings, log, stopping).catch(async (error: unknown) => {
       // The operator could take the new file for the original one.
       if (encryptionKeyCreated && error instanceof EncryptionKeyRefused)
         await removeEncryptionKey(dataDir);
@@ -175,7 +176,7 @@ export async function startPlatform(
         ? new StartRefused(`${error.message} ${lacking}`)
         : error;
     });
-    const poolSizes = await unlessAborted(claimed, stopping);
+    const poolSizes = await unlessAborted(bound, stopping);
     return {
       settings,
       overrides: {

@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 
 import { moduleNames } from '#kafka/contracts/module-names.js';
 import { urlOf } from '#platform/application.js';
-import { healthLimits } from '#shared/subscriptions/domain/judge-health.js';
+import { healthLimits } from '#shared/subscriptions/domain/assess-health.js';
 import { QueueWorker } from '../e2e/support/queue-worker.js';
 import { publishLabels } from '../e2e/support/webhooks.js';
 import { expire } from '../support/expire.js';

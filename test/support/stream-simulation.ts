@@ -11,7 +11,7 @@ import type {
 import { decodeCursor, encodeCursor } from '#modules/streams/domain/cursor.js';
 import { commitOfSkipped } from '#modules/streams/domain/skipped.js';
 import type { GapStore, MetGap } from '#modules/streams/persistence/gap.store.js';
-import type { Claim } from '#modules/streams/persistence/lease.store.js';
+import type { Grant } from '#modules/streams/persistence/lease.store.js';
 import type { ItemSink } from '#modules/streams/reading/reader-items.js';
 import { Reader } from '#modules/streams/reading/reader.js';
 import type { Decoder } from '#modules/streams/reading/record-events.js';
@@ -102,7 +102,7 @@ export class StreamSimulation {
     };
     const reader = new Reader(services, this.state, { id: 'r', keyUid: 'key', startingPoint }, 'k');
     this.turnedBack();
-    reader.acquire(this.claims());
+    reader.acquire(this.grants());
     return reader;
   }
 
@@ -115,8 +115,8 @@ export class StreamSimulation {
       if (!this.held.includes(partition) || !held.includes(partition)) this.epochs[partition]! += 1;
     this.held = held;
     this.turnedBack();
-    this.reader.release(this.claims());
-    this.reader.acquire(this.claims());
+    this.reader.release(this.grants());
+    this.reader.acquire(this.grants());
   }
 
   change(type: Type): void {
@@ -260,7 +260,7 @@ export class StreamSimulation {
     }
   }
 
-  claims(): readonly Claim[] {
+  grants(): readonly Grant[] {
     return this.held.map((partition) => ({
       partition,
       epoch: this.epochs[partition]!,

@@ -90,7 +90,7 @@ import { SendExample } from './use-cases/send-example.js';
     TopicReconciler,
     // A schema may be large.
     tableSource(schemasState, SchemaSubjectEntity, schemaStateOf, {
-      batch: 50,
+      pageSize: 50,
       where: withSchema,
     }),
     tableSource(topicsState, TopicEntity, topicStateOf, { where: { status: 'active' } }),

@@ -10,9 +10,10 @@ import { SchemaFaultsController } from './http/schema-faults.controller.js';
 import { PublishHandlers } from './kafka/publish.handlers.js';
 import { StoreHandlers } from './kafka/store.handlers.js';
 import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
-import { PostgresClaimStore } from './persistence/claim.store.js';
+import { PostgresReservationStore } from './persistence/reservation.store.js';
 import { CreateIngest1798228800012 } from './persistence/migrations/1798228800012-create-ingest.js';
 import { AddClaims1798243380000 } from './persistence/migrations/1798243380000-add-claims.js';
+import { NameReservations1798243620002 } from './persistence/migrations/1798243620002-name-reservations.js';
 import { SchemaFaultStore } from './persistence/schema-fault.store.js';
 import { CompiledSchemas } from './publishing/compiled-schemas.js';
 import { TopicLogs } from './publishing/deduplication/topic-logs.js';
@@ -21,8 +22,8 @@ import { TopicRules } from './publishing/topic-rules.js';
 import { CheckEvents } from './use-cases/check-events.js';
 import { CountSchemaFaults } from './use-cases/count-schema-faults.js';
 import { CountTenantEvents } from './use-cases/count-tenant-events.js';
-import { ExpireClaims } from './use-cases/expire-claims.js';
-import { LimitClaims } from './use-cases/limit-claims.js';
+import { ExpireReservations } from './use-cases/expire-reservations.js';
+import { LimitReservations } from './use-cases/limit-reservations.js';
 import { LimitTenantRates } from './use-cases/limit-tenant-rates.js';
 import { ListSchemaFaults } from './use-cases/list-schema-faults.js';
 import { PublishEvents } from './use-cases/publish-events.js';
@@ -40,6 +41,7 @@ import { StoreOnce } from './use-cases/store-once.js';
         CreateIngest1798228800012,
         AddClaims1798243380000,
         CreateTenantFence1798243440000,
+        NameReservations1798243620002,
       ],
     }),
     TransportModule.forModule({ module: 'ingest' }),
@@ -54,9 +56,9 @@ import { StoreOnce } from './use-cases/store-once.js';
     PublishEvents,
     StoreOnce,
     TopicLogs,
-    PostgresClaimStore,
-    ExpireClaims,
-    LimitClaims,
+    PostgresReservationStore,
+    ExpireReservations,
+    LimitReservations,
     LimitTenantRates,
     EventRoutes,
     PublishHttpRoute,

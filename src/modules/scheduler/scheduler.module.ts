@@ -14,6 +14,7 @@ import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { DueEventStore } from './persistence/due-event.store.js';
 import { CreateScheduler1798243400000 } from './persistence/migrations/1798243400000-create-scheduler.js';
 import { IndexTenants1798243440003 } from './persistence/migrations/1798243440003-index-tenants.js';
+import { NameDueLists1798243620001 } from './persistence/migrations/1798243620001-name-due-lists.js';
 import { ScheduleStore } from './persistence/schedule.store.js';
 import { ScheduledEventStore } from './persistence/scheduled-event.store.js';
 import { ChangeScheduledEvent } from './use-cases/change-scheduled-event.js';
@@ -41,6 +42,7 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
         CreateScheduler1798243400000,
         CreateTenantFence1798243440000,
         IndexTenants1798243440003,
+        NameDueLists1798243620001,
       ],
     }),
     TransportModule.forModule({ module: 'scheduler', sendsRequests: true }),

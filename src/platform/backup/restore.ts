@@ -51,12 +51,12 @@ class NewDirectory {
   private readonly topNames = new Set<string>();
   private ownerOf: Owners = () => undefined;
   private firstCreated: string | undefined;
-  private isClaimed = false;
+  private isOccupied = false;
 
   constructor(private readonly dataDir: string) {}
 
   /** Only one restore or start can create `format`. @throws BackupFailed unless it is empty */
-  async claim(): Promise<void> {
+  async occupy(): Promise<void> {
     const { dataDir } = this;
     const format = join(dataDir, 'format');
     if ((await readFile(format, 'utf8').catch(unlessMissing)) === RESTORING)
@@ -69,7 +69,7 @@ class NewDirectory {
     const handle = await open(format, 'wx', 0o600).catch((error: unknown) => {
       throw errorCode(error) === 'EEXIST' ? notEmpty(dataDir) : error;
     });
-    this.isClaimed = true;
+    this.isOccupied = true;
     await handle.close();
     await writeFile(format, RESTORING, { flush: true });
     await this.setOwner('format');
@@ -104,7 +104,7 @@ class NewDirectory {
 
   /** Removes all that this restore has created, and nothing else. */
   async undo(): Promise<void> {
-    if (!this.isClaimed) return;
+    if (!this.isOccupied) return;
     this.topNames.delete(LOST_AND_FOUND);
     for (const name of [...this.topNames, 'format'])
       await rm(join(this.dataDir, name), { recursive: true, force: true });
@@ -167,7 +167,7 @@ export const check = (file: string, watch: Watch): Promise<Backup> =>
 export async function restore(file: string, dataDir: string, watch: Watch): Promise<Backup> {
   const directory = new NewDirectory(dataDir);
   try {
-    await directory.claim();
+    await directory.occupy();
     const backup = await read(file, 'Restoring', watch, (entry) => directory.add(entry));
     await directory.complete();
     return backup;

@@ -91,7 +91,7 @@ async function allowedConnections(session: Session): Promise<AllowedConnections>
   return row;
 }
 
-async function claimSchemas(
+async function bindSchemas(
   session: Session,
   settings: DatabaseUse,
   log: PlatformLog,
@@ -130,7 +130,7 @@ export function prepareDatabase(
         `MILLRACE_DATABASE_CONNECTIONS is ${wanted}, but Postgres allows ${allowed}. Millrace stays within ${allowed}.`,
       );
     for (const module of modulesWithSchema) await refuseMixedSchema(session, module);
-    await claimSchemas(session, settings, log, retired);
+    await bindSchemas(session, settings, log, retired);
     return poolSizes;
   });
 }

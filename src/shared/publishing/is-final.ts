@@ -7,7 +7,9 @@ const FINAL_KINDS: ReadonlySet<ErrorKind> = new Set([
   'too-large',
 ]);
 
-/** Too many claims last for hours, and the events of other tenants must not wait behind them. */
+/**
+ * Too many reservations last for hours, and the events of other tenants must not wait behind them.
+ */
 const FINAL_CODES: ReadonlySet<string> = new Set([
   'ACCESS.TENANT_DELETED',
   'INGEST.SCHEMA_UNUSABLE',

@@ -17,7 +17,7 @@ import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { unitOfWorkOf } from '#kafka/transport/tokens.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
-import { healthLimits } from './domain/judge-health.js';
+import { healthLimits } from './domain/assess-health.js';
 import { DecodingReports } from './health/decoding-reports.js';
 import { EventSampler } from './health/event-sampler.js';
 import { HEALTH_LIMITS } from './health/health-limits.js';
@@ -33,6 +33,7 @@ import { KindStore, storeOf } from './persistence/kind.store.js';
 import { CreateSubscriptions1798228800003 } from './persistence/migrations/1798228800003-create-subscriptions.js';
 import { AddHealth1798243220000 } from './persistence/migrations/1798243220000-add-health.js';
 import { AddDecoding1798243540000 } from './persistence/migrations/1798243540000-add-decoding.js';
+import { NameAssessments1798243620003 } from './persistence/migrations/1798243620003-name-assessments.js';
 import { OperationStore } from './persistence/operations.js';
 import { SUBSCRIPTION_KIND, SubscriptionDirectory } from './subscription-directory.js';
 import { CheckHealth, HEALTH_REPORTED } from './use-cases/check-health.js';
@@ -84,6 +85,7 @@ export class SubscriptionKitModule {
       CreateSubscriptions1798228800003,
       AddHealth1798243220000,
       AddDecoding1798243540000,
+      NameAssessments1798243620003,
       ...options.migrations,
     ];
     return {

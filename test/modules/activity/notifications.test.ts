@@ -24,7 +24,7 @@ import { healthIncidents } from '#modules/activity/domain/notifications/notifica
 import { IncidentStore } from '#modules/activity/persistence/incident.store.js';
 import { SendNotifications } from '#modules/activity/use-cases/notifications/send-notifications.js';
 import { healthySince } from '#shared/subscriptions/domain/health.js';
-import { healthLimits } from '#shared/subscriptions/domain/judge-health.js';
+import { healthLimits } from '#shared/subscriptions/domain/assess-health.js';
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { CheckHealth } from '#shared/subscriptions/use-cases/check-health.js';
 import { uniqueName } from '../../support/client.js';

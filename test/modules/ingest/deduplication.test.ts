@@ -7,12 +7,12 @@ import { toRecord } from '#common/events/codec/to-record.js';
 import { topicsState } from '#kafka/contracts/catalog.contracts.js';
 import type { PublishedEvent } from '#kafka/contracts/ingest.contracts.js';
 import { stopApp } from '#platform/application.js';
-import { PostgresClaimStore } from '../../../src/modules/ingest/persistence/claim.store.js';
-import { ExpireClaims } from '../../../src/modules/ingest/use-cases/expire-claims.js';
+import { PostgresReservationStore } from '../../../src/modules/ingest/persistence/reservation.store.js';
+import { ExpireReservations } from '../../../src/modules/ingest/use-cases/expire-reservations.js';
 import {
-  LimitClaims,
-  MAX_TENANT_CLAIMS,
-} from '../../../src/modules/ingest/use-cases/limit-claims.js';
+  LimitReservations,
+  MAX_TENANT_RESERVATIONS,
+} from '../../../src/modules/ingest/use-cases/limit-reservations.js';
 import { TcpProxy } from '../../crash/support/tcp-proxy.js';
 import { eventually } from '../../support/eventually.js';
 import { startModules } from '../../support/module-app.js';
@@ -67,19 +67,20 @@ const publish = (via: IngestApp, topic: string, body: string, options?: PublishO
 const idsIn = async (topic: string) =>
   (await app.stored(topic)).map(({ headers }) => headers['ce_id']);
 
-/** Resolves when every claim has its receipt. */
-const receiptsSaved = () =>
+/** Resolves when every reservation has its stored offsets. */
+const offsetsSaved = () =>
   eventually(
-    () => sql('SELECT key FROM claims WHERE attempt NOT IN (SELECT attempt FROM receipts)'),
+    () =>
+      sql('SELECT key FROM reservations WHERE attempt NOT IN (SELECT attempt FROM stored_offsets)'),
     (rows: unknown[]) => rows.length === 0,
   );
 
-/** Makes all claims older. */
+/** Makes all reservations older. */
 const age = (seconds: number) =>
-  sql(`UPDATE claims SET expires_at = expires_at - interval '${seconds} seconds';
-       UPDATE receipts SET expires_at = expires_at - interval '${seconds} seconds'`);
+  sql(`UPDATE reservations SET expires_at = expires_at - interval '${seconds} seconds';
+       UPDATE stored_offsets SET expires_at = expires_at - interval '${seconds} seconds'`);
 
-beforeEach(() => sql('DELETE FROM claims'));
+beforeEach(() => sql('DELETE FROM reservations'));
 
 describe('a topic with deduplicationSeconds', () => {
   it('answers a repeat like its original, whatever its data, and counts it apart', async () => {
@@ -131,20 +132,20 @@ describe('a topic with deduplicationSeconds', () => {
     expect(events.map(({ offset }) => stored[offset])).toEqual([...batches, ...batches].flat());
   });
 
-  it('finds an event in the log if its receipt is lost', async () => {
+  it('finds an event in the log if its stored offset is lost', async () => {
     const { name } = await createTopic(3_600);
     const first = await publish(app, name, batchOf('a', 'b'), { type: BATCH });
-    await receiptsSaved();
-    await sql('DELETE FROM receipts');
+    await offsetsSaved();
+    await sql('DELETE FROM stored_offsets');
     const repeat = await publish(other, name, '{}', { query: '?id=b&source=/s' });
     expect(repeat.body).toEqual({ ...(first.body['events'] as object[])[1], duplicate: true });
   });
 
-  it("takes over a claim without an event, although a foreign record has the event's id", async () => {
+  it("takes over a reservation without an event, although a foreign record has the event's id", async () => {
     const { name } = await createTopic(3_600);
     await publish(app, name, batchOf('a'), { type: BATCH });
-    await receiptsSaved();
-    await sql('UPDATE claims SET attempt = gen_random_uuid()');
+    await offsetsSaved();
+    await sql('UPDATE reservations SET attempt = gen_random_uuid()');
     await app.log.publisher.publish(name, [toRecord({ ...eventOf('a'), extensions: {} })]);
     await age(60);
     const { body } = await publish(app, name, '{}', { query: '?id=a&source=/s' });
@@ -153,33 +154,33 @@ describe('a topic with deduplicationSeconds', () => {
     expect(await app.metrics()).toMatch(/^millrace_ingest_claims_taken_over_total [1-9]/m);
   });
 
-  it('does not trust a receipt for an offset that the log has lost', async () => {
+  it('does not trust a stored offset that the log has lost', async () => {
     const { name } = await createTopic(3_600);
     await publish(app, name, '{}', { query: '?id=a' });
-    await receiptsSaved();
-    await sql(`UPDATE receipts SET places = int4send(0) || int4send(0) || float8send(7)`);
+    await offsetsSaved();
+    await sql(`UPDATE stored_offsets SET places = int4send(0) || int4send(0) || float8send(7)`);
     await publish(app, name, '{}', { query: '?id=a' });
     expect(await idsIn(name)).toEqual(['a', 'a']);
   });
 
-  it('stores a repeat after the window, and removes only expired claims', async () => {
+  it('stores a repeat after the window, and removes only expired reservations', async () => {
     const { name } = await createTopic(3_600);
     await publish(app, name, batchOf('a', 'b'), { type: BATCH });
-    await receiptsSaved();
+    await offsetsSaved();
     await age(2 * 3_600);
     await publish(app, name, batchOf('a'), { type: BATCH });
     expect(await idsIn(name)).toEqual(['a', 'b', 'a']);
-    await app.app.get(ExpireClaims, { strict: false }).execute(new AbortController().signal);
+    await app.app.get(ExpireReservations, { strict: false }).execute(new AbortController().signal);
     await eventually(
-      () => sql('SELECT key FROM claims'),
+      () => sql('SELECT key FROM reservations'),
       (rows: unknown[]) => rows.length === 1,
     );
     expect(await app.metrics()).toMatch(/^millrace_ingest_claims_bytes [1-9]/m);
   });
 });
 
-describe('a tenant with too many claims', () => {
-  it('gets 429 for new events until claims expire, and keeps nobody else out', async () => {
+describe('a tenant with too many reservations', () => {
+  it('gets 429 for new events until reservations expire, and keeps nobody else out', async () => {
     const [{ name }, plain] = [await createTopic(3_600), await createTopic(0)];
     const [full, beside] = ['full', 'beside'].map((tenant) => app.createKey({ tenant }).key);
     const send = (id: string, key = full, topic = name) =>
@@ -188,13 +189,13 @@ describe('a tenant with too many claims', () => {
       eventually(
         () =>
           app.app
-            .get(LimitClaims, { strict: false })
+            .get(LimitReservations, { strict: false })
             .execute()
             .then(() => app.metrics()),
         (metrics) => metrics.includes(`\nmillrace_ingest_full_tenants ${tenants}\n`),
       );
     await sql(
-      `INSERT INTO claim_counts VALUES ('full', now() + interval '1 day', ${MAX_TENANT_CLAIMS - 1})`,
+      `INSERT INTO reservation_counts VALUES ('full', now() + interval '1 day', ${MAX_TENANT_RESERVATIONS - 1})`,
     );
     await send('a');
     await untilFull(1);
@@ -205,30 +206,30 @@ describe('a tenant with too many claims', () => {
     expect(await send('a')).toMatchObject({ status: 202, body: { duplicate: true } });
     expect((await send('c', beside)).status).toBe(202);
     expect((await send('d', full, plain.name)).status).toBe(202);
-    await sql(`UPDATE claim_counts SET expires_at = now() WHERE claims > 1000`);
+    await sql(`UPDATE reservation_counts SET expires_at = now() WHERE reservations > 1000`);
     await untilFull(0);
     await send('b');
     expect(await idsIn(name)).toEqual(['a', 'c', 'b']);
   });
 });
 
-describe('the store of claims', () => {
+describe('the store of reservations', () => {
   it('gives each of many concurrent repeats its own place, with one statement', async () => {
-    const store = app.app.get(PostgresClaimStore, { strict: false });
+    const store = app.app.get(PostgresReservationStore, { strict: false });
     const attempt = newUid();
     const places = Array.from({ length: 200 }, (_, index) =>
       index === 1 ? undefined : { partition: index, offset: 2 ** 40 + index, leaderEpoch: 3 },
     );
-    const claims = places.map((_, index) => {
+    const reservations = places.map((_, index) => {
       const identity = { key: String(index).padStart(32, '0'), windowSeconds: 3_600 };
       return { identity, index, partition: 0, fromOffset: 0 };
     });
-    await store.claim(attempt, claims);
+    await store.reserve(attempt, reservations);
     store.confirm({ attempt, places, windowSeconds: 3_600 });
-    await receiptsSaved();
+    await offsetsSaved();
     const query = jest.spyOn(database(), 'query');
-    const held = await Promise.all(claims.map(({ identity }) => store.find([identity.key])));
-    const reads = query.mock.calls.filter(([text]) => text.includes('FROM claims WHERE key'));
+    const held = await Promise.all(reservations.map(({ identity }) => store.find([identity.key])));
+    const reads = query.mock.calls.filter(([text]) => text.includes('FROM reservations WHERE key'));
     query.mockRestore();
     expect(held.flat().map(({ place }) => place)).toEqual(places);
     expect(reads).toHaveLength(1);
@@ -284,7 +285,7 @@ describe('Idempotency-Key', () => {
     const send = () => publish(app, name, batchOf('i'.repeat(5_000)), keyed('k', { type: BATCH }));
     const [first] = (await send()).body['events'] as PublishedEvent[];
     expect((await send()).body).toEqual({ events: [{ ...first, duplicate: true }] });
-    expect(await sql('SELECT event_id FROM claims')).toEqual([{ event_id: null }]);
+    expect(await sql('SELECT event_id FROM reservations')).toEqual([{ event_id: null }]);
   });
 
   it('belongs to one topic and tenant', async () => {

@@ -246,7 +246,7 @@ describe('a queue', () => {
     const stall = async () => (await other.app.get(KindStore).backlogs([queue.uid]))[0]?.stall;
     expect(await eventually(stall, Boolean)).toMatchObject(why);
     const health = async () =>
-      (await other.app.get(HealthStore).find([queue.uid])).get(queue.uid)?.judgement.health;
+      (await other.app.get(HealthStore).find([queue.uid])).get(queue.uid)?.assessment.health;
     expect(await eventually(health, (found) => found?.state === 'stalled')).toMatchObject(why);
     know({ ...queue, settings: { ...queue.settings, maxOutstanding: 2 } });
     await eventually(stall, (found) => !found);

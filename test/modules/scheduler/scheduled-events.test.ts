@@ -37,7 +37,7 @@ async function makeDue(topic: string): Promise<void> {
   await app.sql(
     `WITH named AS (UPDATE scheduled_events SET publish_at = now() - interval '1 s' WHERE topic = $1),
        moved AS (UPDATE unpublished_events SET publish_at = now() - interval '1 s' WHERE topic = $1)
-     UPDATE lanes SET first_at = now() WHERE topic = $1`,
+     UPDATE due_lists SET first_at = now() WHERE topic = $1`,
     topic,
   );
   get(DispatchEvents).wake();
@@ -57,14 +57,14 @@ function hold(topic: string): () => void {
   return release;
 }
 
-/** The lanes whose counts differ from their events. */
-const wrongLanes = () =>
-  app.sql(`SELECT topic FROM lanes l WHERE (waiting, failed, bytes) <> (
+/** The due lists whose counts differ from their events. */
+const wrongDueLists = () =>
+  app.sql(`SELECT topic FROM due_lists l WHERE (waiting, failed, bytes) <> (
     SELECT count(*) FILTER (WHERE waiting), count(*) FILTER (WHERE NOT waiting),
-      coalesce(sum(bytes), 0) FROM unpublished_events e WHERE e.lane = l.lane)`);
+      coalesce(sum(bytes), 0) FROM unpublished_events e WHERE e.list = l.list)`);
 
 afterEach(async () => {
-  if ((await wrongLanes()).length > 0) throw new Error('The counts of a lane are wrong.');
+  if ((await wrongDueLists()).length > 0) throw new Error('The counts of a due list are wrong.');
 });
 
 describe('scheduling', () => {
@@ -206,7 +206,7 @@ describe('scheduling', () => {
       await app.schedule(other, `${FAR}&id=a`, { key });
       const limit = column === 'bytes' ? tenantLimits.bytes : tenantLimits.events;
       const fill = (by: number) =>
-        app.sql(`UPDATE lanes SET ${column} = ${column} + $2 WHERE topic = $1`, other, by);
+        app.sql(`UPDATE due_lists SET ${column} = ${column} + $2 WHERE topic = $1`, other, by);
       await fill(limit - 1);
       const answers = [
         await app.schedule(topic, FAR, { key }),
@@ -358,7 +358,7 @@ describe('the dispatcher', () => {
       () => settles.mock.calls.length,
       (calls) => calls >= 2,
     );
-    await app.sql(`UPDATE lanes SET held_until = now() WHERE topic = $1`, topic);
+    await app.sql(`UPDATE due_lists SET held_until = now() WHERE topic = $1`, topic);
     expect(await app.drained(topic)).toEqual(idsUpTo(3));
   });
 
@@ -393,7 +393,7 @@ describe('the dispatcher', () => {
     );
     jest.restoreAllMocks();
     const takeOver = async () => {
-      await app.sql(`UPDATE lanes SET held_until = now() WHERE topic = $1`, topic);
+      await app.sql(`UPDATE due_lists SET held_until = now() WHERE topic = $1`, topic);
       return get(PublishDueEvents).execute(topic);
     };
     await eventually(takeOver, (undecided) => undecided === undefined);

@@ -81,10 +81,10 @@ describe('schedules, in two processes', () => {
 
   it('catches up on all runs once and in order, and piles none up while they cannot go out', async () => {
     const { id, topic } = await create({ missed: 'all' });
-    const holdLane = (until: string | null) =>
-      main.sql(`UPDATE lanes SET held_until = $2 WHERE topic = $1`, topic.name, until);
+    const holdDueList = (until: string | null) =>
+      main.sql(`UPDATE due_lists SET held_until = $2 WHERE topic = $1`, topic.name, until);
     await main.schedule(topic.name, FAR);
-    await holdLane(daysAgo(-1));
+    await holdDueList(daysAgo(-1));
     await setBack(id, 150);
     // This one is further behind, so its turn comes after that of the first.
     const witness = await create();
@@ -97,7 +97,7 @@ describe('schedules, in two processes', () => {
     );
     expect(await unpublished(topic.name)).toBe(101);
 
-    await holdLane(null);
+    await holdDueList(null);
     main.app.get(DispatchEvents, { strict: false }).wake();
     expect(await afterLastRun(id, 'published')).toMatchObject({ lastSkipped: null });
     expect(await timesIn(topic.name)).toEqual(lastDays(150));
@@ -139,14 +139,17 @@ describe('schedules, in two processes', () => {
     const { id, topic } = await create({ missed: 'all' });
     const forget = () => main.app.get(ForgetOldEvents, { strict: false }).execute();
     const failed = () =>
-      main.sql<{ failed: number }>(`SELECT failed::int FROM lanes WHERE topic = $1`, topic.name);
+      main.sql<{ failed: number }>(
+        `SELECT failed::int FROM due_lists WHERE topic = $1`,
+        topic.name,
+      );
     main.apply(topicsState, topic.uid, null);
     await setBack(id, 105);
     wake();
     const { lastRun } = await afterLastRun(id, 'failed');
     expect(lastRun?.error?.code).toBe('CATALOG.TOPIC_NOT_FOUND');
     await forget();
-    await eventually(failed, ([lane]) => lane?.failed === 100);
+    await eventually(failed, ([list]) => list?.failed === 100);
     expect(await unpublished(topic.name)).toBe(100);
 
     await main.client.must('DELETE', `/v1/topics/${topic.name}/scheduled-events/${lastRun!.id}`);

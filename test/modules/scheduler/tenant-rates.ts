@@ -52,15 +52,15 @@ export function describeTenantRates(app: () => SchedulerApp): void {
       await app().scheduleBatch(topic, past, events);
       await app().schedule(topic, `${NOW}&id=free`);
       await app().until(topic, 'free', 'published');
-      // The lane has had its turn, and has got a pause that is shorter than a lease.
+      // The due list has had its turn, and has got a pause that is shorter than a lease.
       await eventually(
         () =>
           app().sql(
-            `SELECT FROM lanes WHERE tenant = $1 AND failures = 0 AND waiting = 5
+            `SELECT FROM due_lists WHERE tenant = $1 AND failures = 0 AND waiting = 5
                AND held_until < now() + interval '1 s'`,
             tenant,
           ),
-        (lanes) => lanes.length === 1,
+        (lists) => lists.length === 1,
       );
       const store = app().app.get(DueEventStore, { strict: false });
       await eventually(

@@ -22,7 +22,7 @@ import {
   defaultDeliveryLimits,
   type DeliveryLimits,
 } from '#shared/delivery/engine/delivery-engine.js';
-import { healthLimits, type HealthLimits } from '#shared/subscriptions/domain/judge-health.js';
+import { healthLimits, type HealthLimits } from '#shared/subscriptions/domain/assess-health.js';
 import { HEALTH_LIMITS } from '#shared/subscriptions/health/health-limits.js';
 import { AppModule } from '../../../src/app.module.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.

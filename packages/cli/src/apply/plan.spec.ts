@@ -168,7 +168,7 @@ describe('the plan', () => {
     [60, ['jobs', 'foreign'], /RETENTION_BELOW_DELAY/],
     [61, ['jobs'], /for 61 s, but its topic would keep events for only 60 s/],
   ])(
-    'judges a shorter retention with a new delay of %i s, and the queues %j',
+    'assesses a shorter retention with a new delay of %i s, and the queues %j',
     (delaySeconds, queues, refused) => {
       const code = 'CATALOG.RETENTION_BELOW_DELAY';
       const queue = { delaySeconds };
@@ -191,7 +191,7 @@ describe('the plan', () => {
     [{ allTenants: true }, ['jobs', 'foreign'], [], /USED_WITHOUT_TENANT/],
     [{ allTenants: true }, ['jobs'], ['stripe'], /USED_WITHOUT_TENANT/],
     [{ name: 'Jobs' }, ['jobs'], [], /^subscriptions.jobs: The topic orders requires a tenant/],
-  ])('judges requireTenant with %j and the users %j, %j', (more, ids, sources, refused) => {
+  ])('assesses requireTenant with %j and the users %j, %j', (more, ids, sources, refused) => {
     const code = 'CATALOG.TOPIC_USED_WITHOUT_TENANT';
     const file = {
       topics: { orders: { requireTenant: true } },
@@ -378,7 +378,7 @@ describe('the plan of schedules and sources', () => {
     ['INGEST.SCHEMA_MISMATCH', { a: { schema: true } }, /^$/],
     ['INGEST.SCHEMA_MISMATCH', {}, /^schedules.daily: No./],
     ['CATALOG.TOPIC_NOT_FOUND', { a: { schema: true } }, /^schedules.daily: No./],
-  ])('judges a schedule that gets %s, with the new schemas %j', (code, schemas, refused) => {
+  ])('assesses a schedule that gets %s, with the new schemas %j', (code, schemas, refused) => {
     const file = { topics: { orders: { schemas } }, schedules: { daily } };
     expect(planned(file, { rehearsals: { daily: { code, message: 'No.' } } }).refused).toMatch(
       refused,
@@ -397,7 +397,7 @@ describe('the plan of schedules and sources', () => {
       /the schedule daily stays/,
     ],
     ['a schedule that moves away', { schedules: [view('daily', { topic: 'old' })] }, /^$/],
-  ])('judges the deletion of the topic of %s', (_, users, refused) => {
+  ])('assesses the deletion of the topic of %s', (_, users, refused) => {
     const file = { owns: { topics: ['*'] }, topics: { orders: null }, schedules: { daily } };
     const present = {
       ...users,

@@ -23,7 +23,7 @@ const hasStatus = (error: unknown, status: number): boolean =>
   error instanceof MillraceError && error.status === status;
 
 /** A process stays ready without its schema registry, but its subscriptions will wait. */
-const judged = (check: Check): Check =>
+const assessed = (check: Check): Check =>
   check.name === 'schema-registry' && check.detail?.startsWith('Warning: ')
     ? { ...check, ok: false, detail: check.detail.replace('Warning: ', '') }
     : check;
@@ -48,7 +48,7 @@ async function doctor(session: Session) {
   const key = { name: 'key', ok: !refusal, detail: refusal?.message ?? 'Millrace accepts it.' };
   const isKafkaUp = parts.every(({ name, ok }) => ok || name !== 'kafka');
   const permissions = refusal || !isKafkaUp ? [] : await checkPermissions(session);
-  const checks: readonly Check[] = [address, ...parts.map(judged), clock, key, ...permissions];
+  const checks: readonly Check[] = [address, ...parts.map(assessed), clock, key, ...permissions];
   for (const check of checks) {
     const { name, ok, detail = ok ? 'ready' : 'not ready' } = check;
     await session.show(check, `${ok ? 'ok    ' : 'FAILED'}  ${name}: ${detail}`);

@@ -117,7 +117,7 @@ describe('the Kafka client', () => {
     [{ retriable: true }, true, true],
     [{ retriable: false }, false, true],
     [{ retriable: true, type: 'UNKNOWN_TOPIC_OR_PARTITION' }, false, false],
-  ])('judges a failure of kafkajs by its first cause, %j', (facts, transient, mayBeStored) => {
+  ])('assesses a failure of kafkajs by its first cause, %j', (facts, transient, mayBeStored) => {
     const cause = Object.assign(new Error('First'), facts);
     const wrapped = Object.assign(new Error('Gave up', { cause }), { retriable: false });
     expect(errorOf('topic', wrapped)).toMatchObject({

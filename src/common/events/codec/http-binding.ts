@@ -50,7 +50,7 @@ const attributeOf = (parameter: string): string => {
 };
 
 /** Where and when a document was received; provides the defaults of attributes. */
-interface Receipt {
+interface Arrival {
   readonly topic: string;
   readonly receivedAt: Date;
   /** Generates the id of an event without one; default: a random UUID. */
@@ -59,17 +59,17 @@ interface Receipt {
 
 /**
  * Reads a JSON document as an event. Defaults: type is the topic, source `/topics/{topic}`, id a
- * new UUID, and time the time of receipt.
+ * new UUID, and time the time of arrival.
  * @throws EventError
  */
-const readPlainJson = (body: Buffer, query: Query, receipt: Receipt): CloudEvent => {
+const readPlainJson = (body: Buffer, query: Query, arrival: Arrival): CloudEvent => {
   const builder = new EventBuilder();
   for (const parameter of Object.keys(query)) builder.set(attributeOf(parameter), query[parameter]);
   builder.fallback('specversion', '1.0');
-  if (builder.get('id') === undefined) builder.fallback('id', (receipt.newId ?? randomUUID)());
-  builder.fallback('source', `/topics/${receipt.topic}`);
-  builder.fallback('type', receipt.topic);
-  builder.fallback('time', receipt.receivedAt.toISOString());
+  if (builder.get('id') === undefined) builder.fallback('id', (arrival.newId ?? randomUUID)());
+  builder.fallback('source', `/topics/${arrival.topic}`);
+  builder.fallback('type', arrival.topic);
+  builder.fallback('time', arrival.receivedAt.toISOString());
   builder.fallback('datacontenttype', 'application/json');
   requireJson(body, 'The body');
   return builder.build(EventData.provedJson(body));

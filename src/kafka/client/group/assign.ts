@@ -24,16 +24,18 @@ const partitionsToShare = (
     .sort(ascending)
     .flatMap((topic) => partitionsOf(topic, counts));
 
-/** The members that claim to own each partition. More than one is a fault. */
-const claimsOf = (members: readonly AssignedMember[]): ReadonlyMap<string, ReadonlySet<string>> => {
-  const claims = new Map<string, Set<string>>();
+/** The members that say that they own each partition. More than one is a fault. */
+const holdersOf = (
+  members: readonly AssignedMember[],
+): ReadonlyMap<string, ReadonlySet<string>> => {
+  const holders = new Map<string, Set<string>>();
   for (const { memberId, owned } of members) {
     for (const partition of owned) {
       const key = keyOf(partition);
-      claims.set(key, (claims.get(key) ?? new Set()).add(memberId));
+      holders.set(key, (holders.get(key) ?? new Set()).add(memberId));
     }
   }
-  return claims;
+  return holders;
 };
 
 const leastLoaded = (shares: readonly Share[], topic: string): Share | undefined =>
@@ -59,7 +61,7 @@ const moveOne = (shares: readonly Share[]): boolean => {
 const balancedShares = (
   members: readonly AssignedMember[],
   partitions: readonly TopicPartition[],
-  claims: ReadonlyMap<string, ReadonlySet<string>>,
+  holders: ReadonlyMap<string, ReadonlySet<string>>,
 ): readonly Share[] => {
   const shares = members
     .map(({ memberId, topics }) => new Share(memberId, new Set(topics)))
@@ -71,7 +73,7 @@ const balancedShares = (
     const { topic } = partition;
     const able = eligible.get(topic) ?? shares.filter((share) => share.mayHave(topic));
     eligible.set(topic, able);
-    const [holder, ...others] = claims.get(keyOf(partition)) ?? [];
+    const [holder, ...others] = holders.get(keyOf(partition)) ?? [];
     const share = others.length > 0 ? undefined : byId.get(holder ?? '');
     if (share?.mayHave(topic) === true) share.add(partition, true);
     else free.push(partition);
@@ -98,12 +100,12 @@ export const assign = (
   members: readonly AssignedMember[],
   counts: PartitionCounts,
 ): ReadonlyMap<string, readonly TopicPartition[]> => {
-  const claims = claimsOf(members);
-  const shares = balancedShares(members, partitionsToShare(members, counts), claims);
+  const holders = holdersOf(members);
+  const shares = balancedShares(members, partitionsToShare(members, counts), holders);
   return new Map(
     shares.map((share) => {
       const heldByAnother = (partition: TopicPartition): boolean =>
-        [...(claims.get(keyOf(partition)) ?? [])].some((holder) => holder !== share.memberId);
+        [...(holders.get(keyOf(partition)) ?? [])].some((holder) => holder !== share.memberId);
       return [share.memberId, share.partitions().filter((one) => !heldByAnother(one))];
     }),
   );

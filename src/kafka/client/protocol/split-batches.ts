@@ -21,7 +21,7 @@ const faultOf = (bytes: Buffer): string | undefined => {
 };
 
 /** The offset after a batch according to its header. In old formats, a batch is one record. */
-const claimedNext = (bytes: Buffer): number => {
+const declaredNext = (bytes: Buffer): number => {
   const isV2 = bytes.length >= BATCH_HEADER_BYTES && bytes.readInt8(batchLayout.magic) === 2;
   return (isV2 ? lastOffsetAt(bytes, 0) : readLong(bytes, 0)) + 1;
 };
@@ -38,12 +38,12 @@ export function* intactBatches(bytes: Buffer, start = 0): Generator<BatchView> {
     const end = position + length;
     if (end > bytes.length) return;
     if (length < SMALLEST_BATCH_BYTES) {
-      const offset = claimedNext(bytes.subarray(position));
+      const offset = declaredNext(bytes.subarray(position));
       throw new UnreadableBatch('the batch has an invalid length', { offset });
     }
     const batch = bytes.subarray(position, end);
     const fault = faultOf(batch);
-    if (fault !== undefined) throw new UnreadableBatch(fault, { offset: claimedNext(batch), end });
+    if (fault !== undefined) throw new UnreadableBatch(fault, { offset: declaredNext(batch), end });
     yield { header: parseBatchHeader(batch), position, bytes: batch };
     position = end;
   }
@@ -63,7 +63,7 @@ export const firstIntactBatch = (
       return batch && { offset: batch.header.baseOffset, bytes: bytes.subarray(position) };
     } catch (error) {
       if (!(error instanceof UnreadableBatch)) throw error;
-      position = error.claimed?.end;
+      position = error.declared?.end;
     }
   }
   return undefined;

@@ -1,5 +1,5 @@
 /** The end of a damaged batch according to its header, which may be wrong. */
-interface ClaimedEnd {
+interface DeclaredEnd {
   /** The next offset. */
   readonly offset: number;
   /** The position in the response; undefined: the length is invalid. */
@@ -13,7 +13,7 @@ export class UnreadableBatch extends Error {
   /** @param reason follows a colon: `the checksum does not match` */
   constructor(
     readonly reason: string,
-    readonly claimed?: ClaimedEnd,
+    readonly declared?: DeclaredEnd,
   ) {
     super(`A record batch cannot be read: ${reason}.`);
   }

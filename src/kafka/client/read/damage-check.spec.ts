@@ -95,10 +95,12 @@ describe('a damage check', () => {
     expect(await checkAt(57, last)).toEqual([{ from: 57, next: 60, unreadable: reason }]);
   });
 
-  it('reads batches whose offsets a damaged one claims', async () => {
-    const claims = damagedAt(2, (batch) => batch.writeInt32BE(1_000, batchLayout.lastOffsetDelta));
-    expect(await checkAt(6, [claims])).toMatchObject([{ from: 6, next: 9 }]);
-    expect(await checkAt(9, [claims])).toEqual([{ from: 9, next: 60, unreadable: undefined }]);
+  it('reads batches whose offsets a damaged one declares', async () => {
+    const declares = damagedAt(2, (batch) =>
+      batch.writeInt32BE(1_000, batchLayout.lastOffsetDelta),
+    );
+    expect(await checkAt(6, [declares])).toMatchObject([{ from: 6, next: 9 }]);
+    expect(await checkAt(9, [declares])).toEqual([{ from: 9, next: 60, unreadable: undefined }]);
   });
 
   it.each([

@@ -15,7 +15,7 @@ interface DamagedRange {
   /** Here reading can certainly continue: at an intact batch, or at the end of the log. */
   readonly end: number;
   /** The end according to the damaged batch, which may be wrong. */
-  readonly claimed: number | undefined;
+  readonly declared: number | undefined;
 }
 
 /**
@@ -29,10 +29,10 @@ interface DamagedRange {
  * @returns `end` if there is no earlier one
  */
 async function nextReadableOffset(
-  { offset, end, claimed }: DamagedRange,
+  { offset, end, declared }: DamagedRange,
   startAt: (offset: number) => Promise<number | undefined>,
 ): Promise<number> {
-  if (claimed === end) return end;
+  if (declared === end) return end;
   let next = end;
   const isReadable = async (at: number): Promise<boolean> => {
     const start = await startAt(at);
@@ -40,8 +40,8 @@ async function nextReadableOffset(
     next = Math.min(next, start);
     return true;
   };
-  const isPossible = claimed !== undefined && claimed > offset && claimed < end;
-  if (isPossible && (await isReadable(claimed))) return next;
+  const isPossible = declared !== undefined && declared > offset && declared < end;
+  if (isPossible && (await isReadable(declared))) return next;
   let unreadable = offset;
   let readable = end;
   for (let step = 1; readable === end && offset + step < end; step *= 2) {
@@ -152,8 +152,8 @@ export class DamageCheck {
       fetch: FetchAt;
     }>,
   ): Promise<FetchedChunks> {
-    const intact = firstIntactBatch(result.records, damage?.claimed?.end);
-    // A damaged batch may claim offsets of the next one. Then Kafka returns it for these too.
+    const intact = firstIntactBatch(result.records, damage?.declared?.end);
+    // A damaged batch may declare offsets of the next one. Then Kafka returns it for these too.
     if (intact !== undefined && intact.offset <= offset) {
       const behind = decodeFetched({ ...result, records: intact.bytes }, address, offset);
       if (behind.chunks.length > 0) return behind;
@@ -162,8 +162,8 @@ export class DamageCheck {
     const endOffset = isAnswer ? result.endOffset : await this.info.endOffset(address);
     const isBehind = intact !== undefined && intact.offset > offset && intact.offset < endOffset;
     const end = isBehind ? intact.offset : endOffset;
-    const claimed = damage?.claimed?.offset;
-    const next = await nextReadableOffset({ offset, end, claimed }, async (at) =>
+    const declared = damage?.declared?.offset;
+    const next = await nextReadableOffset({ offset, end, declared }, async (at) =>
       baseOffsetOf(await fetch(at, ONE_BATCH)),
     );
     const isEmpty = isAnswer && result.records.length === 0 && next === endOffset;

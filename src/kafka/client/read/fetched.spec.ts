@@ -103,7 +103,7 @@ describe('an unreadable batch', () => {
   it('ends the chunks and needs a check if the checksum does not match', () => {
     const found = decodeFetched(answer(intact(0), damaged(2), intact(4)), address, 0);
     expect(found.chunks).toMatchObject([{ from: 0, next: 2 }]);
-    expect(found.damage?.claimed?.offset).toBe(4);
+    expect(found.damage?.declared?.offset).toBe(4);
     expect(isSuspicious(found, 0)).toBe(false);
     expect(isSuspicious(decodeFetched(answer(damaged(2)), address, 2), 2)).toBe(true);
   });

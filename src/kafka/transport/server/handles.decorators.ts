@@ -30,7 +30,7 @@ class ErrorPassThroughFilter implements ExceptionFilter {
 /** Refuses a record that was begun before. It runs after the guards, so only keys can add rows. */
 class AtMostOnceInterceptor implements NestInterceptor {
   async intercept(context: ExecutionContext, next: CallHandler): Promise<Observable<unknown>> {
-    await context.switchToRpc().getContext<MessageContext>().claim();
+    await context.switchToRpc().getContext<MessageContext>().markStarted();
     return next.handle();
   }
 }

@@ -20,8 +20,8 @@ export interface MessageInfo {
   readonly attachment?: Buffer | undefined;
   readonly transaction?: UnitOfWorkTransaction;
   readonly replied?: Promise<boolean>;
-  /** See `MessageContext.claim`. */
-  readonly claim?: () => Promise<void>;
+  /** See `MessageContext.markStarted`. */
+  readonly markStarted?: () => Promise<void>;
 }
 
 /** The `@Ctx()` of a Kafka handler. Guards get it from `switchToRpc().getContext()`. */
@@ -57,8 +57,8 @@ export class MessageContext extends BaseRpcContext<[MessageInfo]> {
   }
 
   /** Notes that a request has begun. @throws CommandRepeated, DatabaseUnavailable */
-  async claim(): Promise<void> {
-    await this.info.claim?.();
+  async markStarted(): Promise<void> {
+    await this.info.markStarted?.();
   }
 
   /**

@@ -187,7 +187,7 @@ export class RequestProcessor {
       authorization: headers[headerNames.authorization],
       onBehalfOf: isSigned ? headers[headerNames.onBehalfOf] : undefined,
       replied: record.replied,
-      claim: () => this.claim(record),
+      markStarted: () => this.markStarted(record),
     });
     const reply = await within(leftMs, invokeHandler(handler, payload, context), late);
     assertReply(contract, reply);
@@ -205,7 +205,7 @@ export class RequestProcessor {
   }
 
   /** The position identifies the record: a command that is sent again is a new one. */
-  private async claim(record: ConsumedRecord): Promise<void> {
+  private async markStarted(record: ConsumedRecord): Promise<void> {
     const isFirst = await enterInInbox(this.parts.dataSource.manager, positionIdOf(record));
     if (!isFirst) throw new CommandRepeated();
   }

@@ -1,4 +1,4 @@
-import { judge, mayRetire, type Rotation } from './key-rotation.js';
+import { verdictOf, mayRetire, type Rotation } from './key-rotation.js';
 
 const SINCE = new Date('2030-01-01T00:00:00Z');
 const hoursLater = (hours: number) => new Date(SINCE.getTime() + hours * 3_600_000);
@@ -33,12 +33,12 @@ describe('a rotation of the encryption key', () => {
     ['retired', { former: [], retired: ['old'], processes: running('new', 'new,old') }, 'may go'],
   ])('is %s with %j, and retires no key then', (stage, differences, advice) => {
     const rotation = { ...waiting, ...differences };
-    expect(judge(rotation)).toEqual({ stage, message: expect.stringContaining(advice) });
+    expect(verdictOf(rotation)).toEqual({ stage, message: expect.stringContaining(advice) });
     expect(mayRetire(rotation, hoursLater(100), true)).toBe(false);
   });
 
   it('keeps the old key for the longest lease, unless the operator ends its signatures', () => {
-    expect(judge(waiting).message).toContain(hoursLater(12).toISOString());
+    expect(verdictOf(waiting).message).toContain(hoursLater(12).toISOString());
     expect(mayRetire(waiting, hoursLater(11.9), false)).toBe(false);
     expect(mayRetire(waiting, hoursLater(12), false)).toBe(true);
     expect(mayRetire(waiting, SINCE, true)).toBe(true);

@@ -97,7 +97,7 @@ function withFormerKeys(rotation: Rotation): Verdict {
 }
 
 /** Says where a rotation stands. */
-export function judge(rotation: Rotation): Verdict {
+export function verdictOf(rotation: Rotation): Verdict {
   const other = rotation.processes.find(({ keys }) => keys[0] !== rotation.key);
   if (other !== undefined) {
     const message = `The process ${nameOf(other)} writes with the key ${other.keys[0]}, and others with ${rotation.key}: restart each process with the new key first.`;
@@ -108,4 +108,4 @@ export function judge(rotation: Rotation): Verdict {
 
 /** @param endsSignatures whether the operator gives up the receipts, tokens and sessions */
 export const mayRetire = (rotation: Rotation, now: Date, endsSignatures: boolean): boolean =>
-  judge(rotation).stage === 'waiting' && (endsSignatures || now >= signaturesEndOf(rotation)!);
+  verdictOf(rotation).stage === 'waiting' && (endsSignatures || now >= signaturesEndOf(rotation)!);

@@ -1,6 +1,11 @@
 import { OptionalField } from '#common/http/fields.js';
 import * as s from '#common/json/schema.js';
-import { judge, rotationStages, signaturesEndOf, type Rotation } from '../domain/key-rotation.js';
+import {
+  verdictOf,
+  rotationStages,
+  signaturesEndOf,
+  type Rotation,
+} from '../domain/key-rotation.js';
 
 /** Body of POST /v1/encryption/reencrypt. */
 export class ReencryptBody {
@@ -44,7 +49,7 @@ export type EncryptionView = s.Infer<typeof encryptionSchema>;
 
 /** Shows a rotation with its verdict. */
 export const encryptionView = (rotation: Rotation): EncryptionView => ({
-  ...judge(rotation),
+  ...verdictOf(rotation),
   key: rotation.key,
   formerKeys: rotation.former,
   signaturesEndAt: signaturesEndOf(rotation)?.toISOString() ?? null,

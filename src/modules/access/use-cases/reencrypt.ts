@@ -9,7 +9,7 @@ import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RotationNotReady } from '../domain/access.errors.js';
-import { judge, mayRetire, type Rotation } from '../domain/key-rotation.js';
+import { verdictOf, mayRetire, type Rotation } from '../domain/key-rotation.js';
 import { SurveyRotation, timely } from './survey-rotation.js';
 
 /**
@@ -34,7 +34,7 @@ export class Reencrypt {
     return this.survey.withLog(async (log) => {
       const facts = await timely(log.callRoll());
       const found = this.survey.rotationOf(facts);
-      const { stage, message } = judge(found);
+      const { stage, message } = verdictOf(found);
       if (stage === 'idle' || stage === 'retired') return found;
       if (stage !== 'reencrypting' && stage !== 'waiting') throw new RotationNotReady(message);
       const soleSince = found.soleSince ?? (await this.begin(caller, log, found));

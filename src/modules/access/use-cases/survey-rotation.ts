@@ -19,7 +19,7 @@ import { InjectRequestClient } from '#kafka/transport/tokens.js';
 import { TransportCore } from '#kafka/transport/transport-core.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { RotationNotReady } from '../domain/access.errors.js';
-import { judge, type ModuleProgress, type Rotation } from '../domain/key-rotation.js';
+import { verdictOf, type ModuleProgress, type Rotation } from '../domain/key-rotation.js';
 import { ReencryptKeys } from './reencrypt-keys.js';
 
 /** The other modules that store something with the encryption key. */
@@ -50,7 +50,8 @@ export class SurveyRotation {
     return this.withLog(async (log) => {
       const facts = await timely(log.callRoll());
       const rotation = this.rotationOf(facts);
-      if (rotation.former.length === 0 || judge(rotation).stage === 'switching') return rotation;
+      if (rotation.former.length === 0 || verdictOf(rotation).stage === 'switching')
+        return rotation;
       return { ...rotation, modules: await this.askModules(facts, false) };
     });
   }

@@ -40,11 +40,11 @@ export class SampleStore {
     events: Increments,
   ): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
-      const [, claimed] = await manager.query<[unknown, number]>(
+      const [, won] = await manager.query<[unknown, number]>(
         `UPDATE topic_sample SET number = $1, at = $2 WHERE number + 1 = $1`,
         [number, at],
       );
-      if (claimed === 0) return;
+      if (won === 0) return;
       await manager.query(
         `WITH forgotten AS (DELETE FROM topic_ends WHERE uid = ANY ($4::uuid[]))
          INSERT INTO topic_ends SELECT * FROM unnest($1::uuid[], $2::text[], $3::json[])
@@ -75,11 +75,11 @@ export class SampleStore {
     lag: Increments,
   ): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
-      const claimed = await manager.query<unknown[]>(
+      const won = await manager.query<unknown[]>(
         `INSERT INTO lag_samples VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING minute`,
         [minute, unavailable],
       );
-      if (claimed.length > 0) await addCounts(manager, lag);
+      if (won.length > 0) await addCounts(manager, lag);
     });
   }
 }

@@ -15,7 +15,7 @@ import { floorOf, type Progress } from '../domain/progress.js';
 import type {
   BatchSubscription,
   Change,
-  Claim,
+  Ownership,
   ProgressStore,
 } from '../pipeline/writing/writer-ports.js';
 import { ensurePartitions, lockSubscription, type SubscriptionRow } from './subscription-rows.js';
@@ -172,7 +172,10 @@ export class PostgresProgressStore implements ProgressStore {
     private readonly deliveries: DeliveryMetrics,
   ) {}
 
-  async claim(subscription: BatchSubscription, partition: number): Promise<Claim | undefined> {
+  async acquire(
+    subscription: BatchSubscription,
+    partition: number,
+  ): Promise<Ownership | undefined> {
     const [[row]] = await this.transaction(async ({ manager }) => {
       await ensurePartitions(manager, subscription, [partition]);
       return manager.query<[{ epoch: number; progress: Progress }[]]>(

@@ -36,16 +36,16 @@ export interface Original extends Place {
 /** The stored event for an event of a request: an earlier one, or the one at this index. */
 export type Representative = Original | number;
 
-/** Which events of a request to store, and which identities to claim for that. */
+/** Which events of a request to store, and which identities to reserve for that. */
 export interface Plan {
   /** For each event. An event that represents itself is stored. */
   readonly representatives: readonly Representative[];
   /** The identities that no earlier event has, each with the index of the event that it names. */
-  readonly claims: readonly { readonly identity: Identity; readonly index: number }[];
+  readonly reservations: readonly { readonly identity: Identity; readonly index: number }[];
 }
 
 const DIGEST_CHARACTERS = 32;
-/** Bounds a claim's size. A longer id was not generated, so the repeat brings it again. */
+/** Bounds a reservation's size. A longer id was not generated, so the repeat brings it again. */
 const MAX_KEPT_ID_LENGTH = 128;
 
 /** The first 16 bytes of SHA-256, in hex. */
@@ -88,7 +88,7 @@ export function planOf(
   originals: ReadonlyMap<string, Original>,
 ): Plan {
   const known = new Map<string, Representative>(originals);
-  const claims: Plan['claims'][number][] = [];
+  const reservations: Plan['reservations'][number][] = [];
   const representatives = identities.map((names, own) => {
     const match = names.find(({ key }) => known.has(key));
     const representative = match === undefined ? own : known.get(match.key)!;
@@ -97,9 +97,9 @@ export function planOf(
       if (identity === match) break;
       const { key, eventId } = identity;
       known.set(key, typeof representative === 'number' ? index : { ...representative, eventId });
-      claims.push({ identity, index });
+      reservations.push({ identity, index });
     }
     return representative;
   });
-  return { representatives, claims };
+  return { representatives, reservations };
 }

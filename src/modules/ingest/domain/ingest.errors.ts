@@ -35,8 +35,8 @@ export class PartlyStored extends errorClass('INGEST.PARTLY_STORED', 'unavailabl
 /** It is not known yet whether an event is a repeat. This request has stored nothing. */
 export class RepeatUndecided extends errorClass('INGEST.REPEAT_UNDECIDED', 'unavailable') {}
 
-/** The tenant has as many claims as it may. This request has stored nothing. */
-export class TooManyClaims extends errorClass('INGEST.TOO_MANY_CLAIMS', 'overloaded') {
+/** The tenant has as many reservations as it may. This request has stored nothing. */
+export class TooManyReservations extends errorClass('INGEST.TOO_MANY_CLAIMS', 'overloaded') {
   constructor(limit: number) {
     super(
       `Millrace remembers at most ${limit} deduplicated events of a tenant. Try again when older ones have expired.`,

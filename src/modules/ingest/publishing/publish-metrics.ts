@@ -39,7 +39,7 @@ export class PublishMetrics {
   });
   private readonly takeovers = new Counter({
     name: 'millrace_ingest_claims_taken_over_total',
-    help: 'Claims that a repeat took over, because the log did not have their event.',
+    help: 'Reservations that a repeat took over, because the log did not have their event.',
     registers: [],
   });
   private readonly rateLimited = new Counter({
@@ -68,9 +68,9 @@ export class PublishMetrics {
     this.undecided.inc();
   }
 
-  /** Adds claims whose event was not in the log. */
-  countTakeovers(claims: number): void {
-    this.takeovers.inc(claims);
+  /** Adds reservations whose event was not in the log. */
+  countTakeovers(reservations: number): void {
+    this.takeovers.inc(reservations);
   }
 
   /** Adds events that a tenant's rate has refused for now. */

@@ -14,7 +14,7 @@ import type { Principal } from '#shared/auth/principal.js';
 import { EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
 import { acceptAll, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
 import type { Deduplication } from '../domain/deduplication.js';
-import { TooManyClaims } from '../domain/ingest.errors.js';
+import { TooManyReservations } from '../domain/ingest.errors.js';
 import {
   isNew,
   isRejectedWithoutKey,
@@ -29,7 +29,7 @@ import { PublishSpans } from '../publishing/publish-spans.js';
 import { TopicRules } from '../publishing/topic-rules.js';
 import { CountSchemaFaults } from './count-schema-faults.js';
 import { CountTenantEvents } from './count-tenant-events.js';
-import { LimitClaims } from './limit-claims.js';
+import { LimitReservations } from './limit-reservations.js';
 import { LimitTenantRates } from './limit-tenant-rates.js';
 import { StoreOnce, type OncePublication } from './store-once.js';
 
@@ -71,7 +71,7 @@ export class PublishEvents {
     private readonly faults: CountSchemaFaults,
     private readonly tenants: CountTenantEvents,
     private readonly once: StoreOnce,
-    private readonly claims: LimitClaims,
+    private readonly reservations: LimitReservations,
     private readonly rates: LimitTenantRates,
     quotas: Quotas,
     @Optional() private readonly tracer?: EventTracer,
@@ -84,7 +84,8 @@ export class PublishEvents {
    * @throws TopicForbidden, TopicNotFound
    * @throws TransportUnavailable if Kafka is not available to look up the topic or a schema
    * @throws BatchTooLarge, EventError, TenantRateExceeded, LogOverloaded if no event was stored
-   * @throws IdempotencyKeyReused, RepeatUndecided, TooManyClaims, DatabaseUnavailable with deduplication
+   * @throws IdempotencyKeyReused, RepeatUndecided, TooManyReservations, DatabaseUnavailable with
+   *   deduplication
    * @throws LogError if a single event was not stored; after LogUnavailable, it may have been
    * @throws PartlyStored if some events of a batch were not stored
    */
@@ -96,10 +97,10 @@ export class PublishEvents {
     let accepted: readonly AcceptedEvent[];
     try {
       accepted = acceptAll(events, batch, admission);
-      const full = this.claims.refusalOf(principal.tenant);
+      const full = this.reservations.refusalOf(principal.tenant);
       if (full !== undefined && isDeduplicated(topic, publication)) throw full;
     } catch (refusal) {
-      const sparesRepeats = refusal instanceof EventError || refusal instanceof TooManyClaims;
+      const sparesRepeats = refusal instanceof EventError || refusal instanceof TooManyReservations;
       if (!(sparesRepeats && isDeduplicated(topic, publication))) throw refusal;
       accepted = acceptAll(events, batch, withoutTopicRules(admission));
       const positions = await this.findRepeats(topic, accepted, publication);
@@ -178,7 +179,7 @@ export class PublishEvents {
       accepted,
       deduplication,
       holder: holderOf(principal),
-      onClaimed: (claims) => this.claims.count(principal.tenant, claims),
+      onReserved: (reservations) => this.reservations.count(principal.tenant, reservations),
     };
     return this.once.execute(publication, (events) => this.send(principal, name, events));
   }

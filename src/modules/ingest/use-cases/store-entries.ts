@@ -10,7 +10,7 @@ import { eventOf } from '#shared/publishing/attached-events.js';
 import { acceptEvent, withoutTopicRules, type AcceptedEvent } from '../domain/accept-event.js';
 import { asEventError, type Position } from '../domain/stored-events.js';
 import { TopicRules } from '../publishing/topic-rules.js';
-import { LimitClaims } from './limit-claims.js';
+import { LimitReservations } from './limit-reservations.js';
 import { LimitTenantRates } from './limit-tenant-rates.js';
 import { PublishEvents } from './publish-events.js';
 
@@ -21,7 +21,10 @@ interface AcceptedEntry {
   readonly index: number;
   readonly entry: StoreEntry;
   readonly accepted: AcceptedEvent;
-  /** By a rule of the topic, or for too many claims. It is the outcome, unless the event is a repeat. */
+  /**
+   * By a rule of the topic, or for too many reservations. It is the outcome, unless the event is a
+   * repeat.
+   */
   readonly refusal?: MillraceError | undefined;
 }
 
@@ -50,7 +53,7 @@ export class StoreEntries {
   constructor(
     private readonly rules: TopicRules,
     private readonly publish: PublishEvents,
-    private readonly claims: LimitClaims,
+    private readonly reservations: LimitReservations,
     private readonly rates: LimitTenantRates,
   ) {}
 
@@ -94,7 +97,7 @@ export class StoreEntries {
       const event = eventOf(attached, payload);
       const accepted = orRefusal(() => acceptEvent(event, admission));
       if (!(accepted instanceof Error))
-        return { accepted, refusal: this.claims.refusalOf(accepted.event.tenant ?? null) };
+        return { accepted, refusal: this.reservations.refusalOf(accepted.event.tenant ?? null) };
       return { accepted: acceptEvent(event, withoutTopicRules(admission)), refusal: accepted };
     });
   }

@@ -16,7 +16,7 @@ import { TopicLogs } from '../publishing/deduplication/topic-logs.js';
 import type { AcceptedEvent } from '../domain/accept-event.js';
 import { identitiesOf, type Deduplication } from '../domain/deduplication.js';
 import type { Position, PublishOutcome } from '../domain/stored-events.js';
-import { PostgresClaimStore } from '../persistence/claim.store.js';
+import { PostgresReservationStore } from '../persistence/reservation.store.js';
 import { PublishMetrics } from '../publishing/publish-metrics.js';
 
 /** Events that may be repeats. */
@@ -26,7 +26,7 @@ export interface OncePublication {
   /** The caller's keys, by the index of the event. */
   readonly deduplication: readonly (Deduplication | undefined)[] | undefined;
   readonly holder: Holder;
-  readonly onClaimed?: OnceRequest['onClaimed'];
+  readonly onReserved?: OnceRequest['onReserved'];
 }
 
 /** Stores events unless they repeat a caller's key, or an id within the topic's window. */
@@ -36,7 +36,7 @@ export class StoreOnce {
   private readonly deduplicator: Deduplicator;
 
   constructor(
-    store: PostgresClaimStore,
+    store: PostgresReservationStore,
     @Inject(CLOCK) clock: Clock,
     private readonly logs: TopicLogs,
     private readonly metrics: PublishMetrics,
@@ -45,8 +45,9 @@ export class StoreOnce {
       store,
       clock,
       pause,
-      onTakeover: (claims) => metrics.countTakeovers(claims),
-      onReleaseFailed: (error) => this.logger.warn(`Cannot release claims: ${messageOf(error)}`),
+      onTakeover: (reservations) => metrics.countTakeovers(reservations),
+      onReleaseFailed: (error) =>
+        this.logger.warn(`Cannot release reservations: ${messageOf(error)}`),
     });
   }
 
@@ -68,7 +69,7 @@ export class StoreOnce {
   }
 
   private async run<T>(
-    { topic, accepted, deduplication, holder, onClaimed }: OncePublication,
+    { topic, accepted, deduplication, holder, onReserved }: OncePublication,
     work: (request: OnceRequest) => Promise<T>,
   ): Promise<T> {
     try {
@@ -81,7 +82,7 @@ export class StoreOnce {
           deduplication?.[index],
         ),
       );
-      return await work({ log, accepted, identities, onClaimed });
+      return await work({ log, accepted, identities, onReserved });
     } catch (cause) {
       const error = translateDatabaseError(cause);
       if (error instanceof MillraceError && error.kind === 'unavailable')

@@ -3,7 +3,7 @@ import { Counter, Histogram } from 'prom-client';
 
 import { LatestReading } from '#common/metrics/latest-reading.js';
 import { defineGauge, MetricsRegistry, type Sample } from '#common/metrics/metrics-registry.js';
-import type { Outcomes } from '../domain/batch.js';
+import type { Outcomes } from '../domain/round.js';
 import { DueEventStore, type Totals } from '../persistence/due-event.store.js';
 
 const held = defineGauge(
@@ -54,7 +54,7 @@ export class SchedulerMetrics {
     registry.addCollector(async () => (await reading.get()) ?? []);
   }
 
-  /** @param seconds how long it took to send the batch */
+  /** @param seconds how long it took to send the round */
   count({ published, refused }: Outcomes, seconds: number): void {
     this.published.inc(published.length);
     this.failed.inc(refused.length);

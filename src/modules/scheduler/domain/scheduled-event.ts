@@ -95,10 +95,11 @@ export function requireUsableNames(event: CloudEvent): void {
 }
 
 /**
- * A lane holds the events of one topic and tenant. They go out in order, and lanes take turns.
+ * A due list holds the events of one topic and tenant. They go out in order, and due lists take
+ * turns.
  * @returns a UUID without hyphens
  */
-export const laneOf = (topic: string, tenant: string | null): string =>
+export const dueListOf = (topic: string, tenant: string | null): string =>
   hash('sha256', `${topic}/${tenant ?? ''}`).slice(0, 32);
 
 /** An event as Postgres keeps it. */

@@ -5,70 +5,75 @@ import { DataSource, type EntityManager } from 'typeorm';
 import { prepared } from '#common/database/session.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import {
-  laneChanges,
-  type Batch,
+  dueListChanges,
+  type Round,
   type DueEvent,
-  type LaneCounts,
+  type DueListCounts,
   type Outcomes,
-} from '../domain/batch.js';
-import { lockLanes, preferIndexes, updateLanes } from './lanes.js';
+} from '../domain/round.js';
+import { lockDueLists, preferIndexes, updateDueLists } from './due-lists.js';
 
-/** The limits of a batch. Its first event may be larger. */
-const BATCH = { lanes: 200, events: 4_000, bytes: 3 * 1024 * 1024 } as const;
+/** The limits of a round. Its first event may be larger. */
+const ROUND = { lists: 200, events: 4_000, bytes: 3 * 1024 * 1024 } as const;
 
-/** Other processes leave a lane alone for this long. Afterwards they repeat its batch, which is safe. */
+/**
+ * Other processes leave a due list alone for this long. Afterwards they repeat its round, which is
+ * safe.
+ */
 const LEASE_SECONDS = 5;
 
 const NEXT = `
-  SELECT topic, extract(epoch FROM due_at - now())::float8 * 1000 AS "inMs" FROM lanes
+  SELECT topic, extract(epoch FROM due_at - now())::float8 * 1000 AS "inMs" FROM due_lists
   WHERE due_at IS NOT NULL AND topic <> ALL($1) ORDER BY due_at LIMIT 1`;
 
 /** After it has waited for a lock, Postgres checks `due_at` again. */
 const LOCK_DUE = `
-  SELECT lane, tenant, failures FROM lanes
-  WHERE due_at <= now() AND lane = ANY(ARRAY(
-    SELECT lane FROM lanes WHERE topic = $1 AND due_at <= now() ORDER BY due_at LIMIT ${BATCH.lanes}))
-  ORDER BY lane FOR UPDATE`;
+  SELECT list, tenant, failures FROM due_lists
+  WHERE due_at <= now() AND list = ANY(ARRAY(
+    SELECT list FROM due_lists WHERE topic = $1 AND due_at <= now()
+    ORDER BY due_at LIMIT ${ROUND.lists}))
+  ORDER BY list FOR UPDATE`;
 
-/** Takes the first event of each lane, then the second, and so on. */
+/** Takes the first event of each due list, then the second, and so on. */
 const MARK = `
   WITH heads AS (
     SELECT head.*, l.due_at, l.sending @> head.seq AS marked
-    FROM unnest($1::uuid[], $2::integer[]) AS share (lane, events) JOIN lanes l USING (lane), LATERAL (
+    FROM unnest($1::uuid[], $2::integer[]) AS share (list, events)
+    JOIN due_lists l USING (list), LATERAL (
       SELECT *, row_number() OVER (ORDER BY publish_at, seq) AS turn FROM (
         SELECT * FROM unpublished_events e
-        WHERE e.lane = l.lane AND waiting AND publish_at <= now()
+        WHERE e.list = l.list AND waiting AND publish_at <= now()
         ORDER BY publish_at, seq LIMIT share.events) AS due) AS head
-    WHERE l.lane = ANY($1::uuid[])
-  ), batch AS MATERIALIZED (
+    WHERE l.list = ANY($1::uuid[])
+  ), chosen AS MATERIALIZED (
     SELECT * FROM (
-      SELECT *, sum(bytes) OVER (ORDER BY turn, due_at, lane ROWS UNBOUNDED PRECEDING) - bytes AS before
+      SELECT *, sum(bytes) OVER (ORDER BY turn, due_at, list ROWS UNBOUNDED PRECEDING) - bytes AS before
       FROM heads) AS counted
-    WHERE before < ${BATCH.bytes}
+    WHERE before < ${ROUND.bytes}
   ), marked AS (
-    UPDATE lanes l SET held_until = now() + interval '${LEASE_SECONDS} s',
+    UPDATE due_lists l SET held_until = now() + interval '${LEASE_SECONDS} s',
       sending = l.sending + b.seqs
-    FROM (SELECT lane, range_agg(int8range(seq, seq + 1)) AS seqs FROM batch GROUP BY lane) AS b
-    WHERE l.lane = b.lane AND l.lane = ANY($1::uuid[])
+    FROM (SELECT list, range_agg(int8range(seq, seq + 1)) AS seqs FROM chosen GROUP BY list) AS b
+    WHERE l.list = b.list AND l.list = ANY($1::uuid[])
   )
-  SELECT seq::float8, uid, lane, topic_uid AS "topicUid", schedule_uid AS "scheduleUid",
+  SELECT seq::float8, uid, list, topic_uid AS "topicUid", schedule_uid AS "scheduleUid",
     schedule_id AS "scheduleId", attributes, data, marked AS "isRepeat",
     date_part('epoch', now() - publish_at) AS "lateSeconds"
-  FROM batch ORDER BY before`;
+  FROM chosen ORDER BY before`;
 
 const REMOVE = `
   WITH removed AS (
-    DELETE FROM unpublished_events WHERE seq = ANY($1::bigint[]) RETURNING lane, waiting, bytes)
-  SELECT lane, count(*) FILTER (WHERE waiting)::integer AS waiting,
+    DELETE FROM unpublished_events WHERE seq = ANY($1::bigint[]) RETURNING list, waiting, bytes)
+  SELECT list, count(*) FILTER (WHERE waiting)::integer AS waiting,
     count(*) FILTER (WHERE NOT waiting)::integer AS failed, sum(bytes)::float8 AS bytes
-  FROM removed GROUP BY lane`;
+  FROM removed GROUP BY list`;
 
 /** Published events count too: they would keep their ids from the next owner of the tenant's id. */
 const FORGET_OF_TENANT = `
   WITH forgotten AS (
     DELETE FROM scheduled_events WHERE message_id = ANY(ARRAY(
       SELECT message_id FROM scheduled_events WHERE tenant = $1 AND tenant <> ''
-      LIMIT ${BATCH.events} FOR UPDATE))
+      LIMIT ${ROUND.events} FOR UPDATE))
     RETURNING seq)
   SELECT seq::float8 FROM forgotten`;
 
@@ -80,11 +85,13 @@ const FORGET_REQUESTS_OF_TENANT = `
 const FAIL = `
   WITH failed AS (
     UPDATE unpublished_events e SET error = f.error
-    FROM json_to_recordset($1) AS f(seq bigint, error jsonb), lanes l
-    WHERE e.seq = f.seq AND l.lane = e.lane AND l.sending @> e.seq RETURNING e.seq)
+    FROM json_to_recordset($1) AS f(seq bigint, error jsonb), due_lists l
+    WHERE e.seq = f.seq AND l.list = e.list AND l.sending @> e.seq RETURNING e.seq)
   SELECT seq::float8 FROM failed`;
 
-/** A lane that gets its turns, but only at its tenant's rate. A tenant must not raise an alert. */
+/**
+ * A due list that gets its turns, but only at its tenant's rate. A tenant must not raise an alert.
+ */
 const PACED = `failures = 0 AND held_until > now() - interval '1 minute'
   AND tenant IN (SELECT unnest($1::text[]))`;
 
@@ -117,48 +124,48 @@ export class DueEventStore {
   }
 
   /** Marks due events of a topic as being published. From then on, nobody can change them. */
-  take(topic: string): Promise<Batch> {
+  take(topic: string): Promise<Round> {
     return this.dataSource.transaction(async (manager) => {
       await preferIndexes(manager);
-      const lanes = await manager.query<(Batch['lanes'][number] & { tenant: string })[]>(LOCK_DUE, [
+      const lists = await manager.query<(Round['lists'][number] & { tenant: string })[]>(LOCK_DUE, [
         topic,
       ]);
-      if (lanes.length === 0) return { topic, lanes, events: [] };
-      const share = Math.floor(BATCH.events / lanes.length);
+      if (lists.length === 0) return { topic, lists, events: [] };
+      const share = Math.floor(ROUND.events / lists.length);
       const events = await manager.query<DueEvent[]>(MARK, [
-        lanes.map(({ lane }) => lane),
+        lists.map(({ list }) => list),
         // `ingest` would refuse more than a second's worth.
-        lanes.map(({ tenant }) =>
+        lists.map(({ tenant }) =>
           Math.min(share, this.tenants.get(tenant)?.limits.eventsPerSecond ?? share),
         ),
       ]);
-      // A lane that the batch had no room for keeps its place in the line.
-      const served = new Set(events.map(({ lane }) => lane));
-      const isTaken = ({ lane }: { lane: string }) => served.size === 0 || served.has(lane);
-      return { topic, lanes: lanes.filter(isTaken), events };
+      // A due list that the round had no room for keeps its place in the line.
+      const served = new Set(events.map(({ list }) => list));
+      const isTaken = ({ list }: { list: string }) => served.size === 0 || served.has(list);
+      return { topic, lists: lists.filter(isTaken), events };
     });
   }
 
   /**
-   * Removes the published events of a batch, keeps the errors of the refused ones, and gives its
-   * lanes back. All other events stay marked.
+   * Removes the published events of a round, keeps the errors of the refused ones, and gives its
+   * due lists back. All other events stay marked.
    * @returns the outcomes without the refusals that another process has stored
    */
-  async settle(manager: EntityManager, batch: Batch, outcomes: Outcomes): Promise<Outcomes> {
-    await lockLanes(
+  async settle(manager: EntityManager, round: Round, outcomes: Outcomes): Promise<Outcomes> {
+    await lockDueLists(
       manager,
-      batch.lanes.map(({ lane }) => lane),
+      round.lists.map(({ list }) => list),
     );
-    const removed = await manager.query<LaneCounts[]>(REMOVE, [
+    const removed = await manager.query<DueListCounts[]>(REMOVE, [
       outcomes.published.map(({ seq }) => seq),
     ]);
     const stored = { ...outcomes, refused: await this.fail(manager, outcomes.refused) };
-    await updateLanes(manager, laneChanges(batch, stored, removed));
+    await updateDueLists(manager, dueListChanges(round, stored, removed));
     return stored;
   }
 
   /**
-   * Removes some events of a deleted tenant, also those of a batch that is on its way. When none is
+   * Removes some events of a deleted tenant, also those of a round that is on its way. When none is
    * left, it forgets the tenant's requests.
    * @returns how many events
    */
@@ -168,19 +175,19 @@ export class DueEventStore {
       await manager.query(FORGET_REQUESTS_OF_TENANT, [tenant]);
       return 0;
     }
-    const lanes = await manager.query<{ lane: string }[]>(
-      `SELECT lane FROM lanes WHERE tenant = $1`,
+    const lists = await manager.query<{ list: string }[]>(
+      `SELECT list FROM due_lists WHERE tenant = $1`,
       [tenant],
     );
-    await lockLanes(
+    await lockDueLists(
       manager,
-      lanes.map(({ lane }) => lane),
+      lists.map(({ list }) => list),
     );
-    const removed = await manager.query<LaneCounts[]>(REMOVE, [events.map(({ seq }) => seq)]);
-    await updateLanes(
+    const removed = await manager.query<DueListCounts[]>(REMOVE, [events.map(({ seq }) => seq)]);
+    await updateDueLists(
       manager,
-      removed.map(({ lane, waiting, failed, bytes }) => ({
-        lane,
+      removed.map(({ list, waiting, failed, bytes }) => ({
+        list,
         waiting: -waiting,
         failed: -failed,
         bytes: -bytes,
@@ -189,13 +196,13 @@ export class DueEventStore {
     return events.length;
   }
 
-  /** Adds up the lanes, and counts the schedules. It reads no event. */
+  /** Adds up the due lists, and counts the schedules. It reads no event. */
   async totals(): Promise<Totals> {
     const [totals] = await this.dataSource.query<[Totals]>(
       `SELECT coalesce(sum(waiting), 0)::float8 AS waiting, coalesce(sum(failed), 0)::float8 AS failed,
          greatest(date_part('epoch', now() - min(first_at) FILTER (WHERE (${PACED}) IS NOT TRUE)), 0) AS "overdueSeconds",
          (SELECT count(next_run_at)::int FROM schedules) AS active,
-         (SELECT count(*)::int FROM schedules WHERE next_run_at IS NULL) AS paused FROM lanes`,
+         (SELECT count(*)::int FROM schedules WHERE next_run_at IS NULL) AS paused FROM due_lists`,
       [this.tenants.withRateLimit()],
     );
     return totals;

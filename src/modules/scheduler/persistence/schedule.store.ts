@@ -2,10 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
-import type { LaneChange } from '../domain/batch.js';
+import type { DueListChange } from '../domain/round.js';
 import { FAILED_RUNS_KEPT, type Schedule, type ScheduleName } from '../domain/schedule.js';
 import type { Refusal } from '../domain/scheduled-event.js';
-import { lockLanes, updateLanes } from './lanes.js';
+import { lockDueLists, updateDueLists } from './due-lists.js';
 
 /** A schedule, and what has become of its last run. Without a run, the status means nothing. */
 export interface InspectedSchedule extends Schedule {
@@ -75,14 +75,14 @@ const FORGET_FAILED_RUNS = `
     LIMIT ${FORGET_ROWS} FOR UPDATE OF s SKIP LOCKED
   ), removed AS (
     DELETE FROM unpublished_events WHERE seq = ANY(ARRAY(SELECT seq FROM old)) AND NOT waiting
-    RETURNING message_id, lane, bytes
+    RETURNING message_id, list, bytes
   ), forgotten AS (
     DELETE FROM scheduled_events WHERE message_id = ANY(ARRAY(SELECT message_id FROM removed))
   )
-  SELECT lane, 0 AS waiting, -count(*)::float8 AS failed, -sum(bytes)::float8 AS bytes
-  FROM removed GROUP BY lane`;
+  SELECT list, 0 AS waiting, -count(*)::float8 AS failed, -sum(bytes)::float8 AS bytes
+  FROM removed GROUP BY list`;
 
-/** Keeps schedules. A schedule's row is locked before any scheduled event or lane. */
+/** Keeps schedules. A schedule's row is locked before any scheduled event or due list. */
 @Injectable()
 export class ScheduleStore {
   constructor(@InjectDataSource('scheduler') private readonly dataSource: DataSource) {}
@@ -176,7 +176,7 @@ export class ScheduleStore {
     const [found] = await this.dataSource.query<[{ ids: string[]; waiting: number }]>(
       `SELECT ARRAY(SELECT id FROM schedules WHERE topic = $1 AND tenant = '' ORDER BY id) AS ids,
          coalesce(sum(waiting), 0)::float8 AS waiting
-       FROM lanes WHERE topic = $1 AND tenant = ''`,
+       FROM due_lists WHERE topic = $1 AND tenant = ''`,
       [topic],
     );
     return found;
@@ -210,13 +210,13 @@ export class ScheduleStore {
    */
   forgetFailedRuns(): Promise<number> {
     return this.dataSource.transaction(async (manager) => {
-      const changes = await manager.query<LaneChange[]>(FORGET_FAILED_RUNS);
+      const changes = await manager.query<DueListChange[]>(FORGET_FAILED_RUNS);
       if (changes.length === 0) return 0;
-      await lockLanes(
+      await lockDueLists(
         manager,
-        changes.map(({ lane }) => lane),
+        changes.map(({ list }) => list),
       );
-      await updateLanes(manager, changes);
+      await updateDueLists(manager, changes);
       return changes.reduce((sum, { failed }) => sum - failed, 0);
     });
   }

@@ -8,7 +8,7 @@ import { messageId } from '#common/events/message-id.js';
 import {
   fingerprintOf,
   fromKept,
-  laneOf,
+  dueListOf,
   REMEMBER_SECONDS,
   toKept,
   type KeptEvent,
@@ -16,7 +16,7 @@ import {
   type ScheduledEventName,
 } from '../domain/scheduled-event.js';
 import type { Timing } from '../domain/timing.js';
-import { lockLanes, preferIndexes, updateLanes } from './lanes.js';
+import { lockDueLists, preferIndexes, updateDueLists } from './due-lists.js';
 
 /** An event to publish later. */
 export interface NewScheduledEvent {
@@ -66,21 +66,21 @@ const SWEEP_ROWS = 2_000;
 const timeOf = (publishAt: string, delaySeconds: string): string =>
   `greatest(${publishAt}, now() + coalesce(${delaySeconds}, 0) * interval '1 s')::timestamptz(3)`;
 
-/** `s` is the scheduled event, `e` its unpublished row, and `l` its lane. */
+/** `s` is the scheduled event, `e` its unpublished row, and `l` its due list. */
 const FIELDS = `s.id, s.source, s.type, s.key, nullif(s.tenant, '') AS tenant, s.topic,
   s.message_id AS "messageId", s.uid, s.version, s.seq::float8, e.error,
   CASE WHEN e.seq IS NULL THEN 'published' WHEN NOT e.waiting THEN 'failed'
     WHEN l.sending @> e.seq THEN 'publishing' ELSE 'waiting' END AS status,
   s.publish_at AS "publishAt", s.created_at AS "createdAt", s.key_id AS "keyId"`;
 const EVENTS = `scheduled_events s LEFT JOIN unpublished_events e ON e.seq = s.seq
-  LEFT JOIN lanes l ON l.lane = e.lane`;
+  LEFT JOIN due_lists l ON l.list = e.list`;
 const NAMED = `s.topic = $1 AND s.id = $2 AND s.tenant = $3 AND ($4::text IS NULL OR s.source = $4)`;
 
 /** A new topic may reuse the ids that a deleted topic with its name has published. */
 const ADD = `
   WITH given AS MATERIALIZED (
     SELECT *, nextval('event_order') AS seq, ${timeOf('"publishAt"', '"delaySeconds"')} AS at
-    FROM json_to_recordset($1) AS g("messageId" text, uid uuid, lane uuid, topic text,
+    FROM json_to_recordset($1) AS g("messageId" text, uid uuid, list uuid, topic text,
       "topicUid" uuid, "scheduleUid" uuid, "scheduleId" text,
       tenant text, source text, id text, type text, key text,
       fingerprint text, "keyId" text, "publishAt" timestamptz, "delaySeconds" float8,
@@ -99,16 +99,16 @@ const ADD = `
         AND NOT EXISTS (SELECT FROM unpublished_events e WHERE e.seq = s.seq)
     RETURNING seq
   ), added AS (
-    INSERT INTO unpublished_events (seq, message_id, uid, lane, topic, topic_uid, schedule_uid,
+    INSERT INTO unpublished_events (seq, message_id, uid, list, topic, topic_uid, schedule_uid,
       schedule_id, publish_at, bytes, attributes, data)
-    SELECT seq, "messageId", uid, lane, topic, "topicUid", "scheduleUid", "scheduleId", at, bytes,
+    SELECT seq, "messageId", uid, list, topic, "topicUid", "scheduleUid", "scheduleId", at, bytes,
       attributes, substring($2::bytea FROM "dataStart" FOR "dataBytes")
     FROM given WHERE seq IN (SELECT seq FROM named) ORDER BY seq
   )
-  INSERT INTO lanes AS l (lane, topic, tenant, waiting, bytes, first_at)
-  SELECT lane, topic, tenant, count(*), sum(bytes), min(at)
-  FROM given WHERE seq IN (SELECT seq FROM named) GROUP BY lane, topic, tenant ORDER BY lane
-  ON CONFLICT (lane) DO UPDATE SET waiting = l.waiting + excluded.waiting,
+  INSERT INTO due_lists AS l (list, topic, tenant, waiting, bytes, first_at)
+  SELECT list, topic, tenant, count(*), sum(bytes), min(at)
+  FROM given WHERE seq IN (SELECT seq FROM named) GROUP BY list, topic, tenant ORDER BY list
+  ON CONFLICT (list) DO UPDATE SET waiting = l.waiting + excluded.waiting,
     bytes = l.bytes + excluded.bytes, first_at = least(l.first_at, excluded.first_at)`;
 
 /** An event that is late, has failed or is the last run of a schedule stays for another day. */
@@ -128,8 +128,8 @@ const SWEEP = `
     DELETE FROM idempotency_keys WHERE key = ANY(ARRAY(SELECT key FROM idempotency_keys
       WHERE sweep_at < now() LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED)) RETURNING key
   ), empty AS (
-    DELETE FROM lanes WHERE lane = ANY(ARRAY(SELECT lane FROM lanes
-      WHERE due_at IS NULL AND failed = 0 LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED)) RETURNING lane
+    DELETE FROM due_lists WHERE list = ANY(ARRAY(SELECT list FROM due_lists
+      WHERE due_at IS NULL AND failed = 0 LIMIT ${SWEEP_ROWS} FOR UPDATE SKIP LOCKED)) RETURNING list
   )
   SELECT ${SWEEP_ROWS} IN ((SELECT count(*) FROM old), (SELECT count(*) FROM keys),
     (SELECT count(*) FROM empty)) AS more`;
@@ -148,7 +148,7 @@ function rowsOf(events: readonly NewScheduledEvent[]) {
       ...timing,
       messageId: messageId(rest.topic, event),
       uid: newUid(),
-      lane: laneOf(rest.topic, event.tenant ?? null),
+      list: dueListOf(rest.topic, event.tenant ?? null),
       tenant: event.tenant ?? '',
       source: event.source,
       id: event.id,
@@ -177,8 +177,8 @@ export class ScheduledEventStore {
   constructor(@InjectDataSource('scheduler') private readonly dataSource: DataSource) {}
 
   /**
-   * Adds the events whose ids are free, in their order. It locks their lanes, so call it once in a
-   * transaction, near its end. After the commit, wake the dispatcher.
+   * Adds the events whose ids are free, in their order. It locks their due lists, so call it once
+   * in a transaction, near its end. After the commit, wake the dispatcher.
    */
   async add(manager: EntityManager, events: readonly NewScheduledEvent[]): Promise<Addition[]> {
     const { rows, data } = rowsOf(events);
@@ -203,7 +203,7 @@ export class ScheduledEventStore {
   ): Promise<{ events: number; bytes: number }> {
     const [usage] = await manager.query<[{ events: number; bytes: number }]>(
       `SELECT coalesce(sum(waiting + failed), 0)::float8 AS events,
-         coalesce(sum(bytes), 0)::float8 AS bytes FROM lanes WHERE tenant = $1`,
+         coalesce(sum(bytes), 0)::float8 AS bytes FROM due_lists WHERE tenant = $1`,
       [tenant],
     );
     return usage;
@@ -236,7 +236,7 @@ export class ScheduledEventStore {
       parametersOf(name),
     );
     if (locked.length === 0) return [];
-    await lockLanes(manager, [laneOf(name.topic, name.tenant)]);
+    await lockDueLists(manager, [dueListOf(name.topic, name.tenant)]);
     return this.find(name, manager);
   }
 
@@ -255,13 +255,13 @@ export class ScheduledEventStore {
     const [waiting, publishAtMs, seq] = after ?? [0, 0, 0];
     return this.dataSource.query(
       `SELECT ${FIELDS} FROM unpublished_events e
-         JOIN scheduled_events s ON s.message_id = e.message_id JOIN lanes l ON l.lane = e.lane
-       WHERE ${tenant === null ? 'e.topic' : 'e.lane'} = $1
+         JOIN scheduled_events s ON s.message_id = e.message_id JOIN due_lists l ON l.list = e.list
+       WHERE ${tenant === null ? 'e.topic' : 'e.list'} = $1
          AND ($2::boolean IS NULL OR e.waiting = $2)
          AND (e.waiting, e.publish_at, e.seq) > ($3, $4, $5)
        ORDER BY e.waiting, e.publish_at, e.seq LIMIT $6`,
       [
-        tenant === null ? topic : laneOf(topic, tenant),
+        tenant === null ? topic : dueListOf(topic, tenant),
         status === undefined ? null : status === 'waiting',
         waiting === 1,
         new Date(publishAtMs),
@@ -295,20 +295,20 @@ export class ScheduledEventStore {
       ],
     );
     const revived = Number(event.status === 'failed');
-    const lane = laneOf(event.topic, event.tenant);
-    await updateLanes(manager, [{ lane, waiting: revived, failed: -revived, bytes: 0 }]);
+    const list = dueListOf(event.topic, event.tenant);
+    await updateDueLists(manager, [{ list, waiting: revived, failed: -revived, bytes: 0 }]);
   }
 
   /** Removes a locked event, which waits or has failed. Its id becomes free. */
   async remove(manager: EntityManager, event: ScheduledEvent): Promise<void> {
-    const [{ lane, bytes }] = await manager.query<[{ lane: string; bytes: number }]>(
+    const [{ list, bytes }] = await manager.query<[{ list: string; bytes: number }]>(
       `WITH forgotten AS (DELETE FROM scheduled_events WHERE message_id = $1),
-         removed AS (DELETE FROM unpublished_events WHERE seq = $2 RETURNING lane, bytes)
+         removed AS (DELETE FROM unpublished_events WHERE seq = $2 RETURNING list, bytes)
        SELECT * FROM removed`,
       [event.messageId, event.seq],
     );
     const failed = Number(event.status === 'failed');
-    await updateLanes(manager, [{ lane, waiting: failed - 1, failed: -failed, bytes: -bytes }]);
+    await updateDueLists(manager, [{ list, waiting: failed - 1, failed: -failed, bytes: -bytes }]);
   }
 
   /**
@@ -341,7 +341,7 @@ export class ScheduledEventStore {
   }
 
   /**
-   * Forgets some of the published events and keys that are a day old, and empty lanes.
+   * Forgets some of the published events and keys that are a day old, and empty due lists.
    * @returns whether more may be left
    */
   async sweep(): Promise<boolean> {

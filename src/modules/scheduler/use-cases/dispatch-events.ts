@@ -13,17 +13,17 @@ import { PublishDueEvents } from './publish-due-events.js';
 
 /** Each look sets a timer for what is due before the next. It costs one probe of an index. */
 export const LOOK_EVERY_MS = 1_000;
-/** Each has one batch on its way, so a topic that cannot be written holds up no other. */
+/** Each has one round on its way, so a topic that cannot be written holds up no other. */
 const MAX_TOPICS = 32;
-/** At shutdown. A batch that takes longer is sent again by the next process. */
+/** At shutdown. A round that takes longer is sent again by the next process. */
 const DRAIN_MS = 2_000;
 
-/** Sleeps until events are due, and starts their batches. Every process of the module does this. */
+/** Sleeps until events are due, and starts their rounds. Every process of the module does this. */
 @Injectable()
 export class DispatchEvents implements OnApplicationBootstrap, OnModuleDestroy {
   private readonly logger = new Logger('Scheduler');
-  private readonly batches = new Map<string, Promise<void>>();
-  /** The topics whose last batch has failed. Only the first failure is logged. */
+  private readonly rounds = new Map<string, Promise<void>>();
+  /** The topics whose last round has failed. Only the first failure is logged. */
   private readonly failing = new Set<string>();
   private pauseMs = LOOK_EVERY_MS;
   private readonly task = new PeriodicTask({
@@ -46,7 +46,7 @@ export class DispatchEvents implements OnApplicationBootstrap, OnModuleDestroy {
 
   async onModuleDestroy(): Promise<void> {
     await this.task.abandon();
-    await waitAtMost(DRAIN_MS, Promise.all(this.batches.values()));
+    await waitAtMost(DRAIN_MS, Promise.all(this.rounds.values()));
   }
 
   /** Call it after the commit of an event that may be due within `LOOK_EVERY_MS`. */
@@ -56,14 +56,14 @@ export class DispatchEvents implements OnApplicationBootstrap, OnModuleDestroy {
 
   private async look(stopped: AbortSignal): Promise<void> {
     this.pauseMs = LOOK_EVERY_MS;
-    while (this.batches.size < MAX_TOPICS) {
-      const next = await this.store.next([...this.batches.keys()]);
+    while (this.rounds.size < MAX_TOPICS) {
+      const next = await this.store.next([...this.rounds.keys()]);
       if (next === undefined || stopped.aborted) return;
       if (next.inMs > 0) {
         this.pauseMs = Math.min(Math.ceil(next.inMs), LOOK_EVERY_MS);
         return;
       }
-      this.batches.set(next.topic, this.send(next.topic, stopped));
+      this.rounds.set(next.topic, this.send(next.topic, stopped));
     }
   }
 
@@ -75,7 +75,7 @@ export class DispatchEvents implements OnApplicationBootstrap, OnModuleDestroy {
       // Postgres could not note a pause.
       await sleep(LOOK_EVERY_MS, stopped);
     }
-    this.batches.delete(topic);
+    this.rounds.delete(topic);
     this.task.wake();
   }
 

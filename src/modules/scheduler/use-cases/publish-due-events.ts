@@ -7,7 +7,7 @@ import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
 import { IngestClient, isFinal, isRateLimited } from '#shared/publishing/ingest-client.js';
 import { SchedulerMetrics } from '../dispatching/scheduler-metrics.js';
-import { incidentsOf, refusalOf, type DueEvent } from '../domain/batch.js';
+import { incidentsOf, refusalOf, type DueEvent } from '../domain/round.js';
 import { fromKept } from '../domain/scheduled-event.js';
 import { DueEventStore } from '../persistence/due-event.store.js';
 
@@ -18,7 +18,7 @@ const isUndecided = (error: Error | undefined): boolean =>
   error !== undefined && !isFinal(error) && !isRateLimited(error);
 
 /**
- * Publishes one batch of a topic's due events (docs/design/publishing.md). Postgres marks the
+ * Publishes one round of a topic's due events (docs/design/publishing.md). Postgres marks the
  * events first, and removes them last. After a crash in between they are sent again, and `ingest`
  * drops the repeats.
  */
@@ -38,9 +38,9 @@ export class PublishDueEvents {
    */
   async execute(topic: string): Promise<Error | undefined> {
     const startedAt = this.clock.monotonicMs();
-    const batch = await this.store.take(topic);
-    if (batch.lanes.length === 0) return undefined;
-    const { events } = batch;
+    const round = await this.store.take(topic);
+    if (round.lists.length === 0) return undefined;
+    const { events } = round;
     const errors = await Promise.all(events.map((due) => this.publish(topic, due)));
     const seconds = (this.clock.monotonicMs() - startedAt) / 1_000;
     const outcomes = {
@@ -52,7 +52,7 @@ export class PublishDueEvents {
       ),
     };
     const stored = await this.unitOfWork.runWithoutWaiting(async (transaction) => {
-      const settled = await this.store.settle(transaction.manager, batch, outcomes);
+      const settled = await this.store.settle(transaction.manager, round, outcomes);
       for (const incident of incidentsOf(topic, settled, this.clock.now()))
         transaction.publishEvent(incidentReported, incident.uid, incident);
       return settled;

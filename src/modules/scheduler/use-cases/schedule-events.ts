@@ -14,7 +14,7 @@ import { IdempotencyKeyReused, type Idempotency } from '#shared/publishing/idemp
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
 import {
-  laneOf,
+  dueListOf,
   MAX_DAILY_BYTES,
   requireUsableNames,
   tenantLimits,
@@ -40,30 +40,37 @@ export interface Scheduling {
   readonly idempotency: Idempotency | undefined;
 }
 
-/** An event that Postgres has. */
+/** A stored event. `duplicate` says that an earlier request had scheduled it already. */
 export type Accepted = ScheduledEvent & { readonly duplicate?: true };
 
-/** Events for one transaction, each with its time. */
-interface Work extends Omit<Scheduling, 'time'> {
+/** One request, or several merged ones. `timings` has the time of each event, by index. */
+interface TimedRequest extends Omit<Scheduling, 'time'> {
   readonly timings: readonly Timing[];
 }
 
-/** The events of each request; undefined: one of the requests was refused, so none was kept. */
-type GroupAnswer = ReadonlyMap<Work, readonly Accepted[]> | undefined;
+/** The stored events of each request. Undefined: one request was refused, so nothing was stored. */
+type GroupAnswer = ReadonlyMap<TimedRequest, readonly Accepted[]> | undefined;
 
 /** A larger request gains nothing from a group. */
 const MAX_GROUPED_EVENTS = 100;
 
-/** Limits a group to about 500 events or 256 KiB of data, which one check takes. */
-const weightOf = ({ events }: Work): number =>
+/**
+ * Limits a group to about 500 events or 256 KiB of data, which fit into one request to `ingest`.
+ */
+const weightOf = ({ events }: TimedRequest): number =>
   events.reduce((sum, { data }) => sum + 2 + (data?.bytes.length ?? 0) / 256, 0);
 
-const each = <Item, Result>(items: readonly Item[], batch: boolean, map: (item: Item) => Result) =>
-  batch ? mapBatch(items, map) : items.map(map);
+/** Maps the items. For a batch, an error also names the index of its item. */
+const mapItems = <Item, Result>(
+  items: readonly Item[],
+  batch: boolean,
+  map: (item: Item) => Result,
+) => (batch ? mapBatch(items, map) : items.map(map));
 
 const asDuplicate = (event: ScheduledEvent): Accepted => ({ ...event, duplicate: true });
 
-function accepted({ outcome, scheduled }: Addition): Accepted {
+/** @throws IdTaken if a different event has the same id */
+function requireAccepted({ outcome, scheduled }: Addition): Accepted {
   if (outcome === 'added') return scheduled;
   if (outcome === 'duplicate') return asDuplicate(scheduled);
   const { id, status, publishAt } = scheduled;
@@ -74,11 +81,11 @@ function accepted({ outcome, scheduled }: Addition): Accepted {
   );
 }
 
-/** Checks events as publishing would, and keeps all of them for later, or none. */
+/** Checks events as publishing would, and stores all of them for later, or none. */
 @Injectable()
 export class ScheduleEvents {
-  /** By topic and key, while they are busy. */
-  private readonly groups = new Map<string, GroupCommit<Work, GroupAnswer>>();
+  /** The groups of requests that are being stored, by topic and API key. */
+  private readonly groups = new Map<string, GroupCommit<TimedRequest, GroupAnswer>>();
 
   constructor(
     private readonly store: ScheduledEventStore,
@@ -97,30 +104,35 @@ export class ScheduleEvents {
   async execute({ time, ...request }: Scheduling): Promise<readonly Accepted[]> {
     const { events, batch, idempotency } = request;
     const timing = timingOf(time, this.clock.now());
-    each(events, batch, requireUsableNames);
-    const work = { ...request, timings: events.map(() => timing) };
-    const canJoin = idempotency === undefined && events.length <= MAX_GROUPED_EVENTS;
-    return (canJoin ? await this.join(work) : undefined) ?? this.keep(work);
+    mapItems(events, batch, requireUsableNames);
+    const timed = { ...request, timings: events.map(() => timing) };
+    const mayShare = idempotency === undefined && events.length <= MAX_GROUPED_EVENTS;
+    return (mayShare ? await this.scheduleInGroup(timed) : undefined) ?? this.checkAndStore(timed);
   }
 
-  /** Transactions of one lane run one after the other, so concurrent requests share one. */
-  private async join(work: Work): Promise<readonly Accepted[] | undefined> {
-    const name = `${work.topic} ${work.principal.keyUid}`;
-    const group = this.groups.get(name) ?? new GroupCommit(this.keepTogether.bind(this));
+  /**
+   * Lets concurrent requests with the same topic and API key share one transaction. Separate
+   * transactions would wait for each other, because each locks the due list.
+   * @returns undefined if the group was refused; the caller then tries its request alone
+   */
+  private async scheduleInGroup(timed: TimedRequest): Promise<readonly Accepted[] | undefined> {
+    const name = `${timed.topic} ${timed.principal.keyUid}`;
+    const group = this.groups.get(name) ?? new GroupCommit(this.scheduleMerged.bind(this));
     this.groups.set(name, group);
     try {
-      return (await group.run(work, weightOf(work)))?.get(work);
+      return (await group.run(timed, weightOf(timed)))?.get(timed);
     } finally {
       if (group.isIdle) this.groups.delete(name);
     }
   }
 
-  private async keepTogether(group: readonly Work[]): Promise<GroupAnswer> {
-    const events = group.flatMap((work) => work.events);
-    const timings = group.flatMap((work) => work.timings);
+  /** Schedules a group as one request, and divides the result among its members. */
+  private async scheduleMerged(group: readonly TimedRequest[]): Promise<GroupAnswer> {
+    const events = group.flatMap((timed) => timed.events);
+    const timings = group.flatMap((timed) => timed.timings);
     try {
-      const answer = await this.keep({ ...group[0]!, events, timings });
-      return new Map(group.map((work) => [work, answer.splice(0, work.events.length)]));
+      const answer = await this.checkAndStore({ ...group[0]!, events, timings });
+      return new Map(group.map((timed) => [timed, answer.splice(0, timed.events.length)]));
     } catch (cause) {
       const error = translateDatabaseError(cause);
       if (error instanceof MillraceError && error.kind === 'unavailable') throw error;
@@ -129,8 +141,9 @@ export class ScheduleEvents {
     }
   }
 
-  private async keep(work: Work): Promise<Accepted[]> {
-    const { topic, events, batch, principal, timings } = work;
+  /** Has `ingest` check the events, and stores them in one transaction. */
+  private async checkAndStore(timed: TimedRequest): Promise<Accepted[]> {
+    const { topic, events, batch, principal, timings } = timed;
     const { topicUid } = await this.ingest.check({ topic, principal, events, batch });
     const rows = events.map((event, index) => ({
       topic,
@@ -141,8 +154,9 @@ export class ScheduleEvents {
     }));
     const startedAt = this.clock.monotonicMs();
     const answer = await this.unitOfWork.runWithoutWaiting((transaction) =>
-      this.addOnce(transaction, work, rows),
+      this.insertUnlessRepeated(transaction, timed, rows),
     );
+    // The dispatcher's next regular look would be too late for an event that is due before it.
     const soonMs = LOOK_EVERY_MS + this.clock.monotonicMs() - startedAt;
     const isSoon = ({ duplicate, publishAt, createdAt }: Accepted) =>
       !duplicate && publishAt.getTime() - createdAt.getTime() < soonMs;
@@ -150,38 +164,40 @@ export class ScheduleEvents {
     return answer;
   }
 
-  private async addOnce(
+  /** Inserts the events. For a repeated idempotency key, it returns the first answer instead. */
+  private async insertUnlessRepeated(
     transaction: UnitOfWorkTransaction,
-    work: Work,
+    timed: TimedRequest,
     rows: readonly NewScheduledEvent[],
   ): Promise<Accepted[]> {
-    const { idempotency } = work;
+    const { idempotency } = timed;
     const { manager } = transaction;
     await this.fence.pass(
       manager,
       rows.map(({ event }) => event.tenant),
     );
-    if (idempotency === undefined) return this.add(transaction, work, rows);
+    if (idempotency === undefined) return this.insertWithinLimits(transaction, timed, rows);
     const { topicUid, event } = rows[0]!;
-    const key = `${laneOf(topicUid!, event.tenant ?? null)} ${idempotency.key}`;
+    const key = `${dueListOf(topicUid!, event.tenant ?? null)} ${idempotency.key}`;
     const first = await this.store.takeKey(manager, key, idempotency.fingerprint);
     if (first.fingerprint !== idempotency.fingerprint) throw new IdempotencyKeyReused();
     if (first.answer !== null) return first.answer.map(asDuplicate);
-    const added = await this.add(transaction, work, rows);
+    const added = await this.insertWithinLimits(transaction, timed, rows);
     await this.store.keepAnswer(manager, key, added);
     return added;
   }
 
-  private async add(
+  /** Inserts the events. If they exceed a tenant's limit, TenantFull rolls the transaction back. */
+  private async insertWithinLimits(
     { manager }: UnitOfWorkTransaction,
-    { batch, idempotency, principal: { tenant } }: Work,
+    { batch, idempotency, principal: { tenant } }: TimedRequest,
     rows: readonly NewScheduledEvent[],
   ): Promise<Accepted[]> {
-    const events = each(await this.store.add(manager, rows), batch, accepted);
+    const events = mapItems(await this.store.add(manager, rows), batch, requireAccepted);
     const isRepeat = events.every(({ duplicate }) => duplicate);
     if (tenant === null || (isRepeat && idempotency === undefined)) return events;
-    const remembered = Buffer.byteLength(JSON.stringify(events));
-    if ((await this.store.countToday(manager, tenant, remembered)) > MAX_DAILY_BYTES)
+    const answerBytes = Buffer.byteLength(JSON.stringify(events));
+    if ((await this.store.countToday(manager, tenant, answerBytes)) > MAX_DAILY_BYTES)
       throw new TenantFull(
         'This tenant has scheduled too many events today. Try again after 00:00 UTC.',
       );

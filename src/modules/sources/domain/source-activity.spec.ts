@@ -1,4 +1,4 @@
-import { judge, KEPT_PER_REASON, noActivity, Tally, type Reason } from './source-activity.js';
+import { applyTally, KEPT_PER_REASON, noActivity, Tally, type Reason } from './source-activity.js';
 
 const MINUTE = 60_000;
 
@@ -18,9 +18,14 @@ function history(...saves: (readonly [minute: number, ...Request[]])[]): readonl
   let activity = noActivity(new Date(0));
   return saves.map(([minute, ...requests]) => {
     const version = minute < 5_000 ? 1 : 2;
-    const judged = judge(activity, tallyOf(requests, minute * MINUTE), version, minute * MINUTE);
-    activity = judged.activity;
-    return [activity.state, activity.reason, judged.news].filter(Boolean).join(' ');
+    const update = applyTally(
+      activity,
+      tallyOf(requests, minute * MINUTE),
+      version,
+      minute * MINUTE,
+    );
+    activity = update.activity;
+    return [activity.state, activity.reason, update.news].filter(Boolean).join(' ');
   });
 }
 
@@ -105,7 +110,7 @@ describe('a tally', () => {
   it('counts a flood, and keeps only the last refusals of each reason', () => {
     const tally = tallyOf(['rejected', ...Array<Reason>(1_000).fill(wrong)], 0);
     expect(tally.refusals).toHaveLength(1 + KEPT_PER_REASON);
-    const { refused } = judge(noActivity(new Date(0)), tally, 1, 0).activity;
+    const { refused } = applyTally(noActivity(new Date(0)), tally, 1, 0).activity;
     expect(refused).toEqual({ rejected: 1, [wrong]: 1_000 });
   });
 });

@@ -165,7 +165,7 @@ function failureIn(
 }
 
 /** An activity, and what people should hear of it. */
-export interface Judged {
+export interface ActivityUpdate {
   readonly activity: Activity;
   readonly news?: 'source.refusing' | 'source.recovered';
 }
@@ -174,7 +174,12 @@ export interface Judged {
  * Adds a tally to a source's activity. A source fails until it accepts a request again.
  * @param version of the source's definition
  */
-export function judge(before: Activity, tally: Tally, version: number, nowMs: number): Judged {
+export function applyTally(
+  before: Activity,
+  tally: Tally,
+  version: number,
+  nowMs: number,
+): ActivityUpdate {
   const counts = withCounts(before, tally);
   const reason = failureIn(tally, counts, version, nowMs) ?? null;
   if (reason === null && tally.acceptedAt === null) return { activity: counts };

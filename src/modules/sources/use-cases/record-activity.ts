@@ -8,7 +8,12 @@ import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { healthMessageOf, judge, Tally, type Judged } from '../domain/source-activity.js';
+import {
+  healthMessageOf,
+  applyTally,
+  Tally,
+  type ActivityUpdate,
+} from '../domain/source-activity.js';
 import type { Source } from '../domain/source.js';
 import { ActivityStore } from '../persistence/activity.store.js';
 import { SourceStore } from '../persistence/source.store.js';
@@ -26,7 +31,7 @@ type Tallies = Map<string, Tally>;
 export class RecordActivity implements BeforeApplicationShutdown {
   private readonly logger = new Logger('Sources');
   private counting: Tallies = new Map();
-  /** After a failure, these come first, so that tallies are judged in their order. */
+  /** After a failure, these come first, so that tallies are applied in their order. */
   private saving: Tallies = new Map();
   private readonly task = new PeriodicTask({
     pauseMs: () => SAVE_EVERY_MS,
@@ -73,20 +78,25 @@ export class RecordActivity implements BeforeApplicationShutdown {
       const now = this.clock.now();
       const changes = sources.map((source) => {
         const tally = saving.get(source.uid)!;
-        const judged = judge(source.activity, tally, source.version, now.getTime());
-        this.announce(tx, source, judged, now);
-        return { uid: source.uid, activity: judged.activity, refusals: tally.refusals };
+        const update = applyTally(source.activity, tally, source.version, now.getTime());
+        this.announce(tx, source, update, now);
+        return { uid: source.uid, activity: update.activity, refusals: tally.refusals };
       });
       await this.store.save(tx.manager, changes);
     });
     saving.clear();
   }
 
-  private announce(tx: UnitOfWorkTransaction, source: Source, judged: Judged, now: Date): void {
-    if (judged.news === undefined) return;
+  private announce(
+    tx: UnitOfWorkTransaction,
+    source: Source,
+    update: ActivityUpdate,
+    now: Date,
+  ): void {
+    if (update.news === undefined) return;
     const { uid, id, topic, tenant } = source;
-    const reason = judged.activity.reason ?? undefined;
-    const incident = { type: judged.news, at: now.toISOString(), uid, id, topic, tenant, reason };
+    const reason = update.activity.reason ?? undefined;
+    const incident = { type: update.news, at: now.toISOString(), uid, id, topic, tenant, reason };
     tx.publishEvent(incidentReported, uid, incident);
     if (reason === undefined) this.logger.log(`The source ${id} accepts requests again.`);
     else this.logger.warn(`The source ${id} fails. ${healthMessageOf(reason)}`);

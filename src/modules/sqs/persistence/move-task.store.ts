@@ -49,7 +49,7 @@ export class MoveTaskStore {
   }
 
   /** Takes the tasks that have been due longest. Other processes leave them alone for `seconds`. */
-  async claim(limit: number, seconds: number): Promise<readonly MoveTask[]> {
+  async takeDue(limit: number, seconds: number): Promise<readonly MoveTask[]> {
     const [tasks] = await this.database.query<[MoveTask[], number]>(
       `UPDATE move_tasks SET due_at = now() + make_interval(secs => $2) WHERE uid = ANY(ARRAY(
          SELECT uid FROM move_tasks WHERE status = 'RUNNING' AND due_at <= now()

@@ -74,7 +74,7 @@ export class MoveMessages implements OnApplicationBootstrap, OnModuleDestroy {
   private async runDueSteps(): Promise<void> {
     this.pauseMs = LOOK_EVERY_MS;
     const untilDue = await this.store.untilDue();
-    const tasks = untilDue > 0 ? [] : await this.store.claim(TASKS_AT_ONCE, STEP_SECONDS);
+    const tasks = untilDue > 0 ? [] : await this.store.takeDue(TASKS_AT_ONCE, STEP_SECONDS);
     await Promise.all(
       tasks.map(async (task) => {
         const step = await this.step(task).catch((error: unknown) => this.failure(task, error));

@@ -123,7 +123,7 @@ describe('a stream on a connection', () => {
     const response = Object.assign(socket, { writeHead() {}, flushHeaders() {} });
     const reader = { pull } as unknown as Reader;
     await serveStream(response as unknown as ServerResponse, reader, ndjson, defaultStreamLimits);
-    expect(sent[0]!.buffer.byteLength).toBeLessThanOrEqual(2 * defaultStreamLimits.batchBytes);
+    expect(sent[0]!.buffer.byteLength).toBeLessThanOrEqual(2 * defaultStreamLimits.chunkBytes);
     expect(JSON.parse(sent[0]!.toString())).toMatchObject({ cursor: 'c1' });
   });
 

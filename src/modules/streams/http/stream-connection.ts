@@ -7,7 +7,7 @@ import type { StreamFormat } from './stream-format.js';
 
 /**
  * Writes a reader's items to a connection until either ends. It pulls the next slice only when the
- * socket has accepted the last one, so a slow client uses memory for one batch. It
+ * socket has accepted the last one, so a slow client uses memory for one chunk. It
  * disconnects a client that accepts nothing for a long time.
  */
 export async function serveStream(
@@ -39,8 +39,8 @@ async function pump(
   gone: AbortSignal,
 ): Promise<void> {
   const options = {
-    maxEvents: limits.batchEvents,
-    maxBytes: limits.batchBytes,
+    maxEvents: limits.chunkEvents,
+    maxBytes: limits.chunkBytes,
     waitMs: limits.heartbeatMs,
     signal: gone,
   };
@@ -53,9 +53,9 @@ async function pump(
     const pulled = await reader.pull(sink, options);
     if (gone.aborted) return;
     out.text(closingOf(pulled, format));
-    // A slow client keeps the buffer. A batch may pass its limit by one event.
-    if (pulled.hasBacklog === true) out.shrink(2 * limits.batchBytes);
-    // The batches of a backlog share one buffer. `take` frees it, so an idle connection holds none.
+    // A slow client keeps the buffer. A chunk may pass its limit by one event.
+    if (pulled.hasBacklog === true) out.shrink(2 * limits.chunkBytes);
+    // The chunks of a backlog share one buffer. `take` frees it, so an idle connection holds none.
     const bytes = pulled.hasBacklog === true ? out.view() : out.take();
     if (bytes.length > 0 && !(await write(response, bytes, limits.stallMs, gone))) {
       response.destroy();

@@ -101,7 +101,7 @@ export class StreamsController {
     reply.raw.once('close', () => gone.abort());
     const { events, gaps, cursor } = await this.pollEvents.execute(principal, id, query, {
       maxEvents: query.limit,
-      maxBytes: this.limits.batchBytes,
+      maxBytes: this.limits.chunkBytes,
       waitMs: query.waitSeconds * 1000,
       signal: gone.signal,
     });

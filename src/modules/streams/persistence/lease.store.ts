@@ -10,7 +10,7 @@ import { bumpGeneration, lockGroup } from './groups.js';
 import { renewInstance } from './instance.store.js';
 
 /** A partition that a reader may read now. */
-export interface Claim {
+export interface Grant {
   readonly partition: number;
   /** Rises whenever another reader gets the partition. */
   readonly epoch: number;
@@ -35,12 +35,12 @@ export interface LocalReaders {
 /** The leases of the process's readers after a coordination. */
 export interface Coordination {
   readonly generation: number;
-  readonly claims: ReadonlyMap<string, readonly Claim[]>;
+  readonly grants: ReadonlyMap<string, readonly Grant[]>;
   /** Readers that have moved to another process. */
   readonly moved: readonly string[];
 }
 
-interface Lease extends Pick<Claim, 'partition' | 'epoch' | 'soughtEpoch'> {
+interface Lease extends Pick<Grant, 'partition' | 'epoch' | 'soughtEpoch'> {
   readonly readerId: string | null;
 }
 
@@ -81,7 +81,7 @@ export class LeaseStore {
       if (changed) await bumpGeneration(manager, local.subscriptionUid);
       return {
         generation: generation + (changed ? 1 : 0),
-        claims: await claimsOf(manager, local.subscriptionUid, mine, held),
+        grants: await grantsOf(manager, local.subscriptionUid, mine, held),
         moved: local.readerIds.filter((id) => !mine.includes(id)),
       };
     });
@@ -187,12 +187,12 @@ async function writeLeases(
   );
 }
 
-async function claimsOf(
+async function grantsOf(
   manager: EntityManager,
   uid: string,
   mine: readonly string[],
   held: readonly Lease[],
-): Promise<ReadonlyMap<string, readonly Claim[]>> {
+): Promise<ReadonlyMap<string, readonly Grant[]>> {
   const rows = await manager.query<(MatchedPosition & { readonly partition: number })[]>(
     `SELECT partition, topic_id AS "topicId", next_offset::float8 AS "offset",
        leader_epoch AS "leaderEpoch", filter_revision AS "filterRevision"
@@ -201,13 +201,13 @@ async function claimsOf(
     [uid],
   );
   const positions = new Map(rows.map(({ partition, ...position }) => [partition, position]));
-  const claimOf = ({ partition, epoch, soughtEpoch }: Lease): Claim => ({
+  const grantOf = ({ partition, epoch, soughtEpoch }: Lease): Grant => ({
     partition,
     epoch,
     soughtEpoch,
     position: positions.get(partition) ?? null,
   });
   return new Map(
-    mine.map((id) => [id, held.filter(({ readerId }) => readerId === id).map(claimOf)]),
+    mine.map((id) => [id, held.filter(({ readerId }) => readerId === id).map(grantOf)]),
   );
 }

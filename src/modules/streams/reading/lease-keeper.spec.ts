@@ -27,7 +27,7 @@ describe('the keeper of leases', () => {
     };
     const keeper = new LeaseKeeper(
       partial<InstanceStore>({ heartbeat, leave: async () => {} }),
-      partial<LeaseStore>({ coordinate: async () => ({ generation: 1, claims: [], moved: [] }) }),
+      partial<LeaseStore>({ coordinate: async () => ({ generation: 1, grants: [], moved: [] }) }),
       partial<TopicWatch>({}),
       proof,
       clock,

@@ -106,9 +106,9 @@ class ReaderGroup {
   }
 
   /** All readers release first, then all acquire, so two of them never read the same partition. */
-  private carryOut({ generation, claims, moved }: Coordination): void {
-    for (const [id, list] of claims) this.readers.get(id)?.release(list);
-    for (const [id, list] of claims) this.readers.get(id)?.acquire(list);
+  private carryOut({ generation, grants, moved }: Coordination): void {
+    for (const [id, list] of grants) this.readers.get(id)?.release(list);
+    for (const [id, list] of grants) this.readers.get(id)?.acquire(list);
     for (const id of moved) this.readers.get(id)?.end('superseded');
     this.generation = generation;
   }

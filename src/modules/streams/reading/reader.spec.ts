@@ -260,11 +260,11 @@ describe('a reader', () => {
     simulation.reader.end('closed');
   });
 
-  it('keeps a partition whose epoch it raised itself, despite outdated claims', async () => {
+  it('keeps a partition whose epoch it raised itself, despite outdated grants', async () => {
     const simulation = new StreamSimulation();
     simulation.append(0, ['a', 'a']);
     await readAll(simulation);
-    const older = simulation.claims();
+    const older = simulation.grants();
     simulation.log[0]!.cut(1);
     await simulation.waitForGap();
     simulation.reader.release(older);

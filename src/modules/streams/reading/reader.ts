@@ -18,7 +18,7 @@ import { cursorHead, cursorLayout, type Cursor } from '../domain/cursor.js';
 import { MovingCursor } from '../domain/moving-cursor.js';
 import type { Skipped } from '../domain/skipped.js';
 import type { GapStore } from '../persistence/gap.store.js';
-import type { Claim } from '../persistence/lease.store.js';
+import type { Grant } from '../persistence/lease.store.js';
 import type { LeaseProof } from './lease-proof.js';
 import { PartitionSource, type SourceOwner } from './partition-source.js';
 import { Puller, type Collected } from './puller.js';
@@ -170,9 +170,9 @@ export class Reader implements SourceOwner, EventsOwner {
     return this.state.status === 'paused' || this.state.status === 'disabled';
   }
 
-  /** Releases partitions that are no longer claimed. */
-  release(claims: readonly Claim[]): void {
-    const kept = new Map(claims.map(({ partition, epoch }) => [partition, epoch]));
+  /** Releases partitions that are no longer granted. */
+  release(grants: readonly Grant[]): void {
+    const kept = new Map(grants.map(({ partition, epoch }) => [partition, epoch]));
     // A lower epoch is outdated: this reader has raised it since.
     const lost = [...this.sources].filter(
       ({ partition, epoch }) => !((kept.get(partition) ?? Infinity) <= epoch),
@@ -180,10 +180,10 @@ export class Reader implements SourceOwner, EventsOwner {
     for (const source of lost) this.drop(source);
   }
 
-  /** Starts to read newly claimed partitions. */
-  acquire(claims: readonly Claim[]): void {
-    const added = claims.filter(({ partition }) => !this.sources.has(partition));
-    for (const claim of added) this.sources.add(this.sourceOf(claim, claims));
+  /** Starts to read newly granted partitions. */
+  acquire(grants: readonly Grant[]): void {
+    const added = grants.filter(({ partition }) => !this.sources.has(partition));
+    for (const grant of added) this.sources.add(this.sourceOf(grant, grants));
     if (!this.assignedOnce && this.paused) this.reportStatus();
     const changed = !this.assignedOnce || this.assignmentChanged || added.length > 0;
     this.assignedOnce = true;
@@ -269,15 +269,15 @@ export class Reader implements SourceOwner, EventsOwner {
     this.assignmentChanged = true;
   }
 
-  private sourceOf(claim: Claim, all: readonly Claim[]): PartitionSource {
+  private sourceOf(grant: Grant, all: readonly Grant[]): PartitionSource {
     const { log, limits } = this.services;
     const options = {
       topic: this.state.topic,
-      partition: claim.partition,
+      partition: grant.partition,
       ...sliceLimits(limits, all.length),
     };
-    const beginning = this.beginnings.of(claim, this.state, !this.assignedOnce);
-    return new PartitionSource(log, options, claim.epoch, beginning, this);
+    const beginning = this.beginnings.of(grant, this.state, !this.assignedOnce);
+    return new PartitionSource(log, options, grant.epoch, beginning, this);
   }
 
   private collect(sink: ItemSink, budget: PullOptions): Collected {

@@ -6,14 +6,14 @@ import {
   type MatchedPosition,
 } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { Cursor } from '../domain/cursor.js';
-import type { Claim } from '../persistence/lease.store.js';
+import type { Grant } from '../persistence/lease.store.js';
 
 /** Where a reader wants to start, instead of at the committed positions. */
 export interface StartingPoint {
   /** Whether it is a cursor. An older one may contain fewer partitions. */
   readonly isCursor: boolean;
   /** Whether it applies to a partition that the reader gets later. */
-  applies(claim: Claim, first: boolean): boolean;
+  applies(grant: Grant, first: boolean): boolean;
   positionOf(partition: number): MatchedPosition | undefined;
 }
 
@@ -62,11 +62,11 @@ export function startAtCursor({ topicId, filterRevision, positions }: Cursor): S
 }
 
 /** The committed position, or the subscription's start. Partitions added later start at 0. */
-const committedPosition = (subscription: SubscriptionState, claim: Claim): MatchedPosition =>
-  claim.position ?? {
+const committedPosition = (subscription: SubscriptionState, grant: Grant): MatchedPosition =>
+  grant.position ?? {
     topicId: subscription.kafkaTopicId,
-    offset: subscription.start[claim.partition] ?? 0,
-    leaderEpoch: subscription.startEpochs?.[claim.partition],
+    offset: subscription.start[grant.partition] ?? 0,
+    leaderEpoch: subscription.startEpochs?.[grant.partition],
     filterRevision: newestRevision(subscription),
   };
 
@@ -92,17 +92,17 @@ export class Beginnings {
    * topic. Otherwise the committed position. Events that a newer filter must match are read again.
    * @param first whether the reader has only just started
    */
-  of(claim: Claim, subscription: SubscriptionState, first: boolean): Beginning {
-    const committed = committedPosition(subscription, claim);
-    const asked = this.askedFor(claim, first);
+  of(grant: Grant, subscription: SubscriptionState, first: boolean): Beginning {
+    const committed = committedPosition(subscription, grant);
+    const asked = this.askedFor(grant, first);
     const chosen = asked?.topicId === committed.topicId ? asked : committed;
     const rematched = (stored: MatchedPosition): Position => ({
       topicId: stored.topicId,
-      offset: rematchOffset(subscription, claim.partition, stored),
+      offset: rematchOffset(subscription, grant.partition, stored),
       leaderEpoch: stored.leaderEpoch,
     });
     const unnamed = this.startingPoint?.isCursor ? committed : chosen;
-    const { soughtEpoch } = claim;
+    const { soughtEpoch } = grant;
     const position = rematched(chosen);
     // Somebody who knows a newer filter than this process has chosen the position.
     const isChosen = chosen.filterRevision > newestRevision(subscription);
@@ -110,10 +110,10 @@ export class Beginnings {
     return { position, unnamed: rematched(unnamed), soughtEpoch, notBefore };
   }
 
-  private askedFor(claim: Claim, first: boolean): MatchedPosition | undefined {
-    const again = this.everHeld.has(claim.partition);
-    this.everHeld.add(claim.partition);
-    if (again || !this.startingPoint?.applies(claim, first)) return undefined;
-    return this.startingPoint.positionOf(claim.partition);
+  private askedFor(grant: Grant, first: boolean): MatchedPosition | undefined {
+    const again = this.everHeld.has(grant.partition);
+    this.everHeld.add(grant.partition);
+    if (again || !this.startingPoint?.applies(grant, first)) return undefined;
+    return this.startingPoint.positionOf(grant.partition);
   }
 }

@@ -5,8 +5,8 @@ export interface StreamLimits {
   readonly minSliceBytes: number;
   readonly maxSliceRecords: number;
   /** Events in one write to a connection. */
-  readonly batchEvents: number;
-  readonly batchBytes: number;
+  readonly chunkEvents: number;
+  readonly chunkBytes: number;
   readonly heartbeatMs: number;
   /** A client that accepts nothing for this time is disconnected. */
   readonly stallMs: number;
@@ -23,8 +23,8 @@ export const defaultStreamLimits: StreamLimits = {
   windowBytes: 1024 * 1024,
   minSliceBytes: 64 * 1024,
   maxSliceRecords: 1_000,
-  batchEvents: 500,
-  batchBytes: 512 * 1024,
+  chunkEvents: 500,
+  chunkBytes: 512 * 1024,
   heartbeatMs: 15_000,
   stallMs: 60_000,
   pollIdleMs: 15_000,

@@ -4,7 +4,7 @@ import { PeriodicTask } from '#common/async/periodic-task.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
-import type { Claim } from '../persistence/lease.store.js';
+import type { Grant } from '../persistence/lease.store.js';
 import type { Reader, ReaderServices } from './reader.js';
 import type { StartingPoint } from './starting-point.js';
 import { STREAM_LIMITS, type StreamLimits } from './stream-limits.js';
@@ -20,7 +20,7 @@ export const watcherServices: Pick<ReaderServices, 'gaps' | 'leases'> = {
 };
 
 /** A partition without a start is read from the subscription's start. */
-const claimsOf = (topic: TopicDescription, from: StartingPoint | undefined): readonly Claim[] =>
+const grantsOf = (topic: TopicDescription, from: StartingPoint | undefined): readonly Grant[] =>
   topic.partitions.map(({ partition }) => ({
     partition,
     epoch: NO_EPOCH,
@@ -69,7 +69,7 @@ export class Watchers {
     const leftMs = until.getTime() - this.clock.now().getTime();
     const expiry = setTimeout(() => reader.end('expired'), leftMs);
     this.watching.set(reader, { ...watch, expiry });
-    reader.acquire(claimsOf(topic, startingPoint));
+    reader.acquire(grantsOf(topic, startingPoint));
     this.task.start();
   }
 
@@ -84,7 +84,7 @@ export class Watchers {
       const topic = await this.topics.describeIfKnown(name);
       if (topic === undefined) continue;
       for (const [reader, { startingPoint }] of watching)
-        if (reader.ended === undefined) reader.acquire(claimsOf(topic, startingPoint));
+        if (reader.ended === undefined) reader.acquire(grantsOf(topic, startingPoint));
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { DeliveryHealth } from '#kafka/contracts/health.contracts.js';
 import { lagOf, type TopicBounds } from './backlog.js';
-import type { Observation } from './judge-health.js';
+import type { Observation } from './assess-health.js';
 
 /** What the last check of health has measured of a subscription. Undefined: it is unknown. */
 export interface Figures {

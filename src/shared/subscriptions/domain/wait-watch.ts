@@ -1,7 +1,7 @@
 import { isSamePosition, reconcile, type Gap, type Position } from '#kafka/client/position.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { positionOf, type BacklogFacts, type TopicBounds } from './backlog.js';
-import type { HealthLimits, Wait } from './judge-health.js';
+import type { HealthLimits, Wait } from './assess-health.js';
 
 /** A later time counts as never. */
 const A_CENTURY_MS = 100 * 365 * 86_400_000;

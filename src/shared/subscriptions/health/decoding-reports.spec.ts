@@ -1,4 +1,4 @@
-import { healthLimits } from '../domain/judge-health.js';
+import { healthLimits } from '../domain/assess-health.js';
 import { DecodingReports } from './decoding-reports.js';
 
 /** Reports with a store in memory. `at` sets the second, does something, and reports. */

@@ -4,7 +4,7 @@ import { PeriodicTask } from '#common/async/periodic-task.js';
 import { waitAtMost } from '#common/async/wait.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
-import type { HealthLimits } from '../domain/judge-health.js';
+import type { HealthLimits } from '../domain/assess-health.js';
 import { DecodingStore } from '../persistence/decoding.store.js';
 import { HEALTH_LIMITS } from './health-limits.js';
 

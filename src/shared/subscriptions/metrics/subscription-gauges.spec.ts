@@ -2,7 +2,7 @@ import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { figuresOf, type Figures } from '../domain/figures.js';
 import { healthySince } from '../domain/health.js';
-import type { Wait } from '../domain/judge-health.js';
+import type { Wait } from '../domain/assess-health.js';
 import { subscriptionState } from '../testing/subscription-state.js';
 import { DeliveryMetrics } from './delivery-metrics.js';
 import { SubscriptionGauges } from './subscription-gauges.js';

@@ -3,17 +3,17 @@ import type { DataSource, EntityManager } from 'typeorm';
 import { columnsOf } from '#common/database/columns-of.js';
 import type { Gap } from '#kafka/client/position.js';
 import type { GapReason } from '#kafka/contracts/delivery-shapes.js';
-import type { Judgement } from '../domain/judge-health.js';
+import type { Assessment } from '../domain/assess-health.js';
 import { keepSubscriptions, OF_KNOWN_SUBSCRIPTION } from './deleted-subscriptions.js';
 import { recordGaps } from './gaps.js';
 
-/** The last judgement of a subscription. */
+/** The last assessment of a subscription. */
 export interface StoredHealth {
   readonly uid: string;
   /** Rises by 1 with each change, from 1. */
   readonly version: number;
   readonly at: Date;
-  readonly judgement: Judgement;
+  readonly assessment: Assessment;
 }
 
 /** A new or grown gap that nobody has announced yet. */
@@ -39,7 +39,7 @@ export class HealthStore {
   /** Subscriptions about which there was never anything to report are missing. */
   async find(uids: readonly string[]): Promise<ReadonlyMap<string, StoredHealth>> {
     const rows = await this.dataSource.query<StoredHealth[]>(
-      `SELECT subscription_uid AS uid, version, at, judgement FROM health
+      `SELECT subscription_uid AS uid, version, at, assessment FROM health
        WHERE subscription_uid = ANY ($1::uuid[])`,
       [uids],
     );
@@ -81,8 +81,8 @@ export class HealthStore {
   }
 
   /**
-   * Stores each judgement that follows the stored version, and removes the gaps that it announces.
-   * @returns the uids of these; another process has judged the others first
+   * Stores each assessment that follows the stored version, and removes the gaps that it announces.
+   * @returns the uids of these; another process has assessed the others first
    */
   async save(
     manager: EntityManager,
@@ -92,15 +92,15 @@ export class HealthStore {
     const rows = await manager.query<{ uid: string }[]>(
       `INSERT INTO health AS h
        SELECT * FROM unnest($1::uuid[], $2::int[], $3::timestamptz[], $4::json[])
-         AS w (subscription_uid, version, at, judgement)
+         AS w (subscription_uid, version, at, assessment)
        WHERE ${OF_KNOWN_SUBSCRIPTION} ORDER BY subscription_uid
        ON CONFLICT (subscription_uid) DO UPDATE
-       SET version = excluded.version, at = excluded.at, judgement = excluded.judgement
+       SET version = excluded.version, at = excluded.at, assessment = excluded.assessment
        WHERE h.version = excluded.version - 1
        RETURNING subscription_uid AS uid`,
       [
         ...columnsOf(changes, 'uid', 'version', 'at'),
-        changes.map(({ judgement }) => JSON.stringify(judgement)),
+        changes.map(({ assessment }) => JSON.stringify(assessment)),
       ],
     );
     const saved = new Set(rows.map(({ uid }) => uid));

@@ -1,5 +1,5 @@
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { healthLimits } from '../domain/judge-health.js';
+import { healthLimits } from '../domain/assess-health.js';
 import { CheckHealth } from './check-health.js';
 import { PAGE_SIZE, type BacklogReading } from './read-backlogs.js';
 

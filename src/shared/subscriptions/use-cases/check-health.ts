@@ -16,7 +16,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { figuresOf, type Figures } from '../domain/figures.js';
 import { healthOf } from '../domain/health.js';
-import { judgeHealth, standstills, type HealthLimits } from '../domain/judge-health.js';
+import { assessHealth, standstills, type HealthLimits } from '../domain/assess-health.js';
 import { gapAt, WaitWatch } from '../domain/wait-watch.js';
 import { EventSampler } from '../health/event-sampler.js';
 import { HEALTH_LIMITS } from '../health/health-limits.js';
@@ -44,15 +44,15 @@ interface Change extends StoredHealth {
   readonly gaps: readonly NewGap[];
 }
 
-interface Judged {
+interface Assessed {
   readonly reading: BacklogReading;
   readonly change: Change | undefined;
   readonly figures: Figures;
 }
 
 /**
- * Regularly judges the health of a kind's subscriptions, records the gaps that no reader finds, and
- * announces changes and new gaps. Every process of the kind does so, and the first one reports.
+ * Regularly assesses the health of a kind's subscriptions, records the gaps that no reader finds,
+ * and announces changes and new gaps. Every process of the kind does so, and the first one reports.
  * Each shows the figures in its metrics.
  */
 @Injectable()
@@ -128,9 +128,9 @@ export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
     const readings = await this.read.execute(page);
     if (stopped?.aborted) return;
     await this.observe(readings);
-    const judged = await this.judge(readings);
-    await this.report(judged.flatMap(({ change }) => change ?? []));
-    for (const { reading, figures } of judged) {
+    const assessed = await this.assess(readings);
+    await this.report(assessed.flatMap(({ change }) => change ?? []));
+    for (const { reading, figures } of assessed) {
       const { state, facts } = reading;
       this.gauges.set(state.uid, figures);
       const isHealthy = healthOf(state, figures.health).state === 'healthy';
@@ -140,7 +140,7 @@ export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   private watchOf({ state, stored }: BacklogReading): WaitWatch {
-    const reason = stored?.judgement.health.reason;
+    const reason = stored?.assessment.health.reason;
     const watch = this.watches.get(state.uid) ?? new WaitWatch(standstills.has(reason));
     this.watches.set(state.uid, watch);
     return watch;
@@ -177,7 +177,7 @@ export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
     );
   }
 
-  private async judge(readings: readonly BacklogReading[]): Promise<readonly Judged[]> {
+  private async assess(readings: readonly BacklogReading[]): Promise<readonly Assessed[]> {
     const newGaps = new Map<string, NewGap[]>(readings.map(({ state }) => [state.uid, []]));
     for (const gap of await this.store.newGaps([...newGaps.keys()]))
       newGaps.get(gap.uid)!.push(gap);
@@ -195,9 +195,9 @@ export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
         gaps: newsOf(found),
         now,
       };
-      const judged = judgeHealth(seen, reading.stored?.judgement, this.limits);
-      const change = judged && changeOf(reading, judged, found, now);
-      const figures = figuresOf(seen, (change ?? reading.stored)?.judgement.health);
+      const assessed = assessHealth(seen, reading.stored?.assessment, this.limits);
+      const change = assessed && changeOf(reading, assessed, found, now);
+      const figures = figuresOf(seen, (change ?? reading.stored)?.assessment.health);
       return { reading, change, figures };
     });
   }
@@ -228,7 +228,7 @@ const newsOf = (gaps: readonly NewGap[]) =>
 
 function changeOf(
   { state, facts: { failure }, stored }: BacklogReading,
-  { judgement, alerts }: NonNullable<ReturnType<typeof judgeHealth>>,
+  { assessment, alerts }: NonNullable<ReturnType<typeof assessHealth>>,
   gaps: readonly NewGap[],
   now: number,
 ): Change {
@@ -236,12 +236,12 @@ function changeOf(
   // Receivers order reports by their time, and the clocks of processes differ.
   const at = new Date(Math.max(now, (stored?.at.getTime() ?? 0) + 1));
   const error = failure ? { code: failure.code, status: failure.status } : undefined;
-  const { health } = judgement;
+  const { health } = assessment;
   return {
     uid,
     version: (stored?.version ?? 0) + 1,
     at,
-    judgement,
+    assessment,
     state,
     report: { subscriptionUid: uid, at: at.toISOString(), health, alerts, error },
     gaps: alerts.includes('gap') ? gaps : [],

@@ -58,7 +58,7 @@ export class InspectSubscriptions {
     const page = remaining.slice(0, PAGE_SIZE);
     const backlogs = (await this.read.execute(page)).flatMap(
       ({ state, facts, bounds, stored }) =>
-        backlogOf(state, facts, bounds, stored?.judgement.health) ?? [],
+        backlogOf(state, facts, bounds, stored?.assessment.health) ?? [],
     );
     return { backlogs, next: remaining.length > PAGE_SIZE ? page.at(-1)!.uid : null };
   }

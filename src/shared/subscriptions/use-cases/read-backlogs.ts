@@ -32,7 +32,7 @@ export class ReadBacklogs {
   async execute(page: readonly SubscriptionState[]): Promise<readonly BacklogReading[]> {
     const topics = [...new Set(page.map(({ topic }) => topic))];
     const uids = page.map(({ uid }) => uid);
-    // The health comes first, so that a judgement of older facts cannot replace a newer one.
+    // The health comes first, so that an assessment of older facts cannot replace a newer one.
     const health = await this.health.find(uids);
     // The log comes before the positions, so that events which arrive meanwhile are no lag.
     const [starts, ends] = await Promise.all([

@@ -10,6 +10,7 @@ import { CreateDelivery1798228800002 } from '#shared/delivery/persistence/migrat
 import { OrderByTenant1798243240000 } from '#shared/delivery/persistence/migrations/1798243240000-order-by-tenant.js';
 import { AddHealth1798243220000 } from '#shared/subscriptions/persistence/migrations/1798243220000-add-health.js';
 import { AddDecoding1798243540000 } from '#shared/subscriptions/persistence/migrations/1798243540000-add-decoding.js';
+import { NameAssessments1798243620003 } from '#shared/subscriptions/persistence/migrations/1798243620003-name-assessments.js';
 import { createScratchDatabase, type ScratchDatabase } from '../../database/scratch-database.js';
 
 describe("delivery's tables", () => {
@@ -31,6 +32,7 @@ describe("delivery's tables", () => {
       CreateSubscriptions1798228800003,
       AddHealth1798243220000,
       AddDecoding1798243540000,
+      NameAssessments1798243620003,
     ],
   });
 

@@ -2,7 +2,7 @@ import { Chip, Time, type Tone } from '../../components';
 import { formatTime, plural } from '../../lib/format';
 import type { Subscription } from './queries';
 
-/** The health of a subscription. Millrace judges it, and the console only shows it. */
+/** The health of a subscription. Millrace assesses it, and the console only shows it. */
 export type Health = Subscription['health'];
 
 /** The name and the colour of each state. */

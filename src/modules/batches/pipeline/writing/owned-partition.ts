@@ -4,12 +4,12 @@ import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
 import type { Progress } from '../../domain/progress.js';
 import type { Retention } from '../../domain/retention-risk.js';
 import { decoderFor, resolveRecords, type Decoder } from '../reading/select-events.js';
-import type { Change, Claim, WriterServices } from './writer-ports.js';
+import type { Change, Ownership, WriterServices } from './writer-ports.js';
 
-/** A later claim, a seek or a gap has moved the position. The writer must claim it again. */
+/** A later owner, a seek or a gap has moved the position. The writer must acquire it again. */
 export class Fenced extends Error {}
 
-/** A subscription's partition under one claim, and its stored progress. */
+/** A subscription's partition during one ownership, and its stored progress. */
 export class OwnedPartition {
   private stored: Progress;
   private unsure = false;
@@ -22,15 +22,15 @@ export class OwnedPartition {
   constructor(
     readonly services: WriterServices,
     readonly partition: number,
-    private readonly claim: Claim,
+    private readonly ownership: Ownership,
     readonly stopped: AbortSignal,
     readonly abandoned: AbortSignal,
   ) {
-    this.stored = claim.progress;
+    this.stored = ownership.progress;
   }
 
   get epoch(): number {
-    return this.claim.epoch;
+    return this.ownership.epoch;
   }
 
   get progress(): Progress {
@@ -48,7 +48,7 @@ export class OwnedPartition {
     return this.services.retentionOf(this.services.subscription.topicUid) ?? {};
   }
 
-  /** After a failed save, only a new claim shows what is stored. */
+  /** After a failed save, only acquiring it again shows what is stored. */
   get canSave(): boolean {
     return !this.unsure;
   }
@@ -87,7 +87,7 @@ export class OwnedPartition {
   async save(changed: Partial<Progress>, more: Omit<Change, 'progress'> = {}): Promise<void> {
     const progress = { ...this.stored, ...changed };
     this.unsure = true;
-    if (!(await this.claim.save({ progress, ...more }))) throw new Fenced();
+    if (!(await this.ownership.save({ progress, ...more }))) throw new Fenced();
     this.unsure = false;
     this.stored = progress;
   }

@@ -63,7 +63,7 @@ function expectListed({ objects, files, contents }: WriterSimulation): void {
   expect(files.map(({ events }) => events)).toEqual(contents.map(({ length }) => length));
 }
 
-/** The attempt log claims exactly the events of each file. A file may have several attempts. */
+/** The attempt log reports exactly the events of each file. A file may have several attempts. */
 function expectLogged({ attempts, objects, log }: WriterSimulation): void {
   const written = [...attempts.take().attempts].filter(({ status }) => status === 'delivered');
   for (const { file, ranges } of written) {

@@ -17,7 +17,7 @@ const MAX_BACK_OFF_FACTOR = 64;
 
 /**
  * Writes the files of one subscription in one partition. It handles every failure like a crash: it
- * drops what it has collected, claims the partition again, and resumes from the stored progress.
+ * drops what it has collected, acquires the partition again, and resumes from the stored progress.
  */
 export class PartitionWriter {
   private readonly stopped = new AbortController();
@@ -38,7 +38,7 @@ export class PartitionWriter {
     this.running = after.then(() => this.run());
   }
 
-  /** The stored floor; undefined before the first claim. */
+  /** The stored floor; undefined before the partition is first acquired. */
   get floor(): number | undefined {
     return this.owned && floorOf(this.owned.progress);
   }
@@ -68,7 +68,7 @@ export class PartitionWriter {
     const { signal } = this.stopped;
     while (!signal.aborted) {
       try {
-        if (this.services.isMember()) await this.claimAndWrite();
+        if (this.services.isMember()) await this.acquireAndWrite();
       } catch (error) {
         if (!signal.aborted && !(error instanceof Fenced)) await this.recordFailure(error);
       }
@@ -78,16 +78,16 @@ export class PartitionWriter {
     }
   }
 
-  private async claimAndWrite(): Promise<void> {
+  private async acquireAndWrite(): Promise<void> {
     const { services, partition } = this;
     const { signal } = this.stopped;
     this.owned = undefined;
     await requirePartition(services, partition);
-    // A late claim would fence the next writer.
+    // Acquiring it this late would fence the next writer.
     signal.throwIfAborted();
-    const claim = await services.store.claim(services.subscription, partition);
-    if (claim === undefined) return this.stopped.abort();
-    const owned = new OwnedPartition(services, partition, claim, signal, this.abandoned.signal);
+    const ownership = await services.store.acquire(services.subscription, partition);
+    if (ownership === undefined) return this.stopped.abort();
+    const owned = new OwnedPartition(services, partition, ownership, signal, this.abandoned.signal);
     this.owned = owned;
     signal.throwIfAborted();
     const health = await unlessAborted(services.destination.probe(), signal);

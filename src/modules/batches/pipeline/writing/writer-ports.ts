@@ -32,18 +32,18 @@ export interface Change {
 }
 
 /** The ownership of a subscription's partition. */
-export interface Claim {
+export interface Ownership {
   readonly epoch: number;
-  /** As it was claimed. */
+  /** As it was acquired. */
   readonly progress: Progress;
-  /** @returns false if a later claim or a seek has ended this one; then nothing is stored */
+  /** @returns false if a later owner or a seek has ended this one; then nothing is stored */
   save(change: Change): Promise<boolean>;
 }
 
 /** Stores the progress of writers. */
 export interface ProgressStore {
   /** Raises the owner epoch. @returns undefined if the subscription was deleted */
-  claim(subscription: BatchSubscription, partition: number): Promise<Claim | undefined>;
+  acquire(subscription: BatchSubscription, partition: number): Promise<Ownership | undefined>;
 }
 
 /** Times in milliseconds. Tests use shorter ones. */

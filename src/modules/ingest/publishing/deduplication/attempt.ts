@@ -4,8 +4,8 @@ import { partitionFor } from '#kafka/client/publish/batcher.js';
 import type { AcceptedEvent } from '../../domain/accept-event.js';
 import type { Place, Plan } from '../../domain/deduplication.js';
 import type { Position, PublishOutcome } from '../../domain/stored-events.js';
-import { CLAIM_HEADER, markOf } from './claim-terms.js';
-import type { Claim, ClaimId, PartitionEnd, Receipt } from './ports.js';
+import { RESERVATION_HEADER, markOf } from './reservation-terms.js';
+import type { Reservation, ReservationId, PartitionEnd, StoredOffsets } from './ports.js';
 
 /** Kafka's outcomes by the index in the request. Repeats were not sent, and have none. */
 export type SentOutcomes = readonly (PublishOutcome | undefined)[];
@@ -24,13 +24,16 @@ export const duplicateOf = (
     ? { partition, offset, duplicate: true }
     : { partition, offset, duplicate: true, id: originalId };
 
-/** One attempt to carry out a plan: its claims, its records, and the meaning of their outcomes. */
+/**
+ * One attempt to carry out a plan: its reservations, its records, and the meaning of their
+ * outcomes.
+ */
 export class Attempt {
   readonly id = newUid();
-  readonly claims: readonly Claim[];
+  readonly reservations: readonly Reservation[];
   /** The indexes of the events to store. */
   readonly indexes: number[] = [];
-  /** Chosen before the claim, so that a search reads only one partition. */
+  /** Chosen before the reservation, so that a search reads only one partition. */
   private readonly partitions: readonly number[];
 
   constructor(
@@ -42,7 +45,7 @@ export class Attempt {
     plan.representatives.forEach((representative, index) => {
       if (representative === index) this.indexes.push(index);
     });
-    this.claims = plan.claims.map(({ identity, index }) => {
+    this.reservations = plan.reservations.map(({ identity, index }) => {
       const partition = this.partitions[index]!;
       return { identity, index, partition, fromOffset: ends[partition]!.offset };
     });
@@ -53,26 +56,29 @@ export class Attempt {
     return this.indexes.map((index) => {
       const accepted = this.accepted[index]!;
       const { key, value, headers, partitionBy } = accepted.record;
-      const mark = { name: CLAIM_HEADER, value: Buffer.from(markOf(this.id, index)) };
+      const mark = { name: RESERVATION_HEADER, value: Buffer.from(markOf(this.id, index)) };
       const partition = this.partitions[index];
       const record = { key, value, headers: [...headers, mark], partitionBy, partition };
       return { ...accepted, record };
     });
   }
 
-  /** The claims whose events are surely not in the log. Before the sending, that is all of them. */
-  unusedClaims(sent?: SentOutcomes): readonly ClaimId[] {
-    return this.claims
+  /**
+   * The reservations whose events are surely not in the log. Before the sending, that is all of
+   * them.
+   */
+  unusedReservations(sent?: SentOutcomes): readonly ReservationId[] {
+    return this.reservations
       .filter(({ index }) => sent === undefined || !mayBeStored(sent[index]))
       .map(({ identity }) => ({ key: identity.key, attempt: this.id }));
   }
 
-  /** The claims that stay, because their events may be in the log. */
-  keptClaims(sent: SentOutcomes): readonly Claim[] {
-    return this.claims.filter(({ index }) => mayBeStored(sent[index]));
+  /** The reservations that stay, because their events may be in the log. */
+  keptReservations(sent: SentOutcomes): readonly Reservation[] {
+    return this.reservations.filter(({ index }) => mayBeStored(sent[index]));
   }
 
-  receipt(sent: SentOutcomes): Receipt {
+  storedOffsets(sent: SentOutcomes): StoredOffsets {
     const places = this.plan.representatives.map((representative): Place | undefined => {
       if (typeof representative !== 'number') return representative;
       const outcome = sent[representative];
@@ -80,7 +86,9 @@ export class Attempt {
       const { partition, offset } = outcome;
       return { partition, offset, leaderEpoch: this.ends[partition]!.leaderEpoch };
     });
-    const windowSeconds = Math.max(...this.claims.map(({ identity }) => identity.windowSeconds));
+    const windowSeconds = Math.max(
+      ...this.reservations.map(({ identity }) => identity.windowSeconds),
+    );
     return { attempt: this.id, places, windowSeconds };
   }
 

@@ -9,15 +9,15 @@ import type { AcceptedEvent } from '../../domain/accept-event.js';
 import { identitiesOf, type Deduplication } from '../../domain/deduplication.js';
 import { RepeatUndecided } from '../../domain/ingest.errors.js';
 import type { Position, PublishOutcome } from '../../domain/stored-events.js';
-import { LEASE_MS } from './claim-terms.js';
+import { LEASE_MS } from './reservation-terms.js';
 import { Deduplicator, type Send } from './deduplicator.js';
-import type { ClaimStore, TopicLog } from './ports.js';
+import type { ReservationStore, TopicLog } from './ports.js';
 import { SimulatedWorld, type Fate, type Step } from './testing/simulated-world.js';
 
 const HOUR = 3_600;
 
 interface Ports {
-  readonly store: ClaimStore;
+  readonly store: ReservationStore;
   readonly log: TopicLog;
   readonly send: Send;
 }
@@ -162,13 +162,13 @@ describe('a publisher that stops at any step', () => {
       'does not wait for the lease',
       'twice',
       ({ store }) => {
-        const find: ClaimStore['find'] = async (keys) =>
-          (await store.find(keys)).map((claim) => ({ ...claim, ageMs: LEASE_MS }));
+        const find: ReservationStore['find'] = async (keys) =>
+          (await store.find(keys)).map((reservation) => ({ ...reservation, ageMs: LEASE_MS }));
         return { store: { ...store, find } };
       },
     ],
     [
-      'takes a claim for its event',
+      'takes a reservation for its event',
       'lost',
       ({ log }) => {
         const search: TopicLog['search'] = async ({ partition, from }, marks) =>
@@ -310,7 +310,7 @@ describe('a repeat', () => {
     expect(idsIn(world)).toEqual(['a1', 'a2']);
   });
 
-  it('gives up without sending if its claims always take too long', async () => {
+  it('gives up without sending if its reservations always take too long', async () => {
     const step = () => world.pause(1_500);
     await expect(answer(world, { ids: ['a1'], step })).rejects.toThrow(RepeatUndecided);
     expect(idsIn(world)).toEqual([]);

@@ -5,9 +5,9 @@ import { planOf, type Identity } from '../../domain/deduplication.js';
 import { RepeatUndecided } from '../../domain/ingest.errors.js';
 import type { Position, PublishOutcome } from '../../domain/stored-events.js';
 import { Attempt, duplicateOf } from './attempt.js';
-import { LEASE_MS, SEND_WITHIN_MS } from './claim-terms.js';
+import { LEASE_MS, SEND_WITHIN_MS } from './reservation-terms.js';
 import { Originals } from './originals.js';
-import type { Claim, ClaimId, ClaimStore, TopicLog } from './ports.js';
+import type { Reservation, ReservationId, ReservationStore, TopicLog } from './ports.js';
 
 /** Long enough to outlast the lease of a publisher that has died. */
 const DECIDE_WITHIN_MS = LEASE_MS + 5_000;
@@ -22,26 +22,26 @@ export interface OnceRequest {
   readonly accepted: readonly AcceptedEvent[];
   /** Of each event. */
   readonly identities: readonly (readonly Identity[])[];
-  /** Gets the claims that the request leaves behind. */
-  readonly onClaimed?: (claims: readonly Claim[]) => void;
+  /** Gets the reservations that the request leaves behind. */
+  readonly onReserved?: (reservations: readonly Reservation[]) => void;
 }
 
 /** The dependencies and listeners of a deduplicator. */
 export interface DeduplicatorParts {
-  readonly store: ClaimStore;
+  readonly store: ReservationStore;
   readonly clock: Clock;
   readonly pause: (ms: number) => Promise<void>;
-  /** Events are stored again, because their claims had no event in the log. */
-  readonly onTakeover: (claims: number) => void;
-  /** Claims stay although they have no event, so repeats wait for the end of the lease. */
+  /** Events are stored again, because their reservations had no event in the log. */
+  readonly onTakeover: (reservations: number) => void;
+  /** Reservations stay although they have no event, so repeats wait for the end of the lease. */
   readonly onReleaseFailed: (error: unknown) => void;
 }
 
 /**
- * Stores each event once: it claims the event's identities, sends it, and saves a receipt
- * (docs/design/publishing.md). A request sends only when it holds all its claims, which keeps the
- * order of its events. It holds none while it waits, so requests that overlap cannot block each
- * other.
+ * Stores each event once: it reserves the event's identities, sends it, and saves the stored
+ * offsets (docs/design/publishing.md). A request sends only when it holds all its reservations,
+ * which keeps the order of its events. It holds none while it waits, so requests that overlap
+ * cannot block each other.
  */
 export class Deduplicator {
   constructor(private readonly parts: DeduplicatorParts) {}
@@ -51,7 +51,7 @@ export class Deduplicator {
    * @throws IdempotencyKeyReused, RepeatUndecided, and the errors of the ports; it has sent nothing
    */
   async publish(
-    { log, accepted, identities, onClaimed }: OnceRequest,
+    { log, accepted, identities, onReserved }: OnceRequest,
     send: Send,
   ): Promise<readonly PublishOutcome[]> {
     const { store, clock, onTakeover } = this.parts;
@@ -59,16 +59,16 @@ export class Deduplicator {
     const originals = new Originals(store, log, onTakeover);
     for (let round = 0; ; round += 1) {
       const attempt = new Attempt(accepted, planOf(identities, originals.found), log.ends);
-      if (await this.claimAll(attempt)) return this.carryOut(attempt, send, onClaimed);
+      if (await this.reserveAll(attempt)) return this.carryOut(attempt, send, onReserved);
       // The second round is the normal end of a batch with repeats, however long the first took.
       if (round > 0) await this.pause(round, arrivedAt);
-      const wanted = attempt.claims.map(({ identity }) => identity);
+      const wanted = attempt.reservations.map(({ identity }) => identity);
       await this.decide(originals, wanted, arrivedAt);
     }
   }
 
   /**
-   * Claims and sends nothing.
+   * Reserves and sends nothing.
    * @returns for each repeat, the position of its original
    * @throws as `publish` does
    */
@@ -98,40 +98,43 @@ export class Deduplicator {
     }
   }
 
-  /** @returns whether the attempt holds all its claims and may send now; otherwise it holds none */
-  private async claimAll(attempt: Attempt): Promise<boolean> {
+  /**
+   * @returns whether the attempt holds all its reservations and may send now; otherwise it holds
+   *   none
+   */
+  private async reserveAll(attempt: Attempt): Promise<boolean> {
     const { store, clock } = this.parts;
-    if (attempt.claims.length === 0) return true;
-    const { won, sentAt } = await store.claim(attempt.id, attempt.claims);
+    if (attempt.reservations.length === 0) return true;
+    const { won, sentAt } = await store.reserve(attempt.id, attempt.reservations);
     const isInTime = clock.monotonicMs() - sentAt < SEND_WITHIN_MS;
-    if (won === attempt.claims.length && isInTime) return true;
-    if (won > 0) await store.release(attempt.unusedClaims());
+    if (won === attempt.reservations.length && isInTime) return true;
+    if (won > 0) await store.release(attempt.unusedReservations());
     return false;
   }
 
   private async carryOut(
     attempt: Attempt,
     send: Send,
-    onClaimed: OnceRequest['onClaimed'],
+    onReserved: OnceRequest['onReserved'],
   ): Promise<readonly PublishOutcome[]> {
     const sent: PublishOutcome[] = [];
     try {
       const outcomes = attempt.indexes.length === 0 ? [] : await send(attempt.events());
       outcomes.forEach((outcome, at) => (sent[attempt.indexes[at]!] = outcome));
     } catch (error) {
-      await this.release(attempt.unusedClaims());
+      await this.release(attempt.unusedReservations());
       throw error;
     }
-    if (attempt.claims.length > 0) this.parts.store.confirm(attempt.receipt(sent));
-    onClaimed?.(attempt.keptClaims(sent));
-    const unused = attempt.unusedClaims(sent);
+    if (attempt.reservations.length > 0) this.parts.store.confirm(attempt.storedOffsets(sent));
+    onReserved?.(attempt.keptReservations(sent));
+    const unused = attempt.unusedReservations(sent);
     if (unused.length > 0) await this.release(unused);
     return attempt.outcomes(sent);
   }
 
   /** The caller needs Kafka's answer more than this error. */
-  private release(claims: readonly ClaimId[]): Promise<void> {
-    return this.parts.store.release(claims).catch(this.parts.onReleaseFailed);
+  private release(reservations: readonly ReservationId[]): Promise<void> {
+    return this.parts.store.release(reservations).catch(this.parts.onReleaseFailed);
   }
 
   private pause(count: number, arrivedAt: number): Promise<void> {

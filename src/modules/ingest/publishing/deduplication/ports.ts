@@ -1,7 +1,7 @@
 import type { Identity, Place } from '../../domain/deduplication.js';
 
 /** The right to store the event with an identity, and where to look for it if its publisher dies. */
-export interface Claim {
+export interface Reservation {
   readonly identity: Identity;
   /** The event's index in its request. */
   readonly index: number;
@@ -10,50 +10,52 @@ export interface Claim {
   readonly fromOffset: number;
 }
 
-/** Names a claim of one attempt to publish. */
-export interface ClaimId {
+/** Names a reservation of one attempt to publish. */
+export interface ReservationId {
   readonly key: string;
   /** A uid. */
   readonly attempt: string;
 }
 
-/** A claim as the store has it. */
-export interface HeldClaim extends ClaimId, Omit<Claim, 'identity'> {
+/** A reservation as the store has it. */
+export interface HeldReservation extends ReservationId, Omit<Reservation, 'identity'> {
   readonly eventId: string | undefined;
   readonly fingerprint: string | undefined;
   readonly windowSeconds: number;
   /** By the store's clock. */
   readonly ageMs: number;
-  /** From the receipt of its attempt. Undefined: only the log can tell. */
+  /** From the stored offsets of its attempt. Undefined: only the log can tell. */
   readonly place: Place | undefined;
 }
 
 /** Where an attempt has stored its events. */
-export interface Receipt {
+export interface StoredOffsets {
   readonly attempt: string;
   /** By the index in the request. Undefined: not stored, or unknown. */
   readonly places: readonly (Place | undefined)[];
-  /** The longest window of the attempt's claims. */
+  /** The longest window of the attempt's reservations. */
   readonly windowSeconds: number;
 }
 
-/** The result of claiming. */
-export interface Claimed {
-  /** How many of the claims nobody had. The attempt holds these now. */
+/** The result of reserving. */
+export interface Reserved {
+  /** How many of the reservations nobody had. The attempt holds these now. */
   readonly won: number;
-  /** Monotonic milliseconds. The claims are not older than this time. */
+  /** Monotonic milliseconds. The reservations are not older than this time. */
   readonly sentAt: number;
 }
 
-/** Keeps the claims of all processes. Its promises reject if it is unavailable. */
-export interface ClaimStore {
-  /** Resolves when the claims are durable. Of the keys that two attempts share, one wins all. */
-  claim(attempt: string, claims: readonly Claim[]): Promise<Claimed>;
-  find(keys: readonly string[]): Promise<readonly HeldClaim[]>;
-  /** Removes those claims that still belong to the given attempts. */
-  release(claims: readonly ClaimId[]): Promise<void>;
-  /** Saves a receipt soon. A crash may lose it. */
-  confirm(receipt: Receipt): void;
+/** Keeps the reservations of all processes. Its promises reject if it is unavailable. */
+export interface ReservationStore {
+  /**
+   * Resolves when the reservations are durable. Of the keys that two attempts share, one wins all.
+   */
+  reserve(attempt: string, reservations: readonly Reservation[]): Promise<Reserved>;
+  find(keys: readonly string[]): Promise<readonly HeldReservation[]>;
+  /** Removes those reservations that still belong to the given attempts. */
+  release(reservations: readonly ReservationId[]): Promise<void>;
+  /** Saves the stored offsets soon. A crash may lose it. */
+  confirm(offsets: StoredOffsets): void;
 }
 
 /** A recent end of a partition, and a recent epoch of its leader. */
@@ -64,7 +66,7 @@ export interface SearchRange {
   readonly partition: number;
   readonly from: number;
   readonly to?: number;
-  /** Of the youngest claim whose event is looked for. */
+  /** Of the youngest reservation whose event is looked for. */
   readonly ageMs: number;
 }
 
@@ -75,6 +77,8 @@ export interface TopicLog {
   readonly ends: readonly PartitionEnd[];
   /** The offset up to which the partition has lost no record of this epoch by truncation. */
   intactUntil(partition: number, leaderEpoch: number): Promise<number>;
-  /** Finds the records whose claim header has one of the values. It skips what it cannot read. */
+  /**
+   * Finds the records whose reservation header has one of the values. It skips what it cannot read.
+   */
   search(range: SearchRange, marks: ReadonlySet<string>): Promise<ReadonlyMap<string, Place>>;
 }

@@ -10,7 +10,7 @@ import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { LogOffsetOutOfRange, LogTopicGone, LogUnavailable } from '#kafka/client/log.errors.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { Place } from '../../domain/deduplication.js';
-import { CLAIM_HEADER } from './claim-terms.js';
+import { RESERVATION_HEADER } from './reservation-terms.js';
 import type { PartitionEnd, SearchRange, TopicLog } from './ports.js';
 
 /** An older end is still a lower bound of new offsets, but makes a search longer. */
@@ -22,7 +22,9 @@ const TRIES_BEFORE_GONE = 3;
 const RETRY_AFTER_MS = 100;
 /** A record follows its lower bound within seconds. Beyond this size, the event counts as absent. */
 const MAX_SEARCH_BYTES = 256 * 1024 * 1024;
-/** A search ends after this many records in a row that are a minute younger than the claims. */
+/**
+ * A search ends after this many records in a row that are a minute younger than the reservations.
+ */
 const MAX_LATER_RECORDS = 1_000;
 const LATER_BY_MS = 60_000;
 const SEARCH_WITHIN_MS = 30_000;
@@ -34,7 +36,7 @@ interface Ends {
   readonly askedAt: number;
 }
 
-/** Reads end offsets, leader epochs and claimed records from Kafka. */
+/** Reads end offsets, leader epochs and reserved records from Kafka. */
 @Injectable()
 export class TopicLogs {
   /** An entry goes with the topic's state, when the topic changes or is deleted. */
@@ -124,7 +126,8 @@ export class TopicLogs {
         const record = await scan.peek(timeUp);
         if (record === undefined) break;
         const { partition, offset, leaderEpoch, headers } = record;
-        const mark = headers.find(({ name }) => name === CLAIM_HEADER)?.value.toString() ?? '';
+        const mark =
+          headers.find(({ name }) => name === RESERVATION_HEADER)?.value.toString() ?? '';
         if (marks.has(mark)) found.set(mark, { partition, offset, leaderEpoch });
         bytes += record.bytes;
         // One record proves nothing, because a foreign producer chooses its timestamps.

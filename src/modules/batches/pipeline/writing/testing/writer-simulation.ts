@@ -8,13 +8,13 @@ import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js'
 import type { Destination, Draft, DraftOptions } from '../../../domain/ports.js';
 import { movedTo, type Progress } from '../../../domain/progress.js';
 import { PartitionWriter } from '../partition-writer.js';
-import type { BatchSubscription, Change, Claim } from '../writer-ports.js';
+import type { BatchSubscription, Change, Ownership } from '../writer-ports.js';
 import { MemoryLog } from './memory-log.js';
 import { MemoryRegistry } from './memory-registry.js';
 
 /** A moment before or after a call that leaves the process. */
 export type Step =
-  `${'before' | 'after'} ${'claim' | 'save' | 'seal' | 'commit' | 'probe' | 'write' | 'append'}`;
+  `${'before' | 'after'} ${'acquire' | 'save' | 'seal' | 'commit' | 'probe' | 'write' | 'append'}`;
 
 const CLOSE_NEXT_AFTER_MS = 20_000;
 
@@ -105,7 +105,7 @@ export class WriterSimulation {
       decodingReports: this.registry,
       destination: this.destination,
       semaphore: new Semaphore(1),
-      store: { claim: () => this.call('claim', () => this.claim()) },
+      store: { acquire: () => this.call('acquire', () => this.acquire()) },
       spool: { open: (options: DraftOptions) => this.openDraft(options) },
       eventLog: this.log,
       recorder: this.attempts,
@@ -155,7 +155,7 @@ export class WriterSimulation {
     return result;
   }
 
-  private claim(): Claim {
+  private acquire(): Ownership {
     const epoch = (this.epoch += 1);
     const save = (change: Change): Promise<boolean> => {
       const name = change.file

@@ -3,8 +3,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LogDiskFull, LogUnavailable } from '#kafka/client/log.errors.js';
 import type { AcceptedEvent } from '../../../domain/accept-event.js';
 import type { PublishOutcome } from '../../../domain/stored-events.js';
-import { CLAIM_HEADER } from '../claim-terms.js';
-import type { Claim, ClaimStore, Receipt, TopicLog } from '../ports.js';
+import { RESERVATION_HEADER } from '../reservation-terms.js';
+import type { Reservation, ReservationStore, StoredOffsets, TopicLog } from '../ports.js';
 
 /** A record of the simulated log. */
 export interface SimulatedRecord {
@@ -26,8 +26,8 @@ export class SimulatedWorld {
   now = 0;
   readonly partitions: SimulatedRecord[][] = [[], []];
   private leaderEpoch = 0;
-  private readonly claims = new Map<string, Claim & { attempt: string; at: number }>();
-  private readonly receipts = new Map<string, Receipt>();
+  private readonly reservations = new Map<string, Reservation & { attempt: string; at: number }>();
+  private readonly storedOffsets = new Map<string, StoredOffsets>();
   private readonly timers: { readonly at: number; readonly wake: () => void }[] = [];
 
   readonly pause = (ms: number): Promise<void> =>
@@ -52,27 +52,31 @@ export class SimulatedWorld {
     for (const records of this.partitions) records.length = 0;
   }
 
-  store(step: Step): ClaimStore {
+  store(step: Step): ReservationStore {
     return {
-      claim: (attempt, claims) => {
+      reserve: (attempt, reservations) => {
         const sentAt = this.now;
         return between(step, () => {
-          const won = claims.filter(({ identity }) => !this.claims.has(identity.key));
-          for (const claim of won)
-            this.claims.set(claim.identity.key, { ...claim, attempt, at: this.now });
+          const won = reservations.filter(({ identity }) => !this.reservations.has(identity.key));
+          for (const reservation of won)
+            this.reservations.set(reservation.identity.key, {
+              ...reservation,
+              attempt,
+              at: this.now,
+            });
           return { won: won.length, sentAt };
         });
       },
-      find: (keys) => between(step, () => keys.flatMap((key) => this.heldClaim(key) ?? [])),
-      release: (claims) =>
+      find: (keys) => between(step, () => keys.flatMap((key) => this.heldReservation(key) ?? [])),
+      release: (reservations) =>
         between(step, () => {
-          for (const { key, attempt } of claims) {
-            if (this.claims.get(key)?.attempt === attempt) this.claims.delete(key);
+          for (const { key, attempt } of reservations) {
+            if (this.reservations.get(key)?.attempt === attempt) this.reservations.delete(key);
           }
         }),
-      // A failed step loses the receipt, as the port allows.
-      confirm: (receipt) =>
-        void between(step, () => this.receipts.set(receipt.attempt, receipt)).catch(
+      // A failed step loses the stored offsets, as the port allows.
+      confirm: (offsets) =>
+        void between(step, () => this.storedOffsets.set(offsets.attempt, offsets)).catch(
           () => undefined,
         ),
     };
@@ -113,7 +117,7 @@ export class SimulatedWorld {
 
   private append({ event, record }: AcceptedEvent): PublishOutcome {
     const { partition } = record as typeof record & { readonly partition: number };
-    const mark = String(record.headers.find(({ name }) => name === CLAIM_HEADER)?.value);
+    const mark = String(record.headers.find(({ name }) => name === RESERVATION_HEADER)?.value);
     const end = this.partitions[partition]!.push({
       id: event.id,
       mark,
@@ -122,19 +126,19 @@ export class SimulatedWorld {
     return { partition, offset: end - 1 };
   }
 
-  private heldClaim(key: string) {
-    const claim = this.claims.get(key);
-    if (claim === undefined) return undefined;
-    const { eventId, fingerprint, windowSeconds } = claim.identity;
-    const place = this.receipts.get(claim.attempt)?.places[claim.index];
+  private heldReservation(key: string) {
+    const reservation = this.reservations.get(key);
+    if (reservation === undefined) return undefined;
+    const { eventId, fingerprint, windowSeconds } = reservation.identity;
+    const place = this.storedOffsets.get(reservation.attempt)?.places[reservation.index];
     return {
-      ...claim,
+      ...reservation,
       key,
       eventId,
       fingerprint,
       windowSeconds,
       place,
-      ageMs: this.now - claim.at,
+      ageMs: this.now - reservation.at,
     };
   }
 }

@@ -37,8 +37,8 @@ function Line({ tone, title, advice, tab }: Omit<Finding, 'advice'> & { advice: 
   );
 }
 
-/** What Millrace itself has judged. It is known even if the module that delivers is away. */
-function Judged({ stats }: { stats?: SubscriptionStats | null }) {
+/** What Millrace itself has assessed. It is known even if the module that delivers is away. */
+function Assessed({ stats }: { stats?: SubscriptionStats | null }) {
   const { state, reason, message, since, losesAt, lastGap, certificateExpiresAt } =
     useSubscription().health;
   // The findings say the same, with more advice.
@@ -109,7 +109,7 @@ export function HealthPanel() {
   return (
     <Panel title="Health">
       <ul className="findings">
-        <Judged stats={stats} />
+        <Assessed stats={stats} />
         {stats &&
           findingsOf(subscription, stats).map((each, index) => <Line key={index} {...each} />)}
         {stats && <LastFailure stats={stats} />}

@@ -65,7 +65,7 @@ export interface Wait {
 }
 
 /** What the rule remembers about a subscription. */
-export interface Judgement {
+export interface Assessment {
   readonly health: DeliveryHealth;
   /** The trouble that was announced last; null: none, or its end was announced too. */
   readonly alarm: 'failing' | 'stalled' | null;
@@ -143,7 +143,7 @@ const isExpiring = ({ wait, now }: Observation): boolean => now >= (wait.expirin
 const printable = (message = ''): string =>
   message.slice(0, MAX_MESSAGE_LENGTH).replaceAll(/[\p{Cc}\p{Cs}]/gu, ' ');
 
-function failure(seen: Observation, last: Judgement, limits: HealthLimits): Verdict | undefined {
+function failure(seen: Observation, last: Assessment, limits: HealthLimits): Verdict | undefined {
   const { failingSince, failure: fault } = seen.facts;
   if (!failingSince) return undefined;
   const isDown =
@@ -154,7 +154,11 @@ function failure(seen: Observation, last: Judgement, limits: HealthLimits): Verd
   return verdict('failing', reason, printable(fault?.message), failingSince);
 }
 
-function standstill(seen: Observation, last: Judgement, limits: HealthLimits): Verdict | undefined {
+function standstill(
+  seen: Observation,
+  last: Assessment,
+  limits: HealthLimits,
+): Verdict | undefined {
   const { subscription, facts, wait, now } = seen;
   const { kind, status, since } = subscription;
   if (wait.offlineSince !== null && now - wait.offlineSince >= limits.failsAfterMs)
@@ -189,7 +193,7 @@ function delay(seen: Observation, limits: HealthLimits): Verdict | undefined {
 }
 
 /** The first cause wins. A kind's own stall needs a person, even if the endpoint comes back. */
-function verdictOf(seen: Observation, last: Judgement, limits: HealthLimits): Verdict {
+function verdictOf(seen: Observation, last: Assessment, limits: HealthLimits): Verdict {
   const { stall, registryWaitSince } = seen.facts;
   if (registryWaitSince && !stall)
     return verdict('stalled', 'registry-unavailable', NO_REGISTRY, registryWaitSince);
@@ -217,11 +221,11 @@ function losesAtOf(seen: Observation, state: Verdict['state'], last: string | nu
  * @param previous the last result; undefined: there was never anything to report
  * @returns undefined if nothing has changed
  */
-export function judgeHealth(
+export function assessHealth(
   seen: Observation,
-  previous: Judgement | undefined,
+  previous: Assessment | undefined,
   limits: HealthLimits,
-): { readonly judgement: Judgement; readonly alerts: readonly HealthAlert[] } | undefined {
+): { readonly assessment: Assessment; readonly alerts: readonly HealthAlert[] } | undefined {
   const { subscription, gaps, now } = seen;
   const last = previous ?? {
     health: healthySince(subscription.since),
@@ -256,6 +260,6 @@ export function judgeHealth(
   if (certificateExpiresAt && certificateExpiresAt !== last.health.certificateExpiresAt)
     alerts.push('certificate-expiring');
   const failedAt = alerts.includes('failing') ? now : last.failedAt;
-  const judgement = { health, alarm, failedAt, isWarned };
-  return isDeepStrictEqual(judgement, last) ? undefined : { judgement, alerts };
+  const assessment = { health, alarm, failedAt, isWarned };
+  return isDeepStrictEqual(assessment, last) ? undefined : { assessment, alerts };
 }

@@ -3,42 +3,46 @@ import { Injectable, Logger, type BeforeApplicationShutdown } from '@nestjs/comm
 import { PeriodicTask } from '#common/async/periodic-task.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
-import { TooManyClaims } from '../domain/ingest.errors.js';
-import { PostgresClaimStore, type ClaimCount } from '../persistence/claim.store.js';
-import type { Claim } from '../publishing/deduplication/ports.js';
+import { TooManyReservations } from '../domain/ingest.errors.js';
+import {
+  PostgresReservationStore,
+  type ReservationCount,
+} from '../persistence/reservation.store.js';
+import type { Reservation } from '../publishing/deduplication/ports.js';
 
 /** A few gigabytes in Postgres. */
-export const MAX_TENANT_CLAIMS = 10_000_000;
+export const MAX_TENANT_RESERVATIONS = 10_000_000;
 const SAVE_EVERY_MS = 5_000;
 /** No key has a longer tenant, so only the operator can publish for one. */
 const MAX_TENANT_LENGTH = 256;
 
 /**
- * Bounds the claims of each tenant. A request only counts in memory. The processes add up their
- * counts in Postgres every few seconds, so a tenant can exceed the bound by what it claims meanwhile.
+ * Bounds the reservations of each tenant. A request only counts in memory. The processes add up
+ * their counts in Postgres every few seconds, so a tenant can exceed the bound by what it reserves
+ * meanwhile.
  */
 @Injectable()
-export class LimitClaims implements BeforeApplicationShutdown {
+export class LimitReservations implements BeforeApplicationShutdown {
   private readonly logger = new Logger('Deduplication');
-  private readonly unsaved = new Map<string, ClaimCount>();
+  private readonly unsaved = new Map<string, ReservationCount>();
   private full: ReadonlySet<string> = new Set();
   private readonly task = new PeriodicTask({
     pauseMs: () => SAVE_EVERY_MS,
     run: () => this.compare(),
     isNeeded: () => this.unsaved.size + this.full.size > 0,
     onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Cannot count claims yet: ${messageOf(error)}`);
+      if (failures === 1) this.logger.warn(`Cannot count reservations yet: ${messageOf(error)}`);
     },
   });
 
   constructor(
-    private readonly store: PostgresClaimStore,
+    private readonly store: PostgresReservationStore,
     registry: MetricsRegistry,
   ) {
     showGauge(
       registry,
       'millrace_ingest_full_tenants',
-      'Tenants whose new deduplicated events this process refuses, because they have too many claims.',
+      'Tenants whose new deduplicated events this process refuses, because they have too many reservations.',
       () => this.full.size,
     );
   }
@@ -47,21 +51,21 @@ export class LimitClaims implements BeforeApplicationShutdown {
     return this.task.abandon();
   }
 
-  /** The error for new claims of this tenant, if it may have no more. */
-  refusalOf(tenant: string | null): TooManyClaims | undefined {
+  /** The error for new reservations of this tenant, if it may have no more. */
+  refusalOf(tenant: string | null): TooManyReservations | undefined {
     if (tenant === null || !this.full.has(tenant)) return undefined;
-    return new TooManyClaims(MAX_TENANT_CLAIMS);
+    return new TooManyReservations(MAX_TENANT_RESERVATIONS);
   }
 
-  /** Counts new claims. Those of the operator have no bound. */
-  count(tenant: string | null, claims: readonly Claim[]): void {
+  /** Counts new reservations. Those of the operator have no bound. */
+  count(tenant: string | null, reservations: readonly Reservation[]): void {
     if (tenant === null || tenant.length > MAX_TENANT_LENGTH) return;
-    for (const { identity } of claims) {
+    for (const { identity } of reservations) {
       const { windowSeconds } = identity;
       const key = `${windowSeconds} ${tenant}`;
       const count = this.unsaved.get(key);
-      if (count === undefined) this.unsaved.set(key, { tenant, windowSeconds, claims: 1 });
-      else count.claims += 1;
+      if (count === undefined) this.unsaved.set(key, { tenant, windowSeconds, reservations: 1 });
+      else count.reservations += 1;
     }
     this.task.start();
   }
@@ -77,9 +81,10 @@ export class LimitClaims implements BeforeApplicationShutdown {
     this.unsaved.clear();
     if (counts.length > 0) await this.store.addCounts(counts);
     const tenants = [...this.full, ...counts.map(({ tenant }) => tenant)];
-    const full = await this.store.tenantsWith(MAX_TENANT_CLAIMS, tenants);
+    const full = await this.store.tenantsWith(MAX_TENANT_RESERVATIONS, tenants);
     for (const tenant of full)
-      if (!this.full.has(tenant)) this.logger.warn(`The tenant ${tenant} has too many claims.`);
+      if (!this.full.has(tenant))
+        this.logger.warn(`The tenant ${tenant} has too many reservations.`);
     this.full = new Set(full);
   }
 }

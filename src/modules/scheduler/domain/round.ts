@@ -8,24 +8,27 @@ export interface DueEvent extends KeptEvent {
   readonly seq: number;
   /** Its deduplication key. */
   readonly uid: string;
-  readonly lane: string;
+  readonly list: string;
   readonly topicUid: string | null;
   readonly scheduleUid: string | null;
   readonly scheduleId: string | null;
-  /** Whether an earlier batch had it. */
+  /** Whether an earlier round had it. */
   readonly isRepeat: boolean;
-  /** When it was taken. */
+  /** How long it was overdue when the round took it. */
   readonly lateSeconds: number;
 }
 
-/** Due events of one topic, in the order in which they go out, and their lanes. */
-export interface Batch {
+/**
+ * One round of the dispatcher: the due events of one topic that it takes and publishes together,
+ * in their order, and the due lists that they come from.
+ */
+export interface Round {
   readonly topic: string;
-  readonly lanes: readonly { readonly lane: string; readonly failures: number }[];
+  readonly lists: readonly { readonly list: string; readonly failures: number }[];
   readonly events: readonly DueEvent[];
 }
 
-/** The events of a batch, by their outcome. */
+/** The events of a round, by their outcome. */
 export interface Outcomes {
   readonly published: readonly DueEvent[];
   /** They would be refused again. */
@@ -36,19 +39,19 @@ export interface Outcomes {
   readonly limited: readonly DueEvent[];
 }
 
-/** Numbers of a lane's events, and their size. */
-export interface LaneCounts {
-  readonly lane: string;
+/** Numbers of a due list's events, and their size. */
+export interface DueListCounts {
+  readonly list: string;
   readonly waiting: number;
   readonly failed: number;
   readonly bytes: number;
 }
 
-/** By how much the counts of a lane change. */
-export interface LaneChange extends LaneCounts {
-  /** Set at the end of a batch: how many batches in a row have left events undecided. */
+/** By how much the counts of a due list change. */
+export interface DueListChange extends DueListCounts {
+  /** Set at the end of a round: how many rounds in a row have left events undecided. */
   readonly failures?: number;
-  /** Set at the end of a batch: the pause before the next. */
+  /** Set at the end of a round: the pause before the next. */
   readonly pauseMs?: number;
 }
 
@@ -63,28 +66,29 @@ export function refusalOf({ code, message }: Refusal, { isRepeat }: DueEvent): R
 }
 
 /**
- * How a batch changes its lanes. A lane with undecided events backs off. One over its rate only pauses.
+ * Computes how a round changes its due lists. A list with undecided events backs off. A list whose
+ * tenant is over its rate only pauses.
  * @param removed the rows that were deleted, because their events are published
  */
-export function laneChanges(
-  { lanes }: Batch,
+export function dueListChanges(
+  { lists }: Round,
   { refused, undecided, limited }: Outcomes,
-  removed: readonly LaneCounts[],
-): LaneChange[] {
-  const removedOf = new Map(removed.map((counts) => [counts.lane, counts]));
-  const refusedOf = groupBy(refused, ({ lane }) => lane);
-  const stuck = new Set(undecided.map(({ lane }) => lane));
-  const paced = new Set(limited.map(({ lane }) => lane));
-  return lanes.map(({ lane, failures: before }) => {
-    const { waiting = 0, failed = 0, bytes = 0 } = removedOf.get(lane) ?? {};
-    const refusals = refusedOf.get(lane)?.length ?? 0;
-    const failures = stuck.has(lane) ? before + 1 : 0;
+  removed: readonly DueListCounts[],
+): DueListChange[] {
+  const removedOf = new Map(removed.map((counts) => [counts.list, counts]));
+  const refusedOf = groupBy(refused, ({ list }) => list);
+  const stuck = new Set(undecided.map(({ list }) => list));
+  const paced = new Set(limited.map(({ list }) => list));
+  return lists.map(({ list, failures: before }) => {
+    const { waiting = 0, failed = 0, bytes = 0 } = removedOf.get(list) ?? {};
+    const refusals = refusedOf.get(list)?.length ?? 0;
+    const failures = stuck.has(list) ? before + 1 : 0;
     const pauseMs = Math.max(
       failures === 0 ? 0 : backOffMs(failures),
-      paced.has(lane) ? LIMITED_PAUSE_MS : 0,
+      paced.has(list) ? LIMITED_PAUSE_MS : 0,
     );
     return {
-      lane,
+      list,
       waiting: -waiting - refusals,
       failed: refusals - failed,
       bytes: -bytes,
@@ -96,13 +100,13 @@ export function laneChanges(
 
 /** One incident for each tenant and schedule whose events were refused. */
 export function incidentsOf(topic: string, { refused }: Outcomes, at: Date): ReportedIncident[] {
-  const groups = groupBy(refused, ({ lane, scheduleUid }) => `${lane} ${scheduleUid}`);
+  const groups = groupBy(refused, ({ list, scheduleUid }) => `${list} ${scheduleUid}`);
   return [...groups.values()].map(([first]) => {
-    const { scheduleUid, scheduleId, topicUid, lane, error } = first!;
+    const { scheduleUid, scheduleId, topicUid, list, error } = first!;
     const { id, tenant = null } = fromKept(first!);
     const facts = { at: at.toISOString(), topic, tenant, reason: error.code };
     return scheduleUid === null
-      ? { ...facts, type: 'scheduled-event.failed', uid: topicUid ?? lane, id }
+      ? { ...facts, type: 'scheduled-event.failed', uid: topicUid ?? list, id }
       : { ...facts, type: 'schedule.failed', uid: scheduleUid, id: scheduleId ?? id };
   });
 }

@@ -8,25 +8,26 @@ import {
 import { PeriodicTask } from '#common/async/periodic-task.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
-import { PostgresClaimStore } from '../persistence/claim.store.js';
+import { PostgresReservationStore } from '../persistence/reservation.store.js';
 
 const EVERY_MS = 60_000;
 
-/** Removes the claims whose window has ended, and measures the rest. */
+/** Removes the reservations whose window has ended, and measures the rest. */
 @Injectable()
-export class ExpireClaims implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class ExpireReservations implements OnApplicationBootstrap, BeforeApplicationShutdown {
   private readonly logger = new Logger('Deduplication');
   private readonly task = new PeriodicTask({
     everyMs: EVERY_MS,
     run: (stopped) => this.execute(stopped),
     onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Cannot remove expired claims yet: ${messageOf(error)}`);
+      if (failures === 1)
+        this.logger.warn(`Cannot remove expired reservations yet: ${messageOf(error)}`);
     },
   });
   private bytes = 0;
 
   constructor(
-    private readonly store: PostgresClaimStore,
+    private readonly store: PostgresReservationStore,
     registry: MetricsRegistry,
   ) {
     showGauge(

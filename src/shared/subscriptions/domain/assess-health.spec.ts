@@ -2,7 +2,7 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import { certificate } from '../../../../test/support/certificate.js';
 import type { BacklogFacts } from './backlog.js';
 import { healthOf } from './health.js';
-import { healthLimits, judgeHealth, type Judgement } from './judge-health.js';
+import { healthLimits, assessHealth, type Assessment } from './assess-health.js';
 import { gapAt, WaitWatch, type Retention } from './wait-watch.js';
 
 const START = Date.UTC(2026, 2, 1);
@@ -15,7 +15,7 @@ class Checked {
   facts: Partial<BacklogFacts> = {};
   log = { starts: offsets(0), ends: offsets(10), partitions: 1 };
   retention: Retention = { ms: Infinity, bytes: Infinity };
-  judgement: Judgement | undefined;
+  assessment: Assessment | undefined;
   /** Null: the offsets that wait are markers of transactions. */
   eventsAt: number | null = START;
   watch = new WaitWatch(false);
@@ -49,7 +49,7 @@ class Checked {
   }
 
   get health() {
-    return healthOf(this.state, this.judgement?.health);
+    return healthOf(this.state, this.assessment?.health);
   }
 
   unreadGaps(second: number) {
@@ -67,9 +67,9 @@ class Checked {
     const wait = this.watch.wait(this.retention, now);
     const gaps = lost === undefined ? undefined : { reasons: ['expired' as const], events: lost };
     const seen = { subscription: this.state, facts, wait, maxPending: 10, gaps, now };
-    const judged = judgeHealth(seen, this.judgement, healthLimits);
-    this.judgement = judged?.judgement ?? this.judgement;
-    this.alerts.push(...(judged?.alerts ?? []));
+    const assessed = assessHealth(seen, this.assessment, healthLimits);
+    this.assessment = assessed?.assessment ?? this.assessment;
+    this.alerts.push(...(assessed?.alerts ?? []));
   }
 }
 
@@ -86,7 +86,7 @@ describe("a subscription's health", () => {
     it('warns once for each certificate, 30 days before its end', () => {
       const webhook = new Checked(until(40 * DAY));
       webhook.moveTo(10);
-      expect([webhook.at(10 * DAY - 1), webhook.judgement]).toEqual(['healthy', undefined]);
+      expect([webhook.at(10 * DAY - 1), webhook.assessment]).toEqual(['healthy', undefined]);
       expect(webhook.at(10 * DAY, 11 * DAY, 41 * DAY)).toBe('healthy');
       expect(webhook.health.certificateExpiresAt).toBe(iso(40 * DAY));
       webhook.state = new Checked(until(100 * DAY)).state;
@@ -143,7 +143,7 @@ describe("a subscription's health", () => {
 
   it('goes from healthy over behind to stalled, and back with progress', () => {
     const queue = new Checked();
-    expect([queue.at(0, 2, 59), queue.judgement]).toEqual(['healthy', undefined]);
+    expect([queue.at(0, 2, 59), queue.assessment]).toEqual(['healthy', undefined]);
     expect([queue.at(60, 299), queue.health.since]).toEqual(['behind slow', iso(60)]);
     expect(queue.at(300)).toBe('stalled no-progress');
     queue.moveTo(1);
@@ -220,7 +220,7 @@ describe("a subscription's health", () => {
     first.facts = later.facts = facts;
     first.at(0, 2, second);
     later.at(5, 7);
-    later.judgement = first.judgement;
+    later.assessment = first.assessment;
     expect([later.at(second + 1), later.alerts]).toEqual([`stalled ${reason}`, []]);
     later.moveTo(1);
     later.at(second + 3, second + 5);

@@ -119,7 +119,7 @@ function changedHomes(known: InstallationFacts, schemas: readonly Schema[]): Map
  * @returns the size of each module's pool
  * @throws StartRefused if a module's rows are in another database, and as `prepareDatabase` does
  */
-export async function claimDatabase(
+export async function bindDatabase(
   settings: Settings,
   log: PlatformLog,
   stopping: AbortSignal,

@@ -11,28 +11,31 @@ import { messageOf } from '#common/errors/message-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { Place } from '../domain/deduplication.js';
 import type {
-  Claim,
-  Claimed,
-  ClaimId,
-  ClaimStore,
-  HeldClaim,
-  Receipt,
+  Reservation,
+  Reserved,
+  ReservationId,
+  ReservationStore,
+  HeldReservation,
+  StoredOffsets,
 } from '../publishing/deduplication/ports.js';
 
-const RECEIPTS_PER_STATEMENT = 1_000;
+const OFFSET_ROWS_PER_STATEMENT = 1_000;
 const SAVE_AFTER_MS = 20;
 const SAVE_AGAIN_AFTER_MS = 1_000;
 const LAST_SAVE_WITHIN_MS = 1_000;
 const EXPIRED_PER_STATEMENT = 5_000;
-/** A place in a receipt: partition, leader epoch and offset. A fixed size lets a repeat read just one. */
+/**
+ * A place in a row of `stored_offsets`: partition, leader epoch and offset. A fixed size lets a
+ * repeat read just one.
+ */
 const PLACE_BYTES = 16;
 const NOWHERE: Place = { partition: -1, leaderEpoch: 0, offset: 0 };
 
 /** All processes insert in the order of the keys, so they cannot deadlock. */
-const CLAIM = prepared(
-  'claim',
+const RESERVE = prepared(
+  'reserve',
   `WITH won AS (
-    INSERT INTO claims (key, attempt, expires_at, from_offset, window_seconds, partition,
+    INSERT INTO reservations (key, attempt, expires_at, from_offset, window_seconds, partition,
       event_index, fingerprint, event_id)
     SELECT key, ($1::uuid[])[request], now() + seconds * interval '1 second', from_offset, seconds,
       partition, event_index, fingerprint, event_id
@@ -52,20 +55,21 @@ const FIND = `
     replace(fingerprint::text, '-', '') AS fingerprint,
     (extract(epoch FROM now() - expires_at)::float8 + window_seconds) * 1000 AS "ageMs",
     (SELECT substring(places FROM event_index * ${PLACE_BYTES} + 1 FOR ${PLACE_BYTES})
-      FROM receipts WHERE receipts.attempt = claims.attempt) AS place
-  FROM claims WHERE key = ANY($1::uuid[])`;
+      FROM stored_offsets WHERE stored_offsets.attempt = reservations.attempt) AS place
+  FROM reservations WHERE key = ANY($1::uuid[])`;
 
-/** Only deletions lock a claim, so a locked one is about to go anyway. */
+/** Only deletions lock a reservation, so a locked one is about to go anyway. */
 const RELEASE = `
-  DELETE FROM claims WHERE ctid = ANY(ARRAY(
-    SELECT claims.ctid FROM claims JOIN unnest($1::uuid[], $2::uuid[]) AS named(key, attempt)
+  DELETE FROM reservations WHERE ctid = ANY(ARRAY(
+    SELECT reservations.ctid FROM reservations
+    JOIN unnest($1::uuid[], $2::uuid[]) AS named(key, attempt)
       USING (key, attempt)
-    FOR UPDATE OF claims SKIP LOCKED
+    FOR UPDATE OF reservations SKIP LOCKED
   ))`;
 
-const SAVE_RECEIPTS = prepared(
-  'save-receipts',
-  `INSERT INTO receipts (attempt, expires_at, places)
+const SAVE_OFFSETS = prepared(
+  'save-offsets',
+  `INSERT INTO stored_offsets (attempt, expires_at, places)
   SELECT attempt, now() + seconds * interval '1 second', places
   FROM unnest($1::uuid[], $2::int[], $3::bytea[]) AS saved(attempt, seconds, places)
   ON CONFLICT (attempt) DO NOTHING`,
@@ -73,12 +77,14 @@ const SAVE_RECEIPTS = prepared(
 
 /** Each expiry is rounded up by at most 2% of its window, so a tenant has 50 rows for each window. */
 const ADD_COUNTS = `
-  INSERT INTO claim_counts (tenant, expires_at, claims)
-  SELECT tenant, to_timestamp(ceil((extract(epoch FROM now()) + seconds) / step) * step), sum(claims)
-  FROM unnest($1::text[], $2::int[], $3::bigint[]) AS added(tenant, seconds, claims),
+  INSERT INTO reservation_counts (tenant, expires_at, reservations)
+  SELECT tenant, to_timestamp(ceil((extract(epoch FROM now()) + seconds) / step) * step),
+    sum(reservations)
+  FROM unnest($1::text[], $2::int[], $3::bigint[]) AS added(tenant, seconds, reservations),
     greatest(seconds / 50, 1) AS step
   GROUP BY 1, 2 ORDER BY 1, 2
-  ON CONFLICT (tenant, expires_at) DO UPDATE SET claims = claim_counts.claims + excluded.claims`;
+  ON CONFLICT (tenant, expires_at)
+  DO UPDATE SET reservations = reservation_counts.reservations + excluded.reservations`;
 
 /** Rows stay a minute longer, for repeats that arrived within the window and still wait. */
 const removalFrom = (table: string): string => `
@@ -87,43 +93,43 @@ const removalFrom = (table: string): string => `
     ORDER BY expires_at LIMIT ${EXPIRED_PER_STATEMENT} FOR UPDATE SKIP LOCKED
   ))`;
 
-interface ClaimRow extends Omit<HeldClaim, 'eventId' | 'fingerprint' | 'place'> {
+interface ReservationRow extends Omit<HeldReservation, 'eventId' | 'fingerprint' | 'place'> {
   readonly eventId: string | null;
   readonly fingerprint: string | null;
   readonly place: Buffer | null;
 }
 
-/** New claims of one tenant with one window. */
-export interface ClaimCount {
+/** New reservations of one tenant with one window. */
+export interface ReservationCount {
   readonly tenant: string;
   readonly windowSeconds: number;
-  claims: number;
+  reservations: number;
 }
 
-interface ClaimRequest {
+interface ReservationRequest {
   readonly attempt: string;
-  readonly claims: readonly Claim[];
+  readonly reservations: readonly Reservation[];
 }
 
 /** An array of values that need no quotes. The driver would escape each of them. */
 const arrayOf = (values: readonly (string | number)[]): string => `{${values.join(',')}}`;
 
-function parametersOf(requests: readonly ClaimRequest[]): unknown[] {
-  const claims = requests.flatMap((request) => request.claims);
+function parametersOf(requests: readonly ReservationRequest[]): unknown[] {
+  const reservations = requests.flatMap((request) => request.reservations);
   return [
     arrayOf(requests.map(({ attempt }) => attempt)),
-    arrayOf(requests.flatMap((request, at) => request.claims.map(() => at + 1))),
-    arrayOf(claims.map(({ identity }) => identity.key)),
-    arrayOf(claims.map(({ fromOffset }) => fromOffset)),
-    arrayOf(claims.map(({ identity }) => identity.windowSeconds)),
-    arrayOf(claims.map(({ partition }) => partition)),
-    arrayOf(claims.map(({ index }) => index)),
-    arrayOf(claims.map(({ identity }) => identity.fingerprint ?? 'NULL')),
-    claims.map(({ identity }) => identity.eventId),
+    arrayOf(requests.flatMap((request, at) => request.reservations.map(() => at + 1))),
+    arrayOf(reservations.map(({ identity }) => identity.key)),
+    arrayOf(reservations.map(({ fromOffset }) => fromOffset)),
+    arrayOf(reservations.map(({ identity }) => identity.windowSeconds)),
+    arrayOf(reservations.map(({ partition }) => partition)),
+    arrayOf(reservations.map(({ index }) => index)),
+    arrayOf(reservations.map(({ identity }) => identity.fingerprint ?? 'NULL')),
+    reservations.map(({ identity }) => identity.eventId),
   ];
 }
 
-function bytesOf(places: Receipt['places']): Buffer {
+function bytesOf(places: StoredOffsets['places']): Buffer {
   const bytes = Buffer.allocUnsafe(places.length * PLACE_BYTES);
   let end = 0;
   for (const { partition, leaderEpoch, offset } of places.map((place) => place ?? NOWHERE)) {
@@ -140,44 +146,50 @@ function placeOf(bytes: Buffer): Place | undefined {
   return { partition, leaderEpoch: bytes.readInt32BE(4), offset: bytes.readDoubleBE(8) };
 }
 
-const heldClaimOf = (row: ClaimRow): HeldClaim => ({
+const heldReservationOf = (row: ReservationRow): HeldReservation => ({
   ...row,
   eventId: row.eventId ?? undefined,
   fingerprint: row.fingerprint ?? undefined,
   place: row.place === null ? undefined : placeOf(row.place),
 });
 
-/** Claims in Postgres. All requests share its statements, so a flood of repeats cannot fill the pool. */
+/**
+ * Reservations in Postgres. All requests share its statements, so a flood of repeats cannot fill
+ * the pool.
+ */
 @Injectable()
-export class PostgresClaimStore implements ClaimStore, BeforeApplicationShutdown {
+export class PostgresReservationStore implements ReservationStore, BeforeApplicationShutdown {
   private readonly logger = new Logger('Deduplication');
-  private readonly claiming = new GroupCommit(async (requests: readonly ClaimRequest[]) => {
+  private readonly reserving = new GroupCommit(async (requests: readonly ReservationRequest[]) => {
     const sentAt = this.clock.monotonicMs();
     const rows: { attempt: string; won: number }[] = await this.dataSource.query(
-      CLAIM,
+      RESERVE,
       parametersOf(requests),
     );
     return { sentAt, wonBy: new Map(rows.map(({ attempt, won }) => [attempt, won])) };
   });
   private readonly finding = new GroupCommit(async (keys: readonly (readonly string[])[]) => {
-    const rows: ClaimRow[] = await this.dataSource.query(FIND, [arrayOf(keys.flat())]);
-    return new Map(rows.map((row) => [row.key, heldClaimOf(row)]));
+    const rows: ReservationRow[] = await this.dataSource.query(FIND, [arrayOf(keys.flat())]);
+    return new Map(rows.map((row) => [row.key, heldReservationOf(row)]));
   });
-  private readonly releasing = new GroupCommit((calls: readonly (readonly ClaimId[])[]) => {
-    const claims = calls.flat();
-    const columns = [claims.map(({ key }) => key), claims.map(({ attempt }) => attempt)];
+  private readonly releasing = new GroupCommit((calls: readonly (readonly ReservationId[])[]) => {
+    const reservations = calls.flat();
+    const columns = [
+      reservations.map(({ key }) => key),
+      reservations.map(({ attempt }) => attempt),
+    ];
     return this.dataSource.query<unknown>(RELEASE, columns.map(arrayOf));
   });
-  /** In an outage, nothing is claimed, so this list does not grow. */
-  private readonly receipts: Receipt[] = [];
+  /** In an outage, nothing is reserved, so this list does not grow. */
+  private readonly unsaved: StoredOffsets[] = [];
   private isSaveFailing = false;
   private readonly saving = new PeriodicTask({
-    run: () => this.saveReceipts(),
+    run: () => this.saveOffsets(),
     pauseMs: () => (this.isSaveFailing ? SAVE_AGAIN_AFTER_MS : SAVE_AFTER_MS),
-    isNeeded: () => this.receipts.length > 0,
+    isNeeded: () => this.unsaved.length > 0,
     onError: (error, failures) => {
       this.isSaveFailing = true;
-      if (failures === 1) this.logger.warn(`Cannot save receipts yet: ${messageOf(error)}`);
+      if (failures === 1) this.logger.warn(`Cannot save stored offsets yet: ${messageOf(error)}`);
     },
   });
 
@@ -186,71 +198,79 @@ export class PostgresClaimStore implements ClaimStore, BeforeApplicationShutdown
     @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
-  /** A repeat finds an event without a receipt in the log, so this need not wait for long. */
+  /** A repeat finds an event without a stored offset in the log, so this need not wait for long. */
   async beforeApplicationShutdown(): Promise<void> {
     const lastSave = this.saving.stop().then(() => this.saving.run());
     await waitAtMost(LAST_SAVE_WITHIN_MS, lastSave);
   }
 
-  async claim(attempt: string, claims: readonly Claim[]): Promise<Claimed> {
-    const { sentAt, wonBy } = await this.claiming.run({ attempt, claims }, claims.length);
+  async reserve(attempt: string, reservations: readonly Reservation[]): Promise<Reserved> {
+    const { sentAt, wonBy } = await this.reserving.run(
+      { attempt, reservations },
+      reservations.length,
+    );
     return { sentAt, won: wonBy.get(attempt) ?? 0 };
   }
 
-  async find(keys: readonly string[]): Promise<readonly HeldClaim[]> {
+  async find(keys: readonly string[]): Promise<readonly HeldReservation[]> {
     const held = await this.finding.run(keys, keys.length);
     return keys.flatMap((key) => held.get(key) ?? []);
   }
 
-  async release(claims: readonly ClaimId[]): Promise<void> {
-    if (claims.length > 0) await this.releasing.run(claims, claims.length);
+  async release(reservations: readonly ReservationId[]): Promise<void> {
+    if (reservations.length > 0) await this.releasing.run(reservations, reservations.length);
   }
 
-  confirm(receipt: Receipt): void {
-    this.receipts.push(receipt);
+  confirm(offsets: StoredOffsets): void {
+    this.unsaved.push(offsets);
     this.saving.start();
   }
 
-  async addCounts(counts: readonly ClaimCount[]): Promise<void> {
-    await this.dataSource.query(ADD_COUNTS, columnsOf(counts, 'tenant', 'windowSeconds', 'claims'));
+  async addCounts(counts: readonly ReservationCount[]): Promise<void> {
+    await this.dataSource.query(
+      ADD_COUNTS,
+      columnsOf(counts, 'tenant', 'windowSeconds', 'reservations'),
+    );
   }
 
-  /** Those of the tenants that have at least this many claims, by the counts of all processes. */
-  async tenantsWith(claims: number, tenants: readonly string[]): Promise<readonly string[]> {
+  /**
+   * Those of the tenants that have at least this many reservations, by the counts of all processes.
+   */
+  async tenantsWith(reservations: number, tenants: readonly string[]): Promise<readonly string[]> {
     const rows: { tenant: string }[] = await this.dataSource.query(
-      `SELECT tenant FROM claim_counts WHERE tenant = ANY($1) AND expires_at > now()
-       GROUP BY tenant HAVING sum(claims) >= $2`,
-      [tenants, claims],
+      `SELECT tenant FROM reservation_counts WHERE tenant = ANY($1) AND expires_at > now()
+       GROUP BY tenant HAVING sum(reservations) >= $2`,
+      [tenants, reservations],
     );
     return rows.map(({ tenant }) => tenant);
   }
 
   /** Removes the rows whose window has ended, until none is left or the signal aborts. */
   async removeExpired(stopped: AbortSignal): Promise<void> {
-    for (const table of ['claims', 'receipts', 'claim_counts']) {
+    for (const table of ['reservations', 'stored_offsets', 'reservation_counts']) {
       for (let removed = Infinity; removed >= EXPIRED_PER_STATEMENT && !stopped.aborted;) {
         [, removed] = await this.dataSource.query<[unknown, number]>(removalFrom(table));
       }
     }
   }
 
-  /** The size of claims and receipts on disk, with their indexes. */
+  /** The size of reservations and stored offsets on disk, with their indexes. */
   async bytes(): Promise<number> {
     const [{ bytes }] = await this.dataSource.query<[{ bytes: number }]>(
-      `SELECT (pg_total_relation_size('claims') + pg_total_relation_size('receipts'))::float8 AS bytes`,
+      `SELECT (pg_total_relation_size('reservations') + pg_total_relation_size('stored_offsets'))::float8 AS bytes`,
     );
     return bytes;
   }
 
-  private async saveReceipts(): Promise<void> {
-    for (let left = this.receipts.length; left > 0; left -= RECEIPTS_PER_STATEMENT) {
-      const rows = this.receipts.slice(0, RECEIPTS_PER_STATEMENT);
-      await this.dataSource.query(SAVE_RECEIPTS, [
+  private async saveOffsets(): Promise<void> {
+    for (let left = this.unsaved.length; left > 0; left -= OFFSET_ROWS_PER_STATEMENT) {
+      const rows = this.unsaved.slice(0, OFFSET_ROWS_PER_STATEMENT);
+      await this.dataSource.query(SAVE_OFFSETS, [
         arrayOf(rows.map(({ attempt }) => attempt)),
         arrayOf(rows.map(({ windowSeconds }) => windowSeconds)),
         rows.map(({ places }) => bytesOf(places)),
       ]);
-      this.receipts.splice(0, rows.length);
+      this.unsaved.splice(0, rows.length);
     }
     this.isSaveFailing = false;
   }
