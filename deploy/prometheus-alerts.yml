@@ -153,7 +153,7 @@ groups:
           summary: '{{ $labels.instance }} cannot check its {{ $labels.kind }} subscriptions.'
           description: >-
             Its metrics show old figures, so new trouble raises no alert. Usually Kafka or Postgres
-            is away or overloaded. Search the log for "is not current": it names the cause.
+            is away or overloaded. Search the log for "Checking the health": it names the cause.
 
   - name: millrace-servers
     rules:

@@ -1,6 +1,7 @@
 import { Global, Module } from '@nestjs/common';
 import { APP_FILTER, APP_PIPE } from '@nestjs/core';
 
+import { TaskRunner } from './async/task-runner.js';
 import { HealthRegistry } from './health/health-registry.js';
 import { HealthController } from './health/health.controller.js';
 import { ProblemFilter } from './http/problem.filter.js';
@@ -14,7 +15,7 @@ import { OpenApiRegistry } from './openapi/openapi-registry.js';
 import { Quotas } from './quota/quotas.js';
 import { CLOCK, systemClock } from './time/clock.js';
 
-/** Features of every process: probes, metrics and error responses. */
+/** Features of every process: probes, metrics, periodic tasks and error responses. */
 @Global()
 @Module({
   controllers: [HealthController, MetricsController],
@@ -28,6 +29,7 @@ import { CLOCK, systemClock } from './time/clock.js';
     OpenApiRegistry,
     OpenApiDocument,
     Quotas,
+    TaskRunner,
     ReadinessMetrics,
   ],
   exports: [
@@ -38,6 +40,7 @@ import { CLOCK, systemClock } from './time/clock.js';
     OpenApiRegistry,
     OpenApiDocument,
     Quotas,
+    TaskRunner,
   ],
 })
 export class CommonModule {}

@@ -5,6 +5,7 @@ import type { FastifyInstance } from 'fastify';
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 
+import { TaskRunner } from '#common/async/task-runner.js';
 import { httpConfig } from '#common/config/http.config.js';
 import { logConfig } from '#common/config/log.config.js';
 import type { AppSettings } from '#common/config/settings.js';
@@ -91,10 +92,10 @@ export function urlOf(app: NestFastifyApplication): string {
 }
 
 /**
- * Drains and stops the application. It accepts no new connections. Then Nest's hooks end the
- * streams (`onModuleDestroy`), finish and commit Kafka messages (`beforeApplicationShutdown`), and,
- * after the last response, relay the outboxes and close the log and the databases
- * (`onApplicationShutdown`).
+ * Drains and stops the application. It stops the periodic tasks and accepts no new connections.
+ * Then Nest's hooks end the streams and deliveries (`onModuleDestroy`). After the last response,
+ * `TransportRegistry` finishes the Kafka messages, lets the tasks save, and relays the outboxes.
+ * The log and the databases close last (`onApplicationShutdown`).
  */
 export async function stopApp(app: NestFastifyApplication): Promise<void> {
   const fastify = fastifyOf(app);
@@ -106,7 +107,7 @@ export async function stopApp(app: NestFastifyApplication): Promise<void> {
   // While the server closes, Node no longer times out incomplete requests.
   const cut = setTimeout(() => fastify.server.closeAllConnections(), CLOSE_TIMEOUT_MS);
   try {
-    await Promise.all([fastify.close(), app.close()]);
+    await Promise.all([app.get(TaskRunner).stop(), fastify.close(), app.close()]);
   } finally {
     clearInterval(sweep);
     clearTimeout(cut);

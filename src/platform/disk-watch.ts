@@ -1,13 +1,7 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { storageConfig } from '#common/config/storage.config.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { diskSpaceOf, diskStateOf, inMegabytes } from '#common/health/disk-space.js';
@@ -23,9 +17,8 @@ const ADVICE = "Free disk space, shorten a topic's retention, or delete a topic.
  * process stays ready: it must still deliver, and take the requests that free space.
  */
 @Injectable()
-export class DiskWatch implements OnApplicationBootstrap, OnModuleDestroy {
+export class DiskWatch implements OnApplicationBootstrap {
   private readonly logger = new Logger('Disk');
-  private readonly task = new PeriodicTask({ everyMs: MEASURE_MS, run: () => this.measure() });
   private freeBytes = Number.NaN;
   private detail: string | undefined;
   private logged = { state: 'fine', at: 0 };
@@ -34,13 +27,18 @@ export class DiskWatch implements OnApplicationBootstrap, OnModuleDestroy {
     @Inject(storageConfig.KEY) private readonly storage: ConfigType<typeof storageConfig>,
     private readonly health: HealthRegistry,
     private readonly metrics: MetricsRegistry,
+    private readonly tasks: TaskRunner,
   ) {}
 
   async onApplicationBootstrap(): Promise<void> {
     const { reserveBytes } = this.storage;
     if (reserveBytes === undefined) return;
     await this.measure();
-    this.task.start();
+    this.tasks.add({
+      name: 'Measuring the free disk space',
+      everyMs: MEASURE_MS,
+      run: () => this.measure(),
+    });
     this.health.register('disk', async () => ({ ok: true, detail: this.detail }));
     showGauge(
       this.metrics,
@@ -54,10 +52,6 @@ export class DiskWatch implements OnApplicationBootstrap, OnModuleDestroy {
       'Free space at which the embedded broker refuses events.',
       () => reserveBytes,
     );
-  }
-
-  async onModuleDestroy(): Promise<void> {
-    await this.task.stop();
   }
 
   private async measure(): Promise<void> {

@@ -75,11 +75,13 @@ describe('a periodic task', () => {
   it('continues after errors, and counts those in a row', async () => {
     const fails = [true, true, false, true];
     const counts: number[] = [];
-    new PeriodicTask({
-      everyMs: 100,
-      run: () => (fails.shift() ? Promise.reject(new Error('down')) : undefined),
-      onError: (_, failures) => counts.push(failures),
-    }).start();
+    new PeriodicTask(
+      {
+        everyMs: 100,
+        run: () => (fails.shift() ? Promise.reject(new Error('down')) : undefined),
+      },
+      { onError: (_, failures) => counts.push(failures) },
+    ).start();
     await pass(500);
     expect(counts).toEqual([1, 2, 1]);
   });

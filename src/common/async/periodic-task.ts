@@ -1,17 +1,9 @@
-import { waitAtMost } from './wait.js';
-
 const SOON_MS = 500;
-const ABANDON_AFTER_MS = 200;
 
 /** What a periodic task does, and when. */
 export type PeriodicWork = {
   /** `stopped` aborts when the task stops. */
   readonly run: (stopped: AbortSignal) => Promise<unknown> | void;
-  /**
-   * Gets each error before the stop, and the number of failed runs in a row, from 1. Without it,
-   * `run` must not fail.
-   */
-  readonly onError?: (error: unknown, failures: number) => void;
   /** While this is false, the task has no timer. The next `start` resumes it. */
   readonly isNeeded?: () => boolean;
 } & (
@@ -25,7 +17,18 @@ export type PeriodicWork = {
     }
 );
 
-/** Repeats work, one run at a time. Its timers do not keep the process alive. */
+/** Receives the failures of a task until the task stops. */
+export interface TaskListener {
+  /** @param failures the number of failed runs in a row, from 1 */
+  readonly onError: (error: unknown, failures: number) => void;
+  /** A run has succeeded after a failure. */
+  readonly onRecovery?: () => void;
+}
+
+/**
+ * Repeats work, one run at a time. Its timers do not keep the process alive. Create it with
+ * `TaskRunner.add`, which also starts and stops it.
+ */
 export class PeriodicTask {
   private readonly stopping = new AbortController();
   private started = false;
@@ -35,7 +38,16 @@ export class PeriodicTask {
   private runsAgain = false;
   private failures = 0;
 
-  constructor(private readonly work: PeriodicWork) {}
+  /** @param listener without it, the work must not fail */
+  constructor(
+    private readonly work: PeriodicWork,
+    private readonly listener?: TaskListener,
+  ) {}
+
+  /** Whether the last run has failed. */
+  get isFailing(): boolean {
+    return this.failures > 0;
+  }
 
   /** Begins with a pause, or with a run if `now` is set. Changes nothing while a run is planned. */
   start({ now = false } = {}): void {
@@ -91,11 +103,6 @@ export class PeriodicTask {
     return this.idle();
   }
 
-  /** Like `stop`, but waits only briefly, for work that may hang on a server that is down. */
-  abandon(): Promise<void> {
-    return waitAtMost(ABANDON_AFTER_MS, this.stop());
-  }
-
   private get isActive(): boolean {
     return this.started && !this.stopping.signal.aborted;
   }
@@ -112,11 +119,12 @@ export class PeriodicTask {
     const { signal } = this.stopping;
     try {
       await this.work.run(signal);
+      if (this.isFailing && !signal.aborted) this.listener?.onRecovery?.();
       this.failures = 0;
     } catch (error) {
-      if (this.work.onError === undefined) throw error;
+      if (this.listener === undefined) throw error;
       this.failures += 1;
-      if (!signal.aborted) this.work.onError(error, this.failures);
+      if (!signal.aborted) this.listener.onError(error, this.failures);
     }
   }
 }

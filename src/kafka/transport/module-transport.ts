@@ -1,7 +1,6 @@
-import { Logger } from '@nestjs/common';
 import type { DataSource } from 'typeorm';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import type { TaskRunner } from '#common/async/task-runner.js';
 import type { HealthState } from '#common/health/health-registry.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { RequestClient } from './client/request-client.js';
@@ -21,15 +20,11 @@ import { RequestProcessor } from './server/request-processor.js';
 import { UnansweredRequests } from './server/unanswered-requests.js';
 import type { TransportCore } from './transport-core.js';
 
-/** Deletes obsolete rows of the transport's tables. Never rejects: the next run tries again. */
+/** Deletes obsolete rows of the transport's tables. */
 async function pruneTables(dataSource: DataSource): Promise<void> {
-  try {
-    await pruneInbox(dataSource);
-    await pruneDone(dataSource);
-    await pruneAttempts(dataSource);
-  } catch (error) {
-    new Logger('Transport').debug(`Obsolete rows cannot be deleted yet: ${String(error)}`);
-  }
+  await pruneInbox(dataSource);
+  await pruneDone(dataSource);
+  await pruneAttempts(dataSource);
 }
 
 const PRUNE_EVERY_MS = 600_000;
@@ -39,6 +34,7 @@ export interface ModuleTransportParts {
   readonly module: ModuleName;
   readonly core: TransportCore;
   readonly dataSource: DataSource;
+  readonly tasks: TaskRunner;
   readonly sendsRequests: boolean;
   /** Ends all transports of the process in order. Nest calls it through any of the servers. */
   readonly closeAll: () => Promise<void>;
@@ -52,10 +48,6 @@ export class ModuleTransport {
   readonly deadLetters: DeadLetterLog;
   private readonly relay: OutboxRelay;
   private readonly client: RequestClient | undefined;
-  private readonly pruning = new PeriodicTask({
-    everyMs: PRUNE_EVERY_MS,
-    run: () => pruneTables(this.parts.dataSource),
-  });
 
   constructor(private readonly parts: ModuleTransportParts) {
     const { module, core, dataSource } = parts;
@@ -95,6 +87,11 @@ export class ModuleTransport {
       closeAll: parts.closeAll,
     });
     this.client = parts.sendsRequests ? new RequestClient(module, core, log) : undefined;
+    parts.tasks.add({
+      name: `Deleting the transport's obsolete rows in ${module}`,
+      everyMs: PRUNE_EVERY_MS,
+      run: () => pruneTables(dataSource),
+    });
   }
 
   get module(): ModuleName {
@@ -121,7 +118,6 @@ export class ModuleTransport {
   private start(): void {
     this.relay.start();
     this.client?.start();
-    this.pruning.start();
   }
 
   health(): HealthState {
@@ -136,7 +132,6 @@ export class ModuleTransport {
 
   /** Flushes the outbox. Call it after `drain`. */
   async close(): Promise<void> {
-    void this.pruning.stop();
     await this.relay.stop();
     await this.client?.stop();
   }

@@ -1,4 +1,5 @@
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import { TaskRunner } from '#common/async/task-runner.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import type { ModuleTransport } from './module-transport.js';
 
@@ -7,6 +8,8 @@ import type { ModuleTransport } from './module-transport.js';
 export class TransportRegistry implements OnApplicationShutdown {
   private readonly byModule = new Map<string, ModuleTransport>();
   private closing: Promise<void> | undefined;
+
+  constructor(private readonly tasks: TaskRunner) {}
 
   add(module: ModuleName, transport: ModuleTransport): void {
     this.byModule.set(module, transport);
@@ -39,6 +42,8 @@ export class TransportRegistry implements OnApplicationShutdown {
 
   private async closeOnce(): Promise<void> {
     await Promise.all(this.transports.map((transport) => transport.drain()));
+    // No request can add data any more, and a last save can still write to an outbox.
+    await this.tasks.finish();
     await Promise.all(this.transports.map((transport) => transport.close()));
   }
 }

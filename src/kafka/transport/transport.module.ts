@@ -1,6 +1,7 @@
 import { Module, type DynamicModule, type Provider } from '@nestjs/common';
 import { getDataSourceToken } from '@nestjs/typeorm';
 import type { DataSource } from 'typeorm';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { ModuleTransport } from './module-transport.js';
@@ -23,11 +24,13 @@ const transportProvider = ({ module, sendsRequests = false }: TransportOptions):
     registry: TransportRegistry,
     dataSource: DataSource,
     health: HealthRegistry,
+    tasks: TaskRunner,
   ) => {
     const transport = new ModuleTransport({
       module,
       core,
       dataSource,
+      tasks,
       sendsRequests,
       closeAll: () => registry.close(),
     });
@@ -35,7 +38,13 @@ const transportProvider = ({ module, sendsRequests = false }: TransportOptions):
     health.register(`transport.${module}`, async () => transport.health());
     return transport;
   },
-  inject: [TransportCore, TransportRegistry, getDataSourceToken(module), HealthRegistry],
+  inject: [
+    TransportCore,
+    TransportRegistry,
+    getDataSourceToken(module),
+    HealthRegistry,
+    TaskRunner,
+  ],
 });
 
 /**

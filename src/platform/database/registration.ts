@@ -26,12 +26,14 @@ export class Registration {
   private readonly own: OwnKeys;
   private readonly topic: InstallationTopic;
   private hasNews = false;
-  private readonly task = new PeriodicTask({
-    pauseMs: () => RETRY_MS,
-    isNeeded: () => this.hasNews,
-    run: async () => this.own.requireCurrent(await this.attend()),
-    onError: (error, failures) => this.failed(error, failures),
-  });
+  private readonly task = new PeriodicTask(
+    {
+      pauseMs: () => RETRY_MS,
+      isNeeded: () => this.hasNews,
+      run: async () => this.own.requireCurrent(await this.attend()),
+    },
+    { onError: (error, failures) => this.failed(error, failures) },
+  );
 
   /** @param onRefused called once if the keys stop fitting, as after a freeze during a rotation */
   constructor(

@@ -1,3 +1,4 @@
+import { TaskRunner } from '#common/async/task-runner.js';
 import type { Clock } from '#common/time/clock.js';
 import type { KeyState, KeyUse } from '#kafka/contracts/access.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
@@ -18,12 +19,13 @@ async function sentAfter(uses: readonly (readonly [string, number])[]): Promise<
   let nowMs = 0;
   const clock: Clock = { now: () => new Date(nowMs), monotonicMs: () => nowMs };
   const keys = { onChange: () => undefined } as unknown as StateTable<KeyState>;
-  const keyUses = new KeyUses(core, clock, keys);
+  const tasks = new TaskRunner();
+  const keyUses = new KeyUses(core, clock, keys, tasks);
   for (const [uid, second] of uses) {
     nowMs = second * 1_000;
     keyUses.note(uid);
   }
-  await keyUses.beforeApplicationShutdown();
+  await tasks.finish();
   return sent;
 }
 

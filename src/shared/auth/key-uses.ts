@@ -1,8 +1,6 @@
-import { Inject, Injectable, Logger, type BeforeApplicationShutdown } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { waitAtMost } from '#common/async/wait.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import {
   keysState,
@@ -28,25 +26,23 @@ const DRAIN_MS = 500;
  * news. There is no timer while there is nothing to send.
  */
 @Injectable()
-export class KeyUses implements BeforeApplicationShutdown {
-  private readonly logger = new Logger(KeyUses.name);
+export class KeyUses {
   /** Monotonic milliseconds, by the key's uid. */
   private readonly notedAt = new Map<string, number>();
   private readonly unsent = new Map<string, KeyUse>();
-  private readonly task = new PeriodicTask({
+  private readonly task = this.tasks.add({
+    name: 'Reporting the uses of keys',
     pauseMs: () => SEND_EVERY_MS,
     run: () => this.send(),
     isNeeded: () => this.unsent.size > 0,
-    onError: (error, failures) => {
-      if (failures === 1)
-        this.logger.warn(`The use of keys is reported later: ${messageOf(error)}`);
-    },
+    lastSaveMs: DRAIN_MS,
   });
 
   constructor(
     private readonly core: TransportCore,
     @Inject(CLOCK) private readonly clock: Clock,
     @InjectStateTable(keysState) keys: StateTable<KeyState>,
+    private readonly tasks: TaskRunner,
   ) {
     keys.onChange((uid, key) => {
       if (key === undefined) this.notedAt.delete(uid);
@@ -61,13 +57,6 @@ export class KeyUses implements BeforeApplicationShutdown {
     this.notedAt.set(uid, now);
     this.unsent.set(uid, { uid, at: this.clock.now().toISOString() });
     this.task.start();
-  }
-
-  /** Sends the last uses, while the connections to Kafka are still open. */
-  async beforeApplicationShutdown(): Promise<void> {
-    const lastRun = this.task.idle().then(() => this.task.run());
-    void this.task.stop();
-    await waitAtMost(DRAIN_MS, lastRun);
   }
 
   private async send(): Promise<void> {

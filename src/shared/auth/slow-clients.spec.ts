@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import { Registry } from 'prom-client';
 
+import { TaskRunner } from '#common/async/task-runner.js';
 import { Quotas } from '#common/quota/quotas.js';
 import type { Principal } from './principal.js';
 import type { RequestVerifier } from './request-verifier.js';
@@ -24,7 +25,7 @@ describe('connections of slow clients', () => {
   const server = createServer();
   const quotas = new Quotas(new Registry());
   const quota = Object.assign(quotas.of('slow_requests'), { capacity: 4 });
-  const clients = new SlowClients(new HttpAdapterHost(), verifier, quotas);
+  const clients = new SlowClients(new HttpAdapterHost(), verifier, quotas, new TaskRunner());
   clients.watch(server);
 
   async function request(key: string | undefined, missingBytes: number): Promise<ServerResponse> {

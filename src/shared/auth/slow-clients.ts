@@ -1,10 +1,10 @@
-import { Injectable, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
+import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyInstance } from 'fastify';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import type { Holder } from '#common/quota/quota.js';
 import { Quotas } from '#common/quota/quotas.js';
 import { holderOf } from './holder.js';
@@ -36,28 +36,26 @@ const waitsForClient = ({ req, writableEnded, writableFinished }: ServerResponse
  * Requests on which Millrace works never count: their clients would repeat what may have succeeded.
  */
 @Injectable()
-export class SlowClients implements OnModuleInit, OnModuleDestroy {
+export class SlowClients implements OnModuleInit {
   /** The response that has each connection. This entry is all that a fast request costs. */
   private readonly current = new Map<Socket, ServerResponse>();
   private readonly late = new Map<ServerResponse, Lateness>();
-  private readonly task = new PeriodicTask({
-    pauseMs: () => CHECK_EVERY_MS,
-    run: () => this.check(),
-  });
 
   constructor(
     private readonly host: HttpAdapterHost,
     private readonly verifier: RequestVerifier,
     private readonly quotas: Quotas,
-  ) {}
+    tasks: TaskRunner,
+  ) {
+    tasks.add({
+      name: 'Checking for slow clients',
+      pauseMs: () => CHECK_EVERY_MS,
+      run: () => this.check(),
+    });
+  }
 
   onModuleInit(): void {
     this.watch((this.host.httpAdapter.getInstance() as FastifyInstance).server);
-    this.task.start();
-  }
-
-  onModuleDestroy(): void {
-    void this.task.stop();
   }
 
   /** Notes the requests of a server. A pipelined one gets its connection after the one before. */

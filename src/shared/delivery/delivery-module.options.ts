@@ -39,7 +39,7 @@ export interface DeliveryMode {
   /** Called once, before the engine starts. */
   watch(engine: DeliveryEngine): void;
   /** Called after the engine has stopped. */
-  close(): Promise<void>;
+  close?(): Promise<void>;
 }
 
 /** Returns the stats of a subscription, in the format of its kind. */

@@ -99,6 +99,6 @@ export class DeliveryProcess implements OnApplicationBootstrap, OnModuleDestroy 
   async onModuleDestroy(): Promise<void> {
     this.ending = true;
     await this.engine.stop();
-    await this.mode.close();
+    await this.mode.close?.();
   }
 }

@@ -1,5 +1,5 @@
-import { Inject, Injectable, Logger } from '@nestjs/common';
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { Inject, Injectable } from '@nestjs/common';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
@@ -44,14 +44,6 @@ export class PullDelivery implements DeliveryMode {
   onDeadLetters: ((subscriptionUid: string) => void) | undefined;
   private engine: DeliveryEngine | undefined;
   private readonly stalls = new StallReporter((stalls) => this.stallStore.put(stalls));
-  private readonly reporting = new PeriodicTask({
-    everyMs: REPORT_STALLS_EVERY_MS,
-    run: () => this.reportStalls(),
-    onError: (error, failures) => {
-      if (failures > 1) return;
-      new Logger('Delivery queues').warn(`Stalled queues cannot be reported: ${String(error)}`);
-    },
-  });
 
   constructor(
     @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies<PullPolicy>,
@@ -61,7 +53,14 @@ export class PullDelivery implements DeliveryMode {
     private readonly reporter: Reporter,
     private readonly metrics: DeliveryMetrics,
     @Inject(EVENT_LOG) private readonly eventLog: EventLog,
-  ) {}
+    tasks: TaskRunner,
+  ) {
+    tasks.add({
+      name: 'Reporting stalled queues',
+      everyMs: REPORT_STALLS_EVERY_MS,
+      run: () => this.reportStalls(),
+    });
+  }
 
   readonly createSubscriber: CreateSubscriber = (state, services) => {
     const { policies, delayedRows, store: deadLetters } = this;
@@ -74,11 +73,6 @@ export class PullDelivery implements DeliveryMode {
 
   watch(engine: DeliveryEngine): void {
     this.engine = engine;
-    this.reporting.start();
-  }
-
-  close(): Promise<void> {
-    return this.reporting.abandon();
   }
 
   /** The subscriber of a subscription; undefined: this process does not own its topic. */

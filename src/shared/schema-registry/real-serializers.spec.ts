@@ -1,3 +1,4 @@
+import { TaskRunner } from '#common/async/task-runner.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import { StateTable } from '#kafka/transport/state/state-table.js';
 import { place } from '../../../test/support/foreign-record.js';
@@ -34,7 +35,7 @@ describe.each(['confluent-kafka', 'apicurio', 'debezium'] as const)('a record of
     registry = await RegistryStandIn.start();
     replay(recorded, registry);
     const url = name === 'apicurio' ? asApicurio(registry) : registry.url;
-    const source = new SchemaRegistry({ connection: { url } });
+    const source = new SchemaRegistry({ connection: { url } }, new TaskRunner());
     const topics = new StateTable<TopicState>(async () => true);
     decoder = new RecordDecoder(topics, new SchemaCache((id) => source.load(id)));
   });

@@ -1,3 +1,4 @@
+import { TaskRunner } from '#common/async/task-runner.js';
 import { fromRecord, type ReadRecord } from '#common/events/codec/kafka-binding.js';
 import { keyFieldsOf } from '#common/events/event-key.js';
 import { messageId } from '#common/events/message-id.js';
@@ -19,7 +20,10 @@ afterEach(() => registry.resume());
 afterAll(() => registry.close());
 
 function setUp(limits: Partial<typeof CACHE_LIMITS> = {}, url: string | null = registry.url) {
-  const source = new SchemaRegistry({ connection: url === null ? undefined : { url } });
+  const source = new SchemaRegistry(
+    { connection: url === null ? undefined : { url } },
+    new TaskRunner(),
+  );
   const topics = new StateTable<TopicState>(async () => true);
   const counted: unknown[] = [];
   const cache = new SchemaCache((id) => source.load(id), { ...CACHE_LIMITS, ...limits });

@@ -1,13 +1,7 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnApplicationShutdown,
-} from '@nestjs/common';
+import { Inject, Injectable, Logger, type OnApplicationShutdown } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { registryConfig } from '#common/config/registry.config.js';
 import { SchemaUnusable } from '#common/events/registry/decoding.errors.js';
 import type { SchemaId } from '#common/events/registry/frame.js';
@@ -32,7 +26,7 @@ export const notConfigured = (): RegistryUnavailable =>
  * a fault before a new schema holds up subscriptions.
  */
 @Injectable()
-export class SchemaRegistry implements OnApplicationBootstrap, OnApplicationShutdown {
+export class SchemaRegistry implements OnApplicationShutdown {
   /** Lookups by their outcome, without the probes. */
   readonly lookups = { found: 0, 'unknown-schema': 0, 'unusable-schema': 0, unavailable: 0 };
   /** The failure of the last request; undefined: it had none. */
@@ -42,30 +36,28 @@ export class SchemaRegistry implements OnApplicationBootstrap, OnApplicationShut
   private readonly warnings = new Allowance(0.1, 10);
   private readonly connection: RegistryConnection | undefined;
   private isStopped = false;
-  private readonly probe = new PeriodicTask({
-    run: () => this.fetch(PROBE),
-    onError: (error) => {
-      if (error !== this.problem) this.warn(String(error));
-    },
-    pauseMs: () => (this.problem ? PROBE_MS.failing : PROBE_MS.working),
-  });
 
-  constructor(@Inject(registryConfig.KEY) { connection }: ConfigType<typeof registryConfig>) {
+  constructor(
+    @Inject(registryConfig.KEY) { connection }: ConfigType<typeof registryConfig>,
+    tasks: TaskRunner,
+  ) {
     this.connection = connection && new RegistryConnection(connection);
+    if (!this.isConfigured) return;
+    tasks.add({
+      name: 'Probing the schema registry',
+      run: () => this.check(),
+      pauseMs: () => (this.problem ? PROBE_MS.failing : PROBE_MS.working),
+      runsAtStart: true,
+    });
   }
 
   get isConfigured(): boolean {
     return this.connection !== undefined;
   }
 
-  onApplicationBootstrap(): void {
-    if (this.isConfigured) this.probe.start({ now: true });
-  }
-
-  async onApplicationShutdown(): Promise<void> {
+  onApplicationShutdown(): void {
     this.isStopped = true;
     this.connection?.close();
-    await this.probe.abandon();
   }
 
   /** Reads and compiles a schema. @throws RegistryUnavailable */
@@ -80,6 +72,13 @@ export class SchemaRegistry implements OnApplicationBootstrap, OnApplicationShut
       this.lookups.unavailable += 1;
       throw error;
     }
+  }
+
+  private async check(): Promise<void> {
+    await this.fetch(PROBE).catch((error: unknown) => {
+      // `fetch` has logged an outage already.
+      if (error !== this.problem) throw error;
+    });
   }
 
   private async compiled(id: SchemaId): Promise<Schema> {

@@ -49,7 +49,7 @@ describe('counters', () => {
     app = new ModuleApp(await startModules(bed, ['activity', 'streams']), bed);
     database = app.app.get(getDataSourceToken('activity'));
     // The tests decide when a minute is sampled.
-    await app.app.get(SampleEachMinute).onModuleDestroy();
+    await app.app.get(SampleEachMinute)['task'].stop();
   });
   afterAll(async () => {
     await app.stop();

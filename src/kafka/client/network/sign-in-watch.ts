@@ -1,13 +1,7 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnApplicationShutdown,
-} from '@nestjs/common';
+import { Inject, Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
 import {
@@ -39,16 +33,16 @@ const expiry = defineGauge(
  * connections hide such trouble until their sessions end.
  */
 @Injectable()
-export class SignInWatch implements OnApplicationBootstrap, OnApplicationShutdown {
+export class SignInWatch implements OnApplicationBootstrap {
   private readonly logger = new Logger('KafkaSignIn');
   private readonly credentials: Credentials;
-  private readonly task = new PeriodicTask({ everyMs: EVERY_MS, run: () => this.check() });
   private hasWarned = false;
 
   constructor(
     @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
     private readonly health: HealthRegistry,
     private readonly metrics: MetricsRegistry,
+    private readonly tasks: TaskRunner,
   ) {
     this.credentials = credentialsOf(kafka);
   }
@@ -61,11 +55,11 @@ export class SignInWatch implements OnApplicationBootstrap, OnApplicationShutdow
       detail: this.problem && SIGN_IN_TROUBLE,
     }));
     this.metrics.addCollector(() => this.samples());
-    this.task.start();
-  }
-
-  onApplicationShutdown(): Promise<void> {
-    return this.task.stop();
+    this.tasks.add({
+      name: 'Checking the credentials for Kafka',
+      everyMs: EVERY_MS,
+      run: () => this.check(),
+    });
   }
 
   private get problem(): string | undefined {

@@ -1,12 +1,8 @@
-import {
-  Injectable,
-  Logger,
-  type BeforeApplicationShutdown,
-  type OnApplicationBootstrap,
-} from '@nestjs/common';
+import { Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
 import { ModuleRef } from '@nestjs/core';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import type { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { within } from '#common/async/wait.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
 import { statesWithSource, stateSourceOf } from '../tokens.js';
@@ -64,12 +60,14 @@ interface Compared {
  * everything again if a process could not read a part of a topic.
  */
 @Injectable()
-export class Reconciliation implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class Reconciliation implements OnApplicationBootstrap {
   private readonly logger = new Logger(Reconciliation.name);
   private compared: readonly Compared[] = [];
-  private readonly task = new PeriodicTask({
+  private readonly task: PeriodicTask = this.tasks.add({
+    name: 'Comparing the state topics',
     everyMs: CHECK_EVERY_MS,
-    run: () => this.compareDue(),
+    run: (stopped) => this.compareDue(stopped),
+    drain: () => this.task.idle(),
   });
 
   constructor(
@@ -77,6 +75,7 @@ export class Reconciliation implements OnApplicationBootstrap, BeforeApplication
     private readonly registry: TransportRegistry,
     private readonly tables: StateTables,
     private readonly modules: ModuleRef,
+    private readonly tasks: TaskRunner,
   ) {}
 
   onApplicationBootstrap(): void {
@@ -86,7 +85,6 @@ export class Reconciliation implements OnApplicationBootstrap, BeforeApplication
       () => this.task.run(),
       () => undefined,
     );
-    this.task.start();
   }
 
   /** Compares everything now. Failures are logged. */
@@ -117,11 +115,6 @@ export class Reconciliation implements OnApplicationBootstrap, BeforeApplication
     return followed;
   }
 
-  async beforeApplicationShutdown(): Promise<void> {
-    this.compared = [];
-    await this.task.stop();
-  }
-
   private comparedState(contract: StateContract<unknown>): readonly Compared[] {
     const transport = this.registry.find(contract.owner);
     if (transport === undefined) return [];
@@ -137,8 +130,9 @@ export class Reconciliation implements OnApplicationBootstrap, BeforeApplication
     return [{ table, reconciler, refreshes, comparedAt: Number.NEGATIVE_INFINITY }];
   }
 
-  private async compareDue(): Promise<void> {
+  private async compareDue(stopped: AbortSignal): Promise<void> {
     for (const each of this.compared) {
+      if (stopped.aborted) return;
       const { table, refreshes } = each;
       if (!table.wasReadToEnd) continue;
       if (table.refreshIsDue) {

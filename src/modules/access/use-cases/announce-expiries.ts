@@ -1,14 +1,7 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 import { Gauge } from 'prom-client';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
@@ -22,15 +15,13 @@ const CHECK_EVERY_MS = 10_000;
 
 /** Warns of keys that have been used and expire soon: by a domain event, the log and a metric. */
 @Injectable()
-export class AnnounceExpiries implements OnApplicationBootstrap, OnModuleDestroy {
+export class AnnounceExpiries {
   private readonly logger = new Logger('Keys');
   private readonly gauge: Gauge;
-  private readonly task = new PeriodicTask({
+  private readonly task = this.tasks.add({
+    name: 'Checking for expiring keys',
     pauseMs: () => CHECK_EVERY_MS,
     run: () => this.execute(),
-    onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Expiring keys are checked later: ${messageOf(error)}`);
-    },
   });
 
   constructor(
@@ -38,20 +29,13 @@ export class AnnounceExpiries implements OnApplicationBootstrap, OnModuleDestroy
     @InjectStateTable(keysState) private readonly keys: StateTable<KeyState>,
     @Inject(CLOCK) private readonly clock: Clock,
     registry: MetricsRegistry,
+    private readonly tasks: TaskRunner,
   ) {
     this.gauge = new Gauge({
       name: 'millrace_keys_expiring',
       help: 'API keys that have been used and expire soon.',
       registers: [registry],
     });
-  }
-
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  onModuleDestroy(): Promise<void> {
-    return this.task.abandon();
   }
 
   /** Call it when uses were stored: one may be the first of an expiring key. */

@@ -1,13 +1,7 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { Gauge } from 'prom-client';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -39,22 +33,17 @@ const RETRY_AFTER_MS = 2_000;
  * has its own task: one that is down delays no other.
  */
 @Injectable()
-export class ClearTenants implements OnApplicationBootstrap, OnModuleDestroy {
-  private readonly logger = new Logger('Tenants');
+export class ClearTenants {
   private readonly byStatus: StateIndex<TenantState>;
   private readonly waiting: Gauge<'module'>;
-  private readonly tasks = clearRequests.map(
-    (contract) =>
-      new PeriodicTask({
-        pauseMs: () => RETRY_AFTER_MS,
-        run: (stopped) => this.execute(contract, stopped),
-        onError: (error, failures) => {
-          if (failures > 1) return;
-          this.logger.warn(`A deletion waits for ${contract.owner}: ${messageOf(error)}`);
-        },
-        // An idle installation leaves Postgres alone.
-        isNeeded: () => this.byStatus.get('deleting') !== undefined,
-      }),
+  private readonly moduleTasks = clearRequests.map((contract) =>
+    this.tasks.add({
+      name: `Clearing deleted tenants in ${contract.owner}`,
+      pauseMs: () => RETRY_AFTER_MS,
+      run: (stopped) => this.execute(contract, stopped),
+      // An idle installation leaves Postgres alone.
+      isNeeded: () => this.byStatus.get('deleting') !== undefined,
+    }),
   );
 
   constructor(
@@ -66,6 +55,7 @@ export class ClearTenants implements OnApplicationBootstrap, OnModuleDestroy {
     @InjectUnitOfWork('access') private readonly unitOfWork: UnitOfWork,
     @Inject(CLOCK) private readonly clock: Clock,
     registry: MetricsRegistry,
+    private readonly tasks: TaskRunner,
   ) {
     this.byStatus = table.indexBy(({ status }) => status);
     this.waiting = new Gauge({
@@ -74,23 +64,15 @@ export class ClearTenants implements OnApplicationBootstrap, OnModuleDestroy {
       labelNames: ['module'],
       registers: [registry],
     });
-  }
-
-  onApplicationBootstrap(): void {
     this.resetGauge();
-    for (const task of this.tasks) task.start();
-    this.table.onChange((_, state, previous) => {
+    table.onChange((_, state, previous) => {
       if (state?.status === 'deleting') this.wake();
       else if (previous?.status === 'deleting') this.resetGauge();
     });
   }
 
-  async onModuleDestroy(): Promise<void> {
-    await Promise.all(this.tasks.map((task) => task.abandon()));
-  }
-
   private wake(): void {
-    for (const task of this.tasks) task.wake();
+    for (const task of this.moduleTasks) task.wake();
   }
 
   private resetGauge(): void {

@@ -1,12 +1,7 @@
-import {
-  Injectable,
-  Logger,
-  type BeforeApplicationShutdown,
-  type OnApplicationBootstrap,
-} from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { messageOf } from '#common/errors/message-of.js';
+import type { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { ReconcileTopics } from '../use-cases/reconcile-topics.js';
 
 /** Maximum delay until Millrace detects a change in Kafka if nobody reads the topic. */
@@ -14,22 +9,17 @@ const INTERVAL_MS = 30_000;
 
 /** Reconciles the catalog with Kafka at startup and regularly. */
 @Injectable()
-export class TopicReconciler implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  private readonly logger = new Logger('Catalog');
-  private readonly task = new PeriodicTask({
+export class TopicReconciler {
+  private readonly task: PeriodicTask = this.tasks.add({
+    name: 'Comparing the catalog with Kafka',
     pauseMs: () => INTERVAL_MS,
     run: (stopped) => this.reconcile.execute(() => !stopped.aborted),
-    onError: (error) =>
-      this.logger.warn(`Cannot compare the catalog with Kafka: ${messageOf(error)}`),
+    runsAtStart: true,
+    drain: () => this.task.idle(),
   });
 
-  constructor(private readonly reconcile: ReconcileTopics) {}
-
-  onApplicationBootstrap(): void {
-    this.task.start({ now: true });
-  }
-
-  beforeApplicationShutdown(): Promise<void> {
-    return this.task.stop();
-  }
+  constructor(
+    private readonly reconcile: ReconcileTopics,
+    private readonly tasks: TaskRunner,
+  ) {}
 }

@@ -1,13 +1,11 @@
-import { Inject, Injectable, Logger, type BeforeApplicationShutdown } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
 import { GroupCommit } from '#common/async/group-commit.js';
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { waitAtMost } from '#common/async/wait.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import { prepared } from '#common/database/session.js';
-import { messageOf } from '#common/errors/message-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { Place } from '../domain/deduplication.js';
 import type {
@@ -158,8 +156,7 @@ const heldReservationOf = (row: ReservationRow): HeldReservation => ({
  * the pool.
  */
 @Injectable()
-export class PostgresReservationStore implements ReservationStore, BeforeApplicationShutdown {
-  private readonly logger = new Logger('Deduplication');
+export class PostgresReservationStore implements ReservationStore {
   private readonly reserving = new GroupCommit(async (requests: readonly ReservationRequest[]) => {
     const sentAt = this.clock.monotonicMs();
     const rows: { attempt: string; won: number }[] = await this.dataSource.query(
@@ -182,27 +179,20 @@ export class PostgresReservationStore implements ReservationStore, BeforeApplica
   });
   /** In an outage, nothing is reserved, so this list does not grow. */
   private readonly unsaved: StoredOffsets[] = [];
-  private isSaveFailing = false;
-  private readonly saving = new PeriodicTask({
+  private readonly saving = this.tasks.add({
+    name: 'Saving the offsets of deduplicated events',
     run: () => this.saveOffsets(),
-    pauseMs: () => (this.isSaveFailing ? SAVE_AGAIN_AFTER_MS : SAVE_AFTER_MS),
+    pauseMs: (): number => (this.saving.isFailing ? SAVE_AGAIN_AFTER_MS : SAVE_AFTER_MS),
     isNeeded: () => this.unsaved.length > 0,
-    onError: (error, failures) => {
-      this.isSaveFailing = true;
-      if (failures === 1) this.logger.warn(`Cannot save stored offsets yet: ${messageOf(error)}`);
-    },
+    // A repeat finds an event without a saved offset in the log, so the wait can be short.
+    lastSaveMs: LAST_SAVE_WITHIN_MS,
   });
 
   constructor(
     @InjectDataSource('ingest') private readonly dataSource: DataSource,
     @Inject(CLOCK) private readonly clock: Clock,
+    private readonly tasks: TaskRunner,
   ) {}
-
-  /** A repeat finds an event without a stored offset in the log, so this need not wait for long. */
-  async beforeApplicationShutdown(): Promise<void> {
-    const lastSave = this.saving.stop().then(() => this.saving.run());
-    await waitAtMost(LAST_SAVE_WITHIN_MS, lastSave);
-  }
 
   async reserve(attempt: string, reservations: readonly Reservation[]): Promise<Reserved> {
     const { sentAt, wonBy } = await this.reserving.run(
@@ -272,6 +262,5 @@ export class PostgresReservationStore implements ReservationStore, BeforeApplica
       ]);
       this.unsaved.splice(0, rows.length);
     }
-    this.isSaveFailing = false;
   }
 }

@@ -1,13 +1,6 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type BeforeApplicationShutdown,
-  type OnApplicationBootstrap,
-} from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { AcceptedEvent } from '../domain/accept-event.js';
@@ -17,34 +10,30 @@ import { SchemaFaultStore } from '../persistence/schema-fault.store.js';
 import { PublishMetrics } from '../publishing/publish-metrics.js';
 
 const SAVE_EVERY_MS = 500;
+const LAST_SAVE_WITHIN_MS = 2_000;
 
 /** Counts schema faults in memory and saves them in the background, so publishing never waits. */
 @Injectable()
-export class CountSchemaFaults implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  private readonly logger = new Logger('SchemaFaults');
+export class CountSchemaFaults {
   private readonly tally = new FaultTally();
-  private readonly task = new PeriodicTask({ everyMs: SAVE_EVERY_MS, run: () => this.save() });
-  private failing = false;
+  private readonly task = this.tasks.add({
+    name: 'Saving schema faults',
+    everyMs: SAVE_EVERY_MS,
+    run: () => this.save(),
+    lastSaveMs: LAST_SAVE_WITHIN_MS,
+  });
 
   constructor(
     private readonly store: SchemaFaultStore,
     private readonly metrics: PublishMetrics,
     @Inject(CLOCK) private readonly clock: Clock,
+    private readonly tasks: TaskRunner,
   ) {}
-
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  async beforeApplicationShutdown(): Promise<void> {
-    await this.task.stop();
-    await this.flush();
-  }
 
   /** Saves everything that was counted before this call, unless the last save has failed. */
   async flush(): Promise<void> {
     await this.task.idle();
-    if (!this.failing) await this.task.run();
+    if (!this.task.isFailing) await this.task.run();
   }
 
   /** Counts the faults of those events that Kafka has stored. */
@@ -79,11 +68,9 @@ export class CountSchemaFaults implements OnApplicationBootstrap, BeforeApplicat
     if (groups.length === 0) return;
     try {
       await this.store.add(groups);
-      this.failing = false;
     } catch (error) {
       for (const group of groups) this.tally.add(group);
-      if (!this.failing) this.logger.warn(`Cannot save schema faults yet: ${messageOf(error)}`);
-      this.failing = true;
+      throw error;
     }
   }
 }

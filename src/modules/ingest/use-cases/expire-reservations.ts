@@ -1,12 +1,6 @@
-import {
-  Injectable,
-  Logger,
-  type BeforeApplicationShutdown,
-  type OnApplicationBootstrap,
-} from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
 import { PostgresReservationStore } from '../persistence/reservation.store.js';
 
@@ -14,21 +8,13 @@ const EVERY_MS = 60_000;
 
 /** Removes the reservations whose window has ended, and measures the rest. */
 @Injectable()
-export class ExpireReservations implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  private readonly logger = new Logger('Deduplication');
-  private readonly task = new PeriodicTask({
-    everyMs: EVERY_MS,
-    run: (stopped) => this.execute(stopped),
-    onError: (error, failures) => {
-      if (failures === 1)
-        this.logger.warn(`Cannot remove expired reservations yet: ${messageOf(error)}`);
-    },
-  });
+export class ExpireReservations {
   private bytes = 0;
 
   constructor(
     private readonly store: PostgresReservationStore,
     registry: MetricsRegistry,
+    tasks: TaskRunner,
   ) {
     showGauge(
       registry,
@@ -36,14 +22,12 @@ export class ExpireReservations implements OnApplicationBootstrap, BeforeApplica
       'Space in Postgres that deduplication takes. All processes show the same value.',
       () => this.bytes,
     );
-  }
-
-  onApplicationBootstrap(): void {
-    this.task.start({ now: true });
-  }
-
-  beforeApplicationShutdown(): Promise<void> {
-    return this.task.abandon();
+    tasks.add({
+      name: 'Deleting expired reservations',
+      everyMs: EVERY_MS,
+      run: (stopped) => this.execute(stopped),
+      runsAtStart: true,
+    });
   }
 
   async execute(stopped: AbortSignal): Promise<void> {

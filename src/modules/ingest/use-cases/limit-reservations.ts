@@ -1,7 +1,6 @@
-import { Injectable, Logger, type BeforeApplicationShutdown } from '@nestjs/common';
+import { Injectable, Logger } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
 import { TooManyReservations } from '../domain/ingest.errors.js';
 import {
@@ -22,22 +21,21 @@ const MAX_TENANT_LENGTH = 256;
  * meanwhile.
  */
 @Injectable()
-export class LimitReservations implements BeforeApplicationShutdown {
+export class LimitReservations {
   private readonly logger = new Logger('Deduplication');
   private readonly unsaved = new Map<string, ReservationCount>();
   private full: ReadonlySet<string> = new Set();
-  private readonly task = new PeriodicTask({
+  private readonly task = this.tasks.add({
+    name: 'Counting the reservations of tenants',
     pauseMs: () => SAVE_EVERY_MS,
     run: () => this.compare(),
     isNeeded: () => this.unsaved.size + this.full.size > 0,
-    onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Cannot count reservations yet: ${messageOf(error)}`);
-    },
   });
 
   constructor(
     private readonly store: PostgresReservationStore,
     registry: MetricsRegistry,
+    private readonly tasks: TaskRunner,
   ) {
     showGauge(
       registry,
@@ -45,10 +43,6 @@ export class LimitReservations implements BeforeApplicationShutdown {
       'Tenants whose new deduplicated events this process refuses, because they have too many reservations.',
       () => this.full.size,
     );
-  }
-
-  beforeApplicationShutdown(): Promise<void> {
-    return this.task.abandon();
   }
 
   /** The error for new reservations of this tenant, if it may have no more. */

@@ -1,15 +1,9 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable, Logger, type OnApplicationBootstrap } from '@nestjs/common';
 import { Counter } from 'prom-client';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import type { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { groupBy } from '#common/collections/group-by.js';
-import { messageOf } from '#common/errors/message-of.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { deadLetterTopicProblem } from '#common/events/dead-letter.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
@@ -46,13 +40,12 @@ interface Move extends Route {
 
 /** Runs a mover for each queue with a `deadLetterTopic`. It works while this process owns the queue. */
 @Injectable()
-export class MoveDeadLetters implements OnApplicationBootstrap, OnModuleDestroy {
+export class MoveDeadLetters implements OnApplicationBootstrap {
   private readonly logger = new Logger(MoveDeadLetters.name);
   private readonly moves = new Map<string, Move>();
   private byTopic: ReadonlyMap<string, readonly Route[]> | undefined;
   private readonly topics: StateIndex<TopicState>;
   private readonly outcomes: Counter<'outcome'>;
-  private stopListening = (): void => undefined;
 
   constructor(
     private readonly directory: SubscriptionDirectory<'queue'>,
@@ -63,6 +56,7 @@ export class MoveDeadLetters implements OnApplicationBootstrap, OnModuleDestroy 
     @Inject(CLOCK) private readonly clock: Clock,
     @InjectStateTable(topicsState) topics: StateTable<TopicState>,
     registry: MetricsRegistry,
+    private readonly tasks: TaskRunner,
   ) {
     this.topics = topics.indexBy(({ name }) => name);
     this.outcomes = new Counter({
@@ -80,39 +74,31 @@ export class MoveDeadLetters implements OnApplicationBootstrap, OnModuleDestroy 
       move?.mover.notify();
       move?.task.wake();
     };
-    this.stopListening = this.directory.onChange((uid, queue) => this.follow(uid, queue));
+    this.directory.onChange((uid, queue) => this.follow(uid, queue));
     for (const queue of this.directory.values()) this.follow(queue.uid, queue);
-  }
-
-  async onModuleDestroy(): Promise<void> {
-    this.stopListening();
-    await Promise.all(Array.from(this.moves.values(), ({ task }) => task.abandon()));
   }
 
   private follow(uid: string, queue: Queue | undefined): void {
     const former = this.moves.get(uid);
     const target = queue?.settings.deadLetterTopic ?? undefined;
     if (former?.target === target) return;
-    const formerEnded = former?.task.stop();
+    const formerEnded = former && this.tasks.remove(former.task);
     this.moves.delete(uid);
     this.byTopic = undefined;
     if (queue === undefined || target === undefined) return;
     const route = { topic: queue.topic, tenant: queue.tenant, target };
-    const ports = this.portsOf(queue, route);
-    const mover = new QueueMover(uid, ports);
-    const task = new PeriodicTask({
+    const mover = new QueueMover(uid, this.portsOf(queue, route));
+    const task = this.tasks.add({
+      name: `Moving the dead letters of ${queue.id} to ${target}`,
       pauseMs: () => CHECK_EVERY_MS,
       run: async (stopped) => {
         // Otherwise both topics could get a letter.
         await formerEnded;
         if (this.delivery.find(uid)?.saves) await mover.run(stopped);
       },
-      onError: (error, failures) => {
-        if (failures === 1) ports.warn(messageOf(error));
-      },
+      runsAtStart: true,
     });
     this.moves.set(uid, { ...route, mover, task });
-    task.start({ now: true });
   }
 
   private portsOf({ uid, id, tenant }: Queue, route: Route): MoverPorts {

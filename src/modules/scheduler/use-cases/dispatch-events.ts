@@ -1,11 +1,6 @@
-import {
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Injectable, Logger } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { sleep, waitAtMost } from '#common/async/wait.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { DueEventStore } from '../persistence/due-event.store.js';
@@ -20,34 +15,25 @@ const DRAIN_MS = 2_000;
 
 /** Sleeps until events are due, and starts their rounds. Every process of the module does this. */
 @Injectable()
-export class DispatchEvents implements OnApplicationBootstrap, OnModuleDestroy {
+export class DispatchEvents {
   private readonly logger = new Logger('Scheduler');
   private readonly rounds = new Map<string, Promise<void>>();
   /** The topics whose last round has failed. Only the first failure is logged. */
   private readonly failing = new Set<string>();
   private pauseMs = LOOK_EVERY_MS;
-  private readonly task = new PeriodicTask({
+  /** It begins with a pause, because the transport starts after the tasks. */
+  private readonly task = this.tasks.add({
+    name: 'Looking for due events',
     run: (stopped) => this.look(stopped),
     pauseMs: () => this.pauseMs,
-    onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Scheduled events must wait: ${messageOf(error)}`);
-    },
+    drain: () => waitAtMost(DRAIN_MS, Promise.all(this.rounds.values())),
   });
 
   constructor(
     private readonly store: DueEventStore,
     private readonly publishDue: PublishDueEvents,
+    private readonly tasks: TaskRunner,
   ) {}
-
-  /** Begins with a pause, because the transport starts after this hook. */
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  async onModuleDestroy(): Promise<void> {
-    await this.task.abandon();
-    await waitAtMost(DRAIN_MS, Promise.all(this.rounds.values()));
-  }
 
   /** Call it after the commit of an event that may be due within `LOOK_EVERY_MS`. */
   wake(): void {

@@ -1,12 +1,6 @@
-import {
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Injectable, Logger } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 import { ScheduledEventStore } from '../persistence/scheduled-event.store.js';
 
@@ -14,27 +8,19 @@ const EVERY_MS = 60_000;
 
 /** Deletes published events and idempotency keys after a day, and the older failed runs. */
 @Injectable()
-export class ForgetOldEvents implements OnApplicationBootstrap, OnModuleDestroy {
+export class ForgetOldEvents {
   private readonly logger = new Logger('Scheduler');
-  private readonly task = new PeriodicTask({
-    pauseMs: () => EVERY_MS,
-    run: (stopped) => this.execute(stopped),
-    onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Old rows stay for now: ${messageOf(error)}`);
-    },
-  });
 
   constructor(
     private readonly store: ScheduledEventStore,
     private readonly schedules: ScheduleStore,
-  ) {}
-
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  onModuleDestroy(): Promise<void> {
-    return this.task.abandon();
+    tasks: TaskRunner,
+  ) {
+    tasks.add({
+      name: 'Deleting old scheduled events',
+      pauseMs: () => EVERY_MS,
+      run: (stopped) => this.execute(stopped),
+    });
   }
 
   /** @throws DatabaseUnavailable */

@@ -1,11 +1,6 @@
-import {
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Injectable, Logger } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { messageOf } from '#common/errors/message-of.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
@@ -23,33 +18,24 @@ const SCHEDULES_AT_ONCE = 100;
 
 /** Starts the runs of schedules at their time. Every process does this; row locks divide the work. */
 @Injectable()
-export class RunSchedules implements OnApplicationBootstrap, OnModuleDestroy {
+export class RunSchedules {
   private readonly logger = new Logger('Schedules');
   /** Left to other processes until they change: a time zone may be newer than this Node. */
   private readonly unreadable: string[] = [];
   private pauseMs = IDLE_MS;
-  private readonly running = new PeriodicTask({
-    pauseMs: () => this.pauseMs,
+  private readonly running = this.tasks.add({
+    name: 'Running schedules',
+    pauseMs: (): number => (this.running.isFailing ? AFTER_ERROR_MS : this.pauseMs),
     run: () => this.execute(),
-    onError: (error, failures) => {
-      this.pauseMs = AFTER_ERROR_MS;
-      if (failures === 1) this.logger.warn(`Schedules run later: ${messageOf(error)}`);
-    },
+    runsAtStart: true,
   });
 
   constructor(
     private readonly store: ScheduleStore,
     private readonly storeSteps: StoreSteps,
     @InjectUnitOfWork('scheduler') private readonly unitOfWork: UnitOfWork,
+    private readonly tasks: TaskRunner,
   ) {}
-
-  onApplicationBootstrap(): void {
-    this.running.start({ now: true });
-  }
-
-  onModuleDestroy(): Promise<void> {
-    return this.running.abandon();
-  }
 
   /** Call it after a commit that has set the next run of a schedule. */
   wake(): void {

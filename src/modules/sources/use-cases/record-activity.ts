@@ -1,8 +1,6 @@
-import { Inject, Injectable, Logger, type BeforeApplicationShutdown } from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { waitAtMost } from '#common/async/wait.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { incidentReported } from '#kafka/contracts/incidents.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
@@ -28,18 +26,17 @@ type Tallies = Map<string, Tally>;
  * costs Postgres no more than a trickle. It also announces that a source fails or has recovered.
  */
 @Injectable()
-export class RecordActivity implements BeforeApplicationShutdown {
+export class RecordActivity {
   private readonly logger = new Logger('Sources');
   private counting: Tallies = new Map();
   /** After a failure, these come first, so that tallies are applied in their order. */
   private saving: Tallies = new Map();
-  private readonly task = new PeriodicTask({
+  private readonly task = this.tasks.add({
+    name: 'Saving the activity of sources',
     pauseMs: () => SAVE_EVERY_MS,
     run: () => this.saveAll(),
     isNeeded: () => this.counting.size + this.saving.size > 0,
-    onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Refusals are stored later: ${messageOf(error)}`);
-    },
+    lastSaveMs: LAST_SAVE_WITHIN_MS,
   });
 
   constructor(
@@ -47,6 +44,7 @@ export class RecordActivity implements BeforeApplicationShutdown {
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly sources: SourceStore,
     private readonly store: ActivityStore,
+    private readonly tasks: TaskRunner,
   ) {}
 
   /** The tally of a source. Use it at once: the next save takes it away. */
@@ -57,11 +55,6 @@ export class RecordActivity implements BeforeApplicationShutdown {
       this.task.start();
     }
     return tally;
-  }
-
-  beforeApplicationShutdown(): Promise<void> {
-    const lastSave = this.task.stop().then(() => this.task.run());
-    return waitAtMost(LAST_SAVE_WITHIN_MS, lastSave);
   }
 
   private async saveAll(): Promise<void> {

@@ -1,13 +1,7 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 import { randomUUID } from 'node:crypto';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -38,15 +32,13 @@ const LOOK_EVERY_MS = 10_000;
  * acknowledges it. After a crash in between, the message's position is its deduplication key.
  */
 @Injectable()
-export class MoveMessages implements OnApplicationBootstrap, OnModuleDestroy {
+export class MoveMessages {
   private readonly logger = new Logger('SQS');
   private pauseMs = LOOK_EVERY_MS;
-  private readonly rounds = new PeriodicTask({
+  private readonly rounds = this.tasks.add({
+    name: 'Running SQS move tasks',
     run: () => this.runDueSteps(),
     pauseMs: () => this.pauseMs,
-    onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Move tasks cannot run at present: ${messageOf(error)}`);
-    },
   });
 
   constructor(
@@ -56,15 +48,8 @@ export class MoveMessages implements OnApplicationBootstrap, OnModuleDestroy {
     private readonly directory: QueueDirectory,
     private readonly queues: QueuesClient,
     private readonly ingest: IngestClient,
+    private readonly tasks: TaskRunner,
   ) {}
-
-  onApplicationBootstrap(): void {
-    this.rounds.start();
-  }
-
-  onModuleDestroy(): Promise<void> {
-    return this.rounds.abandon();
-  }
 
   /** Call this after starting a task. */
   wake(): void {

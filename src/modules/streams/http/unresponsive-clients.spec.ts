@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 
+import { TaskRunner } from '#common/async/task-runner.js';
 import { peerName } from '#common/net/silent-peers.js';
 import { UnresponsiveClients } from './unresponsive-clients.js';
 
@@ -23,12 +24,14 @@ function watching() {
   let now = 0;
   let silent: readonly FakeSocket[] = [];
   const ports: number[] = [];
+  const tasks = new TaskRunner();
   const clients = new UnresponsiveClients(
     async (localPort) => {
       ports.push(localPort);
       return new Set(silent.map((each) => peerName(each.remoteAddress, each.remotePort)));
     },
     { monotonicMs: () => now * 1_000, now: () => new Date() },
+    tasks,
   );
   const [one, other] = [new FakeSocket(1), new FakeSocket(2)];
   for (const socket of [one, other]) clients.watch(socket as unknown as Socket);
@@ -37,35 +40,35 @@ function watching() {
     silent = unanswering;
     await clients.check();
   };
-  return { clients, one, other, check, ports };
+  return { tasks, one, other, check, ports };
 }
 
 describe('clients that disappear', () => {
   it('are disconnected if they do not respond for long, and only they', async () => {
-    const { clients, one, other, check } = watching();
+    const { tasks, one, other, check } = watching();
     await check(0, one);
     await check(10, one);
     expect(one.destroyed).toBe(false);
     await check(20, one, other);
     expect([one.destroyed, other.destroyed]).toEqual([true, false]);
-    clients.onModuleDestroy();
+    await tasks.stop();
   });
 
   it('stay connected if they respond in between', async () => {
-    const { clients, one, check } = watching();
+    const { tasks, one, check } = watching();
     await check(0, one);
     await check(10);
     await check(20, one);
     await check(30, one);
     expect(one.destroyed).toBe(false);
-    clients.onModuleDestroy();
+    await tasks.stop();
   });
 
   it('are ignored once their connection is destroyed, even before its `close` event', async () => {
-    const { clients, one, other, check, ports } = watching();
+    const { tasks, one, other, check, ports } = watching();
     for (const socket of [one, other]) socket.localPort = undefined;
     await check(0);
     expect(ports).toEqual([]);
-    clients.onModuleDestroy();
+    await tasks.stop();
   });
 });

@@ -1,7 +1,7 @@
-import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import type { Socket } from 'node:net';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { peerName, type PeerName } from '#common/net/silent-peers.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 
@@ -20,10 +20,11 @@ const SILENT_FOR_MS = 15_000;
  * The kernel alone would take a quarter of an hour: heartbeats fit into its buffer (ADR 81).
  */
 @Injectable()
-export class UnresponsiveClients implements OnModuleDestroy {
+export class UnresponsiveClients {
   /** When each connection became silent, in monotonic ms; undefined: the client responds. */
   private readonly silentSince = new Map<Socket, number | undefined>();
-  private readonly task = new PeriodicTask({
+  private readonly task = this.tasks.add({
+    name: 'Checking for unresponsive clients',
     pauseMs: () => CHECK_EVERY_MS,
     run: () => this.check(),
     isNeeded: () => this.silentSince.size > 0,
@@ -32,6 +33,7 @@ export class UnresponsiveClients implements OnModuleDestroy {
   constructor(
     @Inject(SILENT_PEERS) private readonly silentPeers: SilentPeers,
     @Inject(CLOCK) private readonly clock: Clock,
+    private readonly tasks: TaskRunner,
   ) {}
 
   /** Watches a connection until it is closed. */
@@ -40,11 +42,6 @@ export class UnresponsiveClients implements OnModuleDestroy {
     this.silentSince.set(socket, undefined);
     socket.once('close', () => this.silentSince.delete(socket));
     this.task.start();
-  }
-
-  onModuleDestroy(): void {
-    this.silentSince.clear();
-    void this.task.stop();
   }
 
   /** Closes connections that have been silent for too long. */

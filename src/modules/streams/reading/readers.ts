@@ -1,6 +1,6 @@
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { newUid } from '#common/entities/ids.js';
 import { ShuttingDown } from '#common/http/request-errors.js';
 import type { Holder, Quota } from '#common/quota/quota.js';
@@ -59,7 +59,8 @@ export class Readers implements OnModuleDestroy {
   private readonly forgetChanges: readonly (() => void)[];
   private readonly holders = new Map<Reader | TopicReader, Holder>();
   private readonly quota: Quota;
-  private readonly skipping = new PeriodicTask({
+  private readonly skipping = this.tasks.add({
+    name: 'Committing skipped events',
     pauseMs: () => this.limits.heartbeatMs,
     run: (stopped) =>
       this.skips.commit(
@@ -68,7 +69,8 @@ export class Readers implements OnModuleDestroy {
       ),
     isNeeded: () => this.open.size > 0,
   });
-  private readonly checkingKeys = new PeriodicTask({
+  private readonly checkingKeys = this.tasks.add({
+    name: 'Checking the keys of readers',
     everyMs: CHECK_KEYS_EVERY_MS,
     run: () => this.checkKeys(),
     isNeeded: () => this.holders.size > 0,
@@ -93,6 +95,7 @@ export class Readers implements OnModuleDestroy {
     private readonly decoding: DecodingReports,
     @Inject(CLOCK) private readonly clock: Clock,
     quotas: Quotas,
+    private readonly tasks: TaskRunner,
   ) {
     this.quota = quotas.of('readers');
     this.forgetChanges = [
@@ -169,7 +172,7 @@ export class Readers implements OnModuleDestroy {
     this.draining = true;
     for (const forget of this.forgetChanges) forget();
     for (const reader of [...this.open, ...this.ofTopics]) reader.end('shutdown');
-    await Promise.all([this.keeper.stop(), this.skipping.abandon(), this.checkingKeys.stop()]);
+    await this.keeper.stop();
   }
 
   /** Creates a reader within its holder's share. */

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { TopicDescription } from '#kafka/client/event-log.js';
@@ -43,7 +43,8 @@ export interface Watch {
 @Injectable()
 export class Watchers {
   private readonly watching = new Map<Reader, Watch & { readonly expiry: NodeJS.Timeout }>();
-  private readonly task = new PeriodicTask({
+  private readonly task = this.tasks.add({
+    name: 'Assigning new partitions to watchers',
     pauseMs: () => this.limits.topicRefreshMs,
     run: () => this.assignNewPartitions(),
     isNeeded: () => this.count > 0,
@@ -53,6 +54,7 @@ export class Watchers {
     private readonly topics: TopicWatch,
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(STREAM_LIMITS) private readonly limits: StreamLimits,
+    private readonly tasks: TaskRunner,
   ) {}
 
   get count(): number {

@@ -1,3 +1,4 @@
+import { TaskRunner } from '#common/async/task-runner.js';
 import { systemClock } from '#common/time/clock.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { CountedFailure } from '#shared/delivery/persistence/endpoint.store.js';
@@ -16,6 +17,7 @@ async function effectOf(error: AttemptFault, proxy: object | null, disableAfterS
       return new Map([['uid', failure?.isExcused ? 0 : LIMIT_SECONDS]]);
     },
   };
+  const tasks = new TaskRunner();
   const monitor = new EndpointMonitor(
     store as never,
     { find: () => ({ status: 'active', settings: {} }) } as never,
@@ -23,9 +25,10 @@ async function effectOf(error: AttemptFault, proxy: object | null, disableAfterS
     systemClock,
     { allowCidrs: [], tenantAllowCidrs: [], proxy: undefined, disableAfterSeconds },
     proxy as never,
+    tasks,
   );
   monitor.failed('uid', error);
-  await monitor.beforeApplicationShutdown();
+  await tasks.finish();
   return effect;
 }
 

@@ -1,13 +1,6 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type BeforeApplicationShutdown,
-  type OnApplicationBootstrap,
-} from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { waitAtMost } from '#common/async/wait.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { webhooksConfig } from '#common/config/webhooks.config.js';
 import { EgressProxy } from '#common/net/egress-proxy.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -35,16 +28,8 @@ const isOperatorsFault = ({ code }: AttemptFault): boolean =>
  * have failed for too long (ADR 187).
  */
 @Injectable()
-export class EndpointMonitor implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  private readonly logger = new Logger('Delivery webhooks');
+export class EndpointMonitor {
   private readonly seen = new EndpointWatch();
-  private readonly task = new PeriodicTask({
-    everyMs: CHECK_EVERY_MS,
-    run: () => this.check(),
-    onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Failing endpoints cannot be watched: ${String(error)}`);
-    },
-  });
 
   constructor(
     private readonly endpoints: EndpointStore,
@@ -53,7 +38,16 @@ export class EndpointMonitor implements OnApplicationBootstrap, BeforeApplicatio
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(webhooksConfig.KEY) private readonly settings: ConfigType<typeof webhooksConfig>,
     @Inject(EgressProxy) private readonly proxy: EgressProxy | null,
-  ) {}
+    tasks: TaskRunner,
+  ) {
+    tasks.add({
+      name: 'Watching failing endpoints',
+      everyMs: CHECK_EVERY_MS,
+      run: () => this.check(),
+      // The last success before a shutdown may be the one that keeps an endpoint enabled.
+      lastSaveMs: LAST_CHECK_MS,
+    });
+  }
 
   succeeded(subscriptionUid: string): void {
     this.seen.succeeded(subscriptionUid, this.clock.now());
@@ -66,16 +60,6 @@ export class EndpointMonitor implements OnApplicationBootstrap, BeforeApplicatio
   /** The module that owns the subscription then disables it. @throws DatabaseUnavailable */
   gone(subscriptionUid: string): Promise<void> {
     return this.report([{ subscriptionUid, reason: 'gone', at: this.clock.now().toISOString() }]);
-  }
-
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  /** Delivery has stopped by now. Its last success may be the one that saves an endpoint. */
-  async beforeApplicationShutdown(): Promise<void> {
-    const lastCheck = this.task.stop().then(() => this.task.run());
-    await waitAtMost(LAST_CHECK_MS, lastCheck);
   }
 
   /** After a failure, the next run saves the unsaved changes. */

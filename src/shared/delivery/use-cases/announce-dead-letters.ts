@@ -1,12 +1,6 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { DELIVERY_OPTIONS, type DeliveryModuleOptions } from '../delivery-module.options.js';
 import { NewDeadLetters } from '../persistence/new-dead-letters.js';
@@ -15,29 +9,18 @@ const LOOK_EVERY_MS = 3_000;
 
 /** Publishes a domain event about new dead letters, at most once a minute per subscription. */
 @Injectable()
-export class AnnounceDeadLetters implements OnApplicationBootstrap, OnModuleDestroy {
-  private readonly logger = new Logger(AnnounceDeadLetters.name);
-  private readonly task = new PeriodicTask({
-    run: () => this.execute(),
-    pauseMs: () => LOOK_EVERY_MS,
-    onError: (error, failures) => {
-      if (failures === 1)
-        this.logger.warn(`Dead letters cannot be announced yet: ${String(error)}`);
-    },
-  });
-
+export class AnnounceDeadLetters {
   constructor(
     @Inject(DELIVERY_OPTIONS) private readonly options: DeliveryModuleOptions,
     private readonly unitOfWork: UnitOfWork,
     private readonly letters: NewDeadLetters,
-  ) {}
-
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  onModuleDestroy(): Promise<void> {
-    return this.task.abandon();
+    tasks: TaskRunner,
+  ) {
+    tasks.add({
+      name: `Announcing the dead letters of ${options.module}`,
+      run: () => this.execute(),
+      pauseMs: () => LOOK_EVERY_MS,
+    });
   }
 
   /** @throws DatabaseUnavailable */

@@ -1,12 +1,6 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { groupBy } from '#common/collections/group-by.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { HealthStore } from '#shared/subscriptions/persistence/health.store.js';
@@ -19,28 +13,18 @@ const EVERY_MS = 15_000;
  * comes. It removes the `delayed` ones among them, and those of deleted queues.
  */
 @Injectable()
-export class SweepExpired implements OnApplicationBootstrap, OnModuleDestroy {
-  private readonly logger = new Logger('Delivery');
-  private readonly task = new PeriodicTask({
-    everyMs: EVERY_MS,
-    run: () => this.execute(),
-    onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Waiting events cannot be checked: ${String(error)}`);
-    },
-  });
-
+export class SweepExpired {
   constructor(
     @Inject(EVENT_LOG) private readonly log: EventLog,
     private readonly rows: DelayedStore,
     private readonly health: HealthStore,
-  ) {}
-
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  onModuleDestroy(): void {
-    void this.task.stop();
+    tasks: TaskRunner,
+  ) {
+    tasks.add({
+      name: 'Checking for expired waiting events',
+      everyMs: EVERY_MS,
+      run: () => this.execute(),
+    });
   }
 
   /** One topic's failure stops no other. @throws LogUnavailable, DatabaseUnavailable */

@@ -1,5 +1,7 @@
 import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
+import type { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import type { Clock } from '#common/time/clock.js';
 import type { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import type { DeliveryModuleOptions } from '../delivery-module.options.js';
@@ -24,7 +26,7 @@ class Simulation {
   nowMs = 0;
   broken = false;
   readonly warnings: string[] = [];
-  private readonly sweep: SweepRows;
+  private readonly sweep: PeriodicTask;
 
   constructor() {
     const rows: Pick<RowSweep, keyof RowSweep> = {
@@ -42,12 +44,16 @@ class Simulation {
     };
     const directory = { values: () => this.known.map((uid) => ({ uid })).values() };
     const clock: Clock = { now: () => new Date(0), monotonicMs: () => this.nowMs };
-    this.sweep = new SweepRows(
+    const tasks = new TaskRunner();
+    const add = jest.spyOn(tasks, 'add');
+    void new SweepRows(
       { module: 'webhooks' } as DeliveryModuleOptions,
       rows as RowSweep,
       directory as unknown as SubscriptionDirectory,
       clock,
+      tasks,
     );
+    this.sweep = add.mock.results[0]!.value as PeriodicTask;
     jest.spyOn(Logger.prototype, 'warn').mockImplementation((text) => {
       this.warnings.push(String(text));
     });
@@ -55,7 +61,7 @@ class Simulation {
 
   async sweepAt(nowMs: number): Promise<readonly string[]> {
     this.nowMs = nowMs;
-    await this.sweep.execute();
+    await this.sweep.run();
     return this.stored;
   }
 }

@@ -1,11 +1,5 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { Inject, Injectable, Logger } from '@nestjs/common';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { OrphanWatch } from '../core/orphan-watch.js';
@@ -16,39 +10,32 @@ const EVERY_MS = 600_000;
 
 /** Regularly deletes rows that are no longer needed. */
 @Injectable()
-export class SweepRows implements OnApplicationBootstrap, OnModuleDestroy {
+export class SweepRows {
   private readonly logger: Logger;
   private readonly orphans = new OrphanWatch();
-  private readonly task = new PeriodicTask({ everyMs: EVERY_MS, run: () => this.execute() });
 
   constructor(
     @Inject(DELIVERY_OPTIONS) { module }: DeliveryModuleOptions,
     private readonly rows: RowSweep,
     private readonly directory: SubscriptionDirectory,
     @Inject(CLOCK) private readonly clock: Clock,
+    tasks: TaskRunner,
   ) {
     this.logger = new Logger(`Delivery ${module}`);
+    tasks.add({
+      name: `Deleting unneeded rows of ${module}`,
+      everyMs: EVERY_MS,
+      run: () => this.execute(),
+    });
   }
 
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  onModuleDestroy(): void {
-    void this.task.stop();
-  }
-
-  /** Never rejects: the next run may succeed. */
-  async execute(): Promise<void> {
-    try {
-      await this.rows.sweepDone();
-      await this.rows.sweepFloors();
-      await this.rows.sweepSeeks();
-      await this.rows.sweepCounts();
-      await this.dropOrphans();
-    } catch (error) {
-      this.logger.warn(`Unneeded rows cannot be deleted: ${String(error)}`);
-    }
+  /** @throws DatabaseUnavailable */
+  private async execute(): Promise<void> {
+    await this.rows.sweepDone();
+    await this.rows.sweepFloors();
+    await this.rows.sweepSeeks();
+    await this.rows.sweepCounts();
+    await this.dropOrphans();
   }
 
   /**

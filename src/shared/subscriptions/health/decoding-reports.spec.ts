@@ -1,3 +1,4 @@
+import { TaskRunner } from '#common/async/task-runner.js';
 import { healthLimits } from '../domain/assess-health.js';
 import { DecodingReports } from './decoding-reports.js';
 
@@ -17,7 +18,7 @@ function reporting() {
     },
   };
   const clock = { now: () => new Date(now), monotonicMs: () => now };
-  const reports = new DecodingReports(healthLimits, clock, store as never);
+  const reports = new DecodingReports(healthLimits, clock, store as never, new TaskRunner());
   void reports['task'].stop();
   const at = async (second: number, report?: 'waits' | 'goesOn' | 'undecodable') => {
     now = second * 1_000;

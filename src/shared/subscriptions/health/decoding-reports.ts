@@ -1,8 +1,7 @@
-import { Inject, Injectable, Logger, type OnModuleDestroy } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { waitAtMost } from '#common/async/wait.js';
-import { messageOf } from '#common/errors/message-of.js';
+import type { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { HealthLimits } from '../domain/assess-health.js';
 import { DecodingStore } from '../persistence/decoding.store.js';
@@ -15,7 +14,7 @@ const LAST_REPORT_MS = 500;
 
 /** How a delivery kind says that a subscription waits for the registry, or got undecodable records. */
 @Injectable()
-export class DecodingReports implements OnModuleDestroy {
+export class DecodingReports {
   /** By uid. The failures are monotonic times. */
   private readonly waiting = new Map<string, { since: Date; firstAt: number; lastAt: number }>();
   private readonly counts = new Map<string, number>();
@@ -27,15 +26,14 @@ export class DecodingReports implements OnModuleDestroy {
     @Inject(HEALTH_LIMITS) private readonly limits: HealthLimits,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly store: DecodingStore,
+    tasks: TaskRunner,
   ) {
-    this.task = new PeriodicTask({
+    this.task = tasks.add({
+      name: 'Saving problems with decoding',
       everyMs: limits.checkEveryMs / 2,
       run: () => this.report(),
       isNeeded: () => this.waiting.size + this.counts.size + this.stored.uids.size > 0,
-      onError: (error, failures) => {
-        if (failures > 1) return;
-        new Logger('Health').warn(`Trouble with decoding cannot be stored: ${messageOf(error)}`);
-      },
+      lastSaveMs: LAST_REPORT_MS,
     });
   }
 
@@ -59,11 +57,6 @@ export class DecodingReports implements OnModuleDestroy {
   undecodable(uid: string, events = 1): void {
     this.counts.set(uid, (this.counts.get(uid) ?? 0) + events);
     this.task.start();
-  }
-
-  async onModuleDestroy(): Promise<void> {
-    if (this.counts.size > 0) await waitAtMost(LAST_REPORT_MS, this.task.run());
-    await this.task.abandon();
   }
 
   /** Stores what has changed. @throws an error of the store */

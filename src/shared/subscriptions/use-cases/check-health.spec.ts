@@ -1,3 +1,4 @@
+import { TaskRunner } from '#common/async/task-runner.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { healthLimits } from '../domain/assess-health.js';
 import { CheckHealth } from './check-health.js';
@@ -44,6 +45,7 @@ function checksOf(all: readonly SubscriptionState[]) {
     { recordUnread: async () => undefined, newGaps: async () => [] } as never,
     {} as never,
     { set: () => undefined, checkCompleted: () => (seen.completed += 1) } as never,
+    new TaskRunner(),
   );
   const at = async (second: number) => {
     [now, seen.read] = [second * 1_000, []];

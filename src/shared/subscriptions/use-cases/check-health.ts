@@ -1,13 +1,6 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
-import { messageOf } from '#common/errors/message-of.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { EventContract } from '#kafka/contracts/contract.js';
@@ -56,22 +49,12 @@ interface Assessed {
  * Each shows the figures in its metrics.
  */
 @Injectable()
-export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
-  private readonly logger = new Logger('Health');
+export class CheckHealth {
   private readonly watches = new Map<string, WaitWatch>();
   /** Healthy and caught up at the last check. A changed subscription is another object. */
   private resting = new WeakSet<SubscriptionState>();
   private restEndsAt = 0;
   private pauseMs = 0;
-  private readonly task = new PeriodicTask({
-    run: (stopped) => this.execute(stopped),
-    pauseMs: () => Math.min(LONGEST_PAUSE_MS, Math.max(this.limits.checkEveryMs, this.pauseMs)),
-    onError: (error, failures) => {
-      if (failures > 1) return;
-      const { kind } = this.directory;
-      this.logger.warn(`The health of ${kind} subscriptions is not current: ${messageOf(error)}`);
-    },
-  });
 
   constructor(
     @Inject(HEALTH_LIMITS) private readonly limits: HealthLimits,
@@ -86,14 +69,13 @@ export class CheckHealth implements OnApplicationBootstrap, OnModuleDestroy {
     private readonly store: HealthStore,
     private readonly signals: HealthSignals,
     private readonly gauges: SubscriptionGauges,
-  ) {}
-
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  onModuleDestroy(): Promise<void> {
-    return this.task.abandon();
+    tasks: TaskRunner,
+  ) {
+    tasks.add({
+      name: `Checking the health of ${directory.kind} subscriptions`,
+      run: (stopped) => this.execute(stopped),
+      pauseMs: () => Math.min(LONGEST_PAUSE_MS, Math.max(this.limits.checkEveryMs, this.pauseMs)),
+    });
   }
 
   /** @throws LogUnavailable, DatabaseUnavailable: the first failure, after all pages had their turn */

@@ -1,10 +1,10 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises';
 
-import { Inject, Injectable, Logger, type BeforeApplicationShutdown } from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { Counter } from 'prom-client';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { within } from '#common/async/wait.js';
 import { attemptsConfig } from '#common/config/attempts.config.js';
 import { messageOf } from '#common/errors/message-of.js';
@@ -38,7 +38,7 @@ export const isDue = (rows: number, since: number, now: number): boolean =>
  * there is nothing to report.
  */
 @Injectable()
-export class Reporter implements AttemptRecorder, BeforeApplicationShutdown {
+export class Reporter implements AttemptRecorder {
   /** If false, nothing is reported, and sources must collect nothing. */
   readonly enabled: boolean;
   private readonly logger = new Logger(Reporter.name);
@@ -47,10 +47,13 @@ export class Reporter implements AttemptRecorder, BeforeApplicationShutdown {
   /** The sources that have items, and since when. */
   private readonly expected = new Map<ReportSource, number>();
   private readonly queue: ReportQueue;
-  private readonly task = new PeriodicTask({
+  private readonly task = this.tasks.add({
+    name: 'Reporting attempts',
     pauseMs: () => TICK_MS,
     run: () => this.reportDue(),
     isNeeded: () => this.expected.size > 0,
+    lastSaveMs: DRAIN_MS,
+    drain: () => this.sendRest(),
   });
   private packing = Promise.resolve();
   private closed = false;
@@ -60,6 +63,7 @@ export class Reporter implements AttemptRecorder, BeforeApplicationShutdown {
     @Inject(CLOCK) private readonly clock: Clock,
     topic: ReportTopic,
     registry: MetricsRegistry,
+    private readonly tasks: TaskRunner,
   ) {
     this.enabled = attempts.enabled;
     const dropped = new Counter({
@@ -104,9 +108,8 @@ export class Reporter implements AttemptRecorder, BeforeApplicationShutdown {
   }
 
   /** Sends the last reports. Deliveries have ended, and the connections to Kafka are still open. */
-  async beforeApplicationShutdown(): Promise<void> {
+  private async sendRest(): Promise<void> {
     this.closed = true;
-    void this.task.stop();
     for (const [source, since] of this.expected) this.report(source, since);
     await this.packing;
     try {

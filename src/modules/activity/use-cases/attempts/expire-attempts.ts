@@ -1,15 +1,8 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { attemptsConfig } from '#common/config/attempts.config.js';
-import { messageOf } from '#common/errors/message-of.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { PeriodStore } from '../../persistence/period.store.js';
 
@@ -19,12 +12,12 @@ const UNCHECKED_SHARE = 1 / 256;
 
 /** Keeps the attempt log within its retention and its size. */
 @Injectable()
-export class ExpireAttempts implements OnApplicationBootstrap, OnModuleDestroy {
-  private readonly logger = new Logger(ExpireAttempts.name);
-  private readonly task = new PeriodicTask({
+export class ExpireAttempts {
+  private readonly task = this.tasks.add({
+    name: 'Deleting old attempts',
     pauseMs: () => EVERY_MS,
     run: () => this.expire(),
-    onError: (error) => this.logger.warn(`Old attempts stay for now: ${messageOf(error)}`),
+    runsAtStart: true,
   });
   private uncheckedBytes = 0;
 
@@ -32,15 +25,8 @@ export class ExpireAttempts implements OnApplicationBootstrap, OnModuleDestroy {
     @Inject(attemptsConfig.KEY) private readonly settings: ConfigType<typeof attemptsConfig>,
     @Inject(CLOCK) private readonly clock: Clock,
     private readonly periods: PeriodStore,
+    private readonly tasks: TaskRunner,
   ) {}
-
-  onApplicationBootstrap(): void {
-    this.task.start({ now: true });
-  }
-
-  onModuleDestroy(): void {
-    void this.task.stop();
-  }
 
   /** Call it with the size of reports that were stored. */
   noteGrowth(bytes: number): void {

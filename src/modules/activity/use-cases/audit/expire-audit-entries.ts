@@ -1,16 +1,9 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 import { Counter } from 'prom-client';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { auditConfig } from '#common/config/audit.config.js';
-import { messageOf } from '#common/errors/message-of.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { crowdedGroups } from '../../domain/audit/fair-shares.js';
 import { AuditStore } from '../../persistence/audit.store.js';
@@ -21,34 +14,27 @@ const EXCESS_SHARE = 1 / 10;
 
 /** Keeps the audit log within its limits. If it is full, those with most entries lose some. */
 @Injectable()
-export class ExpireAuditEntries implements OnApplicationBootstrap, OnModuleDestroy {
+export class ExpireAuditEntries {
   private readonly logger = new Logger('AuditLog');
   private readonly dropped: Counter;
   private newEntries = 0;
-  private readonly task = new PeriodicTask({
+  private readonly task = this.tasks.add({
+    name: 'Deleting old audit entries',
     pauseMs: () => EVERY_MS,
     run: () => this.execute(),
-    onError: (error) => this.logger.warn(`Old entries stay for now: ${messageOf(error)}`),
   });
 
   constructor(
     @Inject(auditConfig.KEY) private readonly settings: ConfigType<typeof auditConfig>,
     private readonly store: AuditStore,
     registry: MetricsRegistry,
+    private readonly tasks: TaskRunner,
   ) {
     this.dropped = new Counter({
       name: 'millrace_audit_entries_dropped_total',
       help: 'Entries of the audit log that were deleted early, because of MILLRACE_AUDIT_ENTRIES.',
       registers: [registry],
     });
-  }
-
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  onModuleDestroy(): Promise<void> {
-    return this.task.abandon();
   }
 
   /** Call it for each new entry, so that a flood cannot fill the disk between two regular runs. */

@@ -1,12 +1,6 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import {
@@ -29,14 +23,11 @@ const MARGIN_MS = 50;
 
 /** At the start of each minute, samples topics and lag, and deletes old counters. */
 @Injectable()
-export class SampleEachMinute implements OnApplicationBootstrap, OnModuleDestroy {
-  private readonly logger = new Logger('Counters');
-  private readonly task = new PeriodicTask({
+export class SampleEachMinute {
+  private readonly task = this.tasks.add({
+    name: 'Sampling the counters',
     run: (stopped) => this.execute(stopped),
     pauseMs: () => MINUTE_MS - (this.clock.now().getTime() % MINUTE_MS) + MARGIN_MS,
-    onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`A minute has no sample: ${String(error)}`);
-    },
   });
 
   constructor(
@@ -49,19 +40,12 @@ export class SampleEachMinute implements OnApplicationBootstrap, OnModuleDestroy
     private readonly samples: SampleStore,
     private readonly counters: CounterStore,
     private readonly lastDeliveries: LastDeliveryStore,
+    private readonly tasks: TaskRunner,
   ) {
     // An adopted topic counts from its first sample.
     topics.onChange((_, topic, previous) => {
       if (topic?.managed === false && previous === undefined) this.task.wakeSoon();
     });
-  }
-
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  onModuleDestroy(): Promise<void> {
-    return this.task.abandon();
   }
 
   /** @throws DatabaseUnavailable */

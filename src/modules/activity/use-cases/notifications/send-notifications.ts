@@ -1,13 +1,7 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { notificationsConfig } from '#common/config/notifications.config.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { toRecord } from '#common/events/codec/to-record.js';
@@ -33,14 +27,12 @@ const LOOK_EVERY_MS = 10_000;
 
 /** Publishes a notification about each stored incident, at least once. */
 @Injectable()
-export class SendNotifications implements OnApplicationBootstrap, OnModuleDestroy {
+export class SendNotifications {
   private readonly logger = new Logger('Notifications');
-  private readonly task = new PeriodicTask({
+  private readonly task = this.tasks.add({
+    name: 'Sending notifications',
     run: () => this.execute(),
     pauseMs: () => LOOK_EVERY_MS,
-    onError: (error, failures) => {
-      if (failures === 1) this.logger.warn(`Notifications cannot be sent yet: ${String(error)}`);
-    },
   });
   private hasAdvised = false;
   /** The ids that Kafka has of the last round. After a failure, the whole round comes again. */
@@ -54,15 +46,8 @@ export class SendNotifications implements OnApplicationBootstrap, OnModuleDestro
     @InjectStateTable(subscriptionsState)
     private readonly subscriptions: StateTable<SubscriptionState>,
     private readonly incidents: IncidentStore,
+    private readonly tasks: TaskRunner,
   ) {}
-
-  onApplicationBootstrap(): void {
-    this.task.start();
-  }
-
-  onModuleDestroy(): Promise<void> {
-    return this.task.abandon();
-  }
 
   /** Call it when an incident is being stored. */
   soon(): void {

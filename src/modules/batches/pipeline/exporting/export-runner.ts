@@ -1,12 +1,6 @@
-import {
-  Inject,
-  Injectable,
-  Logger,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { sleep, unlessAborted } from '#common/async/wait.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { problemOf } from '#common/http/problem.js';
@@ -113,14 +107,14 @@ const IDLE_POLL_MS = 30_000;
 
 /** Finds running exports and lets this process work on them, on one slice of each at a time. */
 @Injectable()
-export class ExportRunner implements OnApplicationBootstrap, OnModuleDestroy {
-  private readonly logger = new Logger('Exports');
+export class ExportRunner {
   private readonly working = new Map<string, Promise<void>>();
-  private readonly task = new PeriodicTask({
+  private readonly task = this.tasks.add({
+    name: 'Listing the running exports',
     pauseMs: () => (this.isBusy ? BUSY_POLL_MS : IDLE_POLL_MS),
     run: (stopped) => this.startDue(stopped),
-    // /readyz reports an outage of Postgres already.
-    onError: (error) => this.logger.debug(`Running exports cannot be listed: ${messageOf(error)}`),
+    runsAtStart: true,
+    drain: () => this.drain(),
   });
   private isBusy = true;
 
@@ -129,15 +123,12 @@ export class ExportRunner implements OnApplicationBootstrap, OnModuleDestroy {
     private readonly worker: ExportWorker,
     @Inject(DESTINATIONS) private readonly destinations: Destinations,
     private readonly quotas: Quotas,
+    private readonly tasks: TaskRunner,
   ) {}
 
-  onApplicationBootstrap(): void {
-    this.task.start({ now: true });
-  }
-
-  /** Frees this process's slices, so that others need not wait for their leases. */
-  async onModuleDestroy(): Promise<void> {
-    await this.task.stop();
+  /** Waits until this process has freed its slices, so that others need not wait for the leases. */
+  private async drain(): Promise<void> {
+    await this.task.idle();
     await Promise.all(this.working.values());
   }
 

@@ -7,7 +7,8 @@ import {
 } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { PeriodicTask } from '#common/async/periodic-task.js';
+import type { PeriodicTask } from '#common/async/periodic-task.js';
+import { TaskRunner } from '#common/async/task-runner.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
@@ -50,7 +51,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
   private readonly requestTask = this.task('Reading seeks and flushes', POLL_EVERY_MS, () =>
     this.noticeRequests(),
   );
-  private readonly tasks = [
+  private readonly allTasks = [
     this.requestTask,
     this.task('Committing floors to Kafka', MIRROR_EVERY_MS, () => this.engine.mirrorFloors()),
     this.task('Marking folders', MARK_EVERY_MS, () => this.mark()),
@@ -77,6 +78,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
     private readonly markFolders: MarkFolders,
     private readonly tables: StateTables,
     private readonly health: HealthRegistry,
+    private readonly tasks: TaskRunner,
   ) {
     this.engine = new FileEngine({
       groupId: `${kafka.prefix}batches.delivery`,
@@ -109,7 +111,6 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
 
   async onModuleDestroy(): Promise<void> {
     this.ended.abort();
-    for (const task of this.tasks) void task.stop();
     for (const stopListening of this.listeners) stopListening();
     await this.engine.stop();
   }
@@ -131,7 +132,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
       directory.onChange((uid, subscription) => engine.put(uid, subscription)),
       this.decoder.onChange(putAll),
     ];
-    for (const task of this.tasks) task.start({ now: true });
+    for (const task of this.allTasks) task.wake();
   }
 
   /** Does not wait, so that a hanging destination does not delay the markers of others. */
@@ -145,12 +146,10 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   private task(name: string, pauseMs: number, work: () => Promise<void> | void): PeriodicTask {
-    return new PeriodicTask({
+    return this.tasks.add({
+      name,
       pauseMs: () => pauseMs,
       run: () => (this.engine.isIdle ? undefined : work()),
-      onError: (error, failures) => {
-        if (failures === 1) this.logger.warn(`${name} failed: ${messageOf(error)}`);
-      },
     });
   }
 }
