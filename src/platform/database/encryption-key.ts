@@ -59,7 +59,7 @@ async function sampleSecrets(session: Session): Promise<{ uid: string; secret: s
 }
 
 /**
- * For a database without a mark: an older one, or a dump without comments. If the ring reads one of
+ * For a database without a mark, such as a dump without comments. If the ring reads one of
  * its secrets, the others may need any key of the ring.
  */
 async function keysOfSecrets(session: Session, settings: KeySettings): Promise<readonly string[]> {

@@ -15,7 +15,7 @@ export interface Home {
 /** The facts in Kafka and in the database about one of the process's modules. */
 export interface ModuleFacts {
   readonly module: string;
-  /** Undefined: the module is new, or its last start is older than these records. */
+  /** Undefined: the module is new, or Kafka has lost the record of its home. */
   readonly home: Home | undefined;
   /** Whether the module has published states. Only needed without a home. */
   readonly hasPublished: boolean;

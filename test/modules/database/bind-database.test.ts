@@ -178,7 +178,7 @@ describe('a new encryption key', () => {
   });
 });
 
-describe('a module whose last start was with an earlier version', () => {
+describe('a module whose home Kafka does not know', () => {
   it('starts with its rows, but not on an empty database that would wipe its states', async () => {
     const log = new KafkaEventLog({ brokers: [broker], ssl: false });
     const name = new TopicNames(prefix).of(topicsState);

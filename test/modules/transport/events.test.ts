@@ -3,7 +3,7 @@ import { freshDatabase, type TestDatabase } from '../../support/fresh-database.j
 import { untilPasses } from '../../support/until-passes.js';
 import { PlainKafka } from './support/plain-kafka.js';
 import { ToyApp } from './support/toy-app.js';
-import { alpha, ask, beta, tell, widgetLost, widgetMade } from './support/toy-contracts.js';
+import { alpha, beta, tell, widgetLost, widgetMade } from './support/toy-contracts.js';
 
 describe('domain events', () => {
   let database: TestDatabase;
@@ -171,11 +171,11 @@ describe('domain events', () => {
     await eventually(noted, (rows) => rows.length === 0);
   });
 
-  it('keep their order in the topics of an earlier version, whose request topics go', async () => {
+  it('keep their order in topics that an operator has created with three partitions', async () => {
     await toy.stop();
-    prefix = `${database.name}.earlier.`;
+    prefix = `${database.name}.operator.`;
     const configEntries = [{ name: 'retention.ms', value: '604800000' }];
-    const topics = [widgetMade, tell, ask].map(({ name }) => prefix + name);
+    const topics = [widgetMade, tell].map(({ name }) => prefix + name);
     await plain.admin.createTopics({
       topics: topics.map((topic) => ({ topic, numPartitions: 3, configEntries })),
     });
@@ -196,10 +196,6 @@ describe('domain events', () => {
     await eventually(inbox, (rows) => rows.length === 6);
     const reply = await untilPasses(() => toy.client.request(tell, { text: 'x' }));
     expect(reply).toEqual({ text: 'told x' });
-    await eventually(
-      () => plain.admin.listTopics(),
-      (all) => !all.includes(prefix + ask.name),
-    );
   });
 
   it('of a recreated topic are all handled', async () => {

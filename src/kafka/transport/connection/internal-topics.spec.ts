@@ -19,11 +19,6 @@ class FakeAdmin {
   createTopic = async ({ name, configs }: { name: string; configs: Configs }) =>
     void this.topics.set(name, configs);
 
-  async deleteTopic(name: string): Promise<void> {
-    if (!this.mayChange) throw new LogUnavailable('Not allowed.');
-    this.topics.delete(name);
-  }
-
   async setTopicConfigs(name: string, configs: Configs): Promise<void> {
     if (!this.mayChange) throw new LogUnavailable('Not allowed.');
     this.topics.set(name, { ...this.topics.get(name), ...configs });
@@ -80,9 +75,9 @@ describe('topics between modules', () => {
     });
   });
 
-  it("for commands lose the seven days of an earlier version, but not an operator's", async () => {
+  it('for commands keep the retention that an operator has set', async () => {
     const week = { 'retention.ms': '604800000' };
-    expect(await ensured('requests', week)).toEqual(await ensured('requests'));
+    expect(await ensured('requests', week)).toMatchObject(week);
     expect(await ensured('requests', { ...week, 'segment.ms': '600000' })).toMatchObject(week);
     expect(await ensured('requests', { 'retention.ms': '5' })).toMatchObject({
       'retention.ms': '5',
@@ -108,16 +103,6 @@ describe('topics between modules', () => {
     await ensure('events');
     await ensure('management-commands');
     await expect(ensure('replies')).rejects.toMatchObject({ code: 'TRANSPORT.TOPIC_MISSHAPEN' });
-  });
-
-  it('that are obsolete and cannot be deleted are named in one warning', async () => {
-    const admin = new FakeAdmin(new Map(['a', 'b', 'other'].map((name) => [name, {}])));
-    admin.mayChange = false;
-    const warn = jest.spyOn(Logger.prototype, 'warn').mockImplementation(() => undefined);
-    const topics = new InternalTopics(admin as unknown as LogAdmin);
-    await topics.removeObsolete(['a', 'b', 'gone'], new AbortController().signal);
-    expect(warn.mock.calls).toEqual([[expect.stringMatching(/: a, b\. .*Not allowed/)]]);
-    warn.mockRestore();
   });
 
   it('for states must be compacted', async () => {

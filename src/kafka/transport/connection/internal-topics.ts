@@ -1,10 +1,11 @@
 import { Logger } from '@nestjs/common';
-import pLimit from 'p-limit';
+
 import type { LogAdmin } from '#kafka/client/event-log.js';
-import { LogRequestInvalid, LogTopicExists, LogTopicGone } from '#kafka/client/log.errors.js';
+import { LogRequestInvalid, LogTopicExists } from '#kafka/client/log.errors.js';
 import type { EventContract, RequestContract } from '#kafka/contracts/contract.js';
 import { InternalTopicMisshapen } from '../transport.errors.js';
 import { sharesTopic } from '../wire/topic-names.js';
+import pLimit from 'p-limit';
 
 /** The purpose of a topic between modules, which decides its partitions and retention. */
 export type TopicPurpose =
@@ -99,12 +100,6 @@ const partitionsOf: Readonly<Partial<Record<TopicPurpose, number>>> = {
   'management-commands': 1,
 };
 
-/** Earlier versions kept commands for seven days, and set no `segment.ms`. */
-const keepsCommandsLong = (purpose: TopicPurpose, own: Readonly<Record<string, string>>): boolean =>
-  (purpose === 'requests' || purpose === 'management-commands') &&
-  own['retention.ms'] === String(7 * DAY_MS) &&
-  own['segment.ms'] === undefined;
-
 /** Millrace reads only the first partition, even if somebody else created the topic. */
 async function assertOnePartition(admin: LogAdmin, topic: string): Promise<void> {
   const count = (await admin.describeTopic(topic))?.partitions.length ?? 1;
@@ -150,35 +145,6 @@ export class InternalTopics {
       await this.ensure(new Map([[topic, purpose]]));
     } catch (error) {
       this.logger.warn(`${topic} cannot be recreated yet: ${String(error)}`);
-    }
-  }
-
-  /**
-   * Deletes topics that only earlier versions used, if they exist. Never rejects: it logs those
-   * that stay, and the next start tries again.
-   */
-  async removeObsolete(topics: readonly string[], signal: AbortSignal): Promise<void> {
-    const left = new Set<string>();
-    try {
-      for (const topic of await this.admin.listTopics())
-        if (topics.includes(topic)) left.add(topic);
-      for (const topic of left) {
-        if (signal.aborted) return;
-        await this.admin.deleteTopic(topic).catch((error: unknown) => {
-          // Another process was faster.
-          if (!(error instanceof LogTopicGone)) throw error;
-        });
-        left.delete(topic);
-        this.logger.log(`Deleted ${topic}, which only an earlier version used`);
-      }
-    } catch (error) {
-      if (signal.aborted) return;
-      if (left.size === 0) this.logger.debug(`Topics cannot be listed: ${String(error)}`);
-      else {
-        this.logger.warn(
-          `Please delete these topics, which only an earlier version used: ${[...left].join(', ')}. Millrace could not: ${String(error)}`,
-        );
-      }
     }
   }
 
@@ -239,10 +205,7 @@ export class InternalTopics {
     const wanted = configsOf[purpose];
     const own = await this.admin.ownTopicConfigs(topic);
     if (purpose === 'state') assertCompacted(topic, own['cleanup.policy'] ?? 'compact');
-    const outdated = keepsCommandsLong(purpose, own) ? 'retention.ms' : undefined;
-    const open = Object.entries(wanted).filter(
-      ([name]) => own[name] === undefined || name === outdated,
-    );
+    const open = Object.entries(wanted).filter(([name]) => own[name] === undefined);
     if (open.length > 0) await this.set(topic, Object.fromEntries(open));
   }
 

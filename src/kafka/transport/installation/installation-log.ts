@@ -1,10 +1,10 @@
 import { sleep } from '#common/async/wait.js';
-import * as s from '#common/json/schema.js';
 import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
 import type { InternalTopics } from '../connection/internal-topics.js';
 import { RecordSender } from '../connection/record-sender.js';
 import { PartitionFollower } from '../follow/partition-follower.js';
 import { assertFits, parseValue } from '../wire/contract-schemas.js';
+import * as s from '#common/json/schema.js';
 
 /** The keys of the records. Any other key is the name of a module, with its home. */
 const KEYS = 'encryption-key';
@@ -19,8 +19,8 @@ const POLL_MS = 50;
 const texts = s.array(s.string());
 const keysSchema = s.object({
   fingerprint: s.string(),
-  others: s.optional(texts),
-  retired: s.optional(texts),
+  others: texts,
+  retired: texts,
 });
 const soleKeySchema = s.object({ fingerprint: s.string(), since: s.time() });
 const rollCallSchema = s.anyObject();
@@ -203,8 +203,8 @@ export class InstallationLog {
     }
     const stored = this.records.get(KEYS)?.content as s.Infer<typeof keysSchema> | undefined;
     const keys = stored && {
-      needed: [stored.fingerprint, ...(stored.others ?? [])],
-      retired: stored.retired ?? [],
+      needed: [stored.fingerprint, ...stored.others],
+      retired: stored.retired,
     };
     const soleKey = this.records.get(SOLE_KEY)?.content as SoleKey | undefined;
     return { keys, soleKey, homes, processes };

@@ -1,4 +1,5 @@
 import { Server, type MessageHandler } from '@nestjs/microservices';
+
 import { waitAtMost } from '#common/async/wait.js';
 import type { HealthState } from '#common/health/health-registry.js';
 import type { EventContract, RequestContract } from '#kafka/contracts/contract.js';
@@ -98,7 +99,7 @@ export class ModuleServer extends Server<never, never> {
     }
     await Promise.all([
       this.consumer?.joined(USUALLY_JOINED_WITHIN_MS),
-      waitAtMost(USUALLY_JOINED_WITHIN_MS, Promise.all([...listening, this.removeFormerTopics()])),
+      waitAtMost(USUALLY_JOINED_WITHIN_MS, Promise.all(listening)),
     ]);
     callback();
   }
@@ -142,13 +143,6 @@ export class ModuleServer extends Server<never, never> {
   /** The contracts that the module's consumer group reads. */
   private get consumed(): readonly Route[] {
     return [...[...this.routes.values()].map(({ contract }) => contract), ...this.shared.contracts];
-  }
-
-  /** They hold only requests, whose senders have stopped waiting. */
-  private async removeFormerTopics(): Promise<void> {
-    const { names, topics } = this.parts.core;
-    const former = this.shared.contracts.map((contract) => names.formerOf(contract));
-    if (former.length > 0) await topics.removeObsolete(former, this.stopping.signal);
   }
 
   private createConsumer(): GroupConsumer {

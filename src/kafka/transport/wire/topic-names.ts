@@ -20,11 +20,6 @@ export class TopicNames {
     return `${this.prefix}${module}.requests`;
   }
 
-  /** The topic that an internal request had before they shared one. */
-  formerOf({ name }: Contract): string {
-    return `${this.prefix}${name}`;
-  }
-
   ofReports({ topic }: ReportContract<unknown>): string {
     return `${this.prefix}${topic}`;
   }

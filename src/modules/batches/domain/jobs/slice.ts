@@ -77,8 +77,8 @@ export interface ExportFile {
   readonly from: number;
   readonly to: number;
   readonly events: number;
-  /** How many of them could not be decoded. Older files lack it. */
-  readonly undecodable?: number;
+  /** How many of them could not be decoded. */
+  readonly undecodable: number;
   readonly bytes: number;
 }
 
