@@ -42,29 +42,27 @@ function nearest(name: string, known: readonly string[]): string | undefined {
 }
 
 /**
- * One warning for each unknown `MILLRACE_…` variable, with the most similar known name. Otherwise
- * nobody would notice a misspelt setting. `MILLRACE_TEST_…` is reserved for tests.
+ * Whether a variable has Millrace's prefix, but neither the server, the client nor tests read it.
  */
-function warnOfUnknownVariables(env: Environment, known: readonly string[]): string[] {
-  return Object.keys(env)
-    .filter((name) => name.startsWith('MILLRACE_') && !name.startsWith('MILLRACE_TEST_'))
-    .filter((name) => !known.includes(name) && !CLIENT_VARIABLES.has(name))
-    .map((name) => {
-      const meant = nearest(name, known);
-      const hint = meant === undefined ? '' : ` Did you mean ${meant}?`;
-      return `${name} is not a setting and has no effect.${hint}`;
-    });
+const isUnknown = (name: string): boolean =>
+  /^MILLRACE_(?!TEST_)/.test(name) && !knownVariables.includes(name) && !CLIENT_VARIABLES.has(name);
+
+/**
+ * Warns of a variable that looks like a setting but is none, and suggests the most similar name.
+ * Otherwise nobody would notice a misspelt setting. The schema registry itself and Kubernetes set
+ * other variables with the registry's prefix, so there only a near miss is a mistake.
+ */
+function warningsAbout(name: string): string[] {
+  const warning = `${name} is not a setting and has no effect.`;
+  const meant = isUnknown(name)
+    ? nearest(name, knownVariables)
+    : registryVariables.find((each) => [1, 2].includes(editDistance(name, each)));
+  if (meant !== undefined) return [`${warning} Did you mean ${meant}?`];
+  return isUnknown(name) ? [warning] : [];
 }
 
-/** The registry itself and Kubernetes set others with its prefix, so only a near miss is a mistake. */
-const warnOfMisspeltVariables = (env: Environment, known: readonly string[]): string[] =>
-  Object.keys(env).flatMap((name) => {
-    const meant = known.find((each) => [1, 2].includes(editDistance(name, each)));
-    return meant ? `${name} is not a setting and has no effect. Did you mean ${meant}?` : [];
-  });
-
 /** Every `MILLRACE_…` variable; docs/configuration.md describes each. */
-const knownVariables = [
+const knownVariables: readonly string[] = [
   'MILLRACE_HTTP_HOST',
   'MILLRACE_HTTP_PORT',
   'MILLRACE_HTTP_ALLOW_ORIGINS',
@@ -97,7 +95,7 @@ const knownVariables = [
   'MILLRACE_KAFKA_ADVERTISE',
   'MILLRACE_KAFKA_USERS_FILE',
   'MILLRACE_KAFKA_PREFIX',
-] as const;
+];
 
 function loadModules(variables: Variables, known: readonly string[]): readonly string[] {
   const chosen = variables.list('MILLRACE_MODULES') ?? ['all'];
@@ -143,7 +141,6 @@ export function loadSettings(
     tracing: tracingConfig(env),
     webhooks: webhooksConfig(env),
   };
-  const unknown = warnOfUnknownVariables(env, knownVariables);
-  const misspelt = warnOfMisspeltVariables(env, registryVariables);
-  return { settings, warnings: [...unknown, ...misspelt, ...settings.tracing.warnings] };
+  const misspelt = Object.keys(env).flatMap(warningsAbout);
+  return { settings, warnings: [...misspelt, ...settings.tracing.warnings] };
 }

@@ -11,6 +11,12 @@ export interface RecordView {
   readonly raw?: boolean | null;
 }
 
+/** Whether a reader gets decoded events: its topic decodes, and it has not asked for raw bytes. */
+export const decodesFor = (
+  decoder: Pick<RecordDecoder, 'decodes'>,
+  { topic, raw }: Pick<RecordView, 'raw'> & { readonly topic: string },
+): boolean => !raw && decoder.decodes(topic);
+
 /**
  * A record's event for a request, which cannot wait for the registry to return.
  * @param ahead gives the records of the topic that the request has read and will ask for next
@@ -24,7 +30,7 @@ export async function readOnce(
   ahead: () => readonly ReadRecord[] = () => [],
 ): Promise<CloudEvent | undefined> {
   if (!isOfTenant(tenant, record)) return undefined;
-  if (raw || !decoder.decodes(record.topic)) return fromRecord(record);
+  if (!decodesFor(decoder, { topic: record.topic, raw })) return fromRecord(record);
   if (decoder.resolveCached([record]) >= 0)
     await decoder.resolveNext(
       record,

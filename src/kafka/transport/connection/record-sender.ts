@@ -11,6 +11,16 @@ export interface TopicRecords {
   readonly records: readonly OutgoingRecord[];
 }
 
+/** Builds a record whose key also chooses its partition. A null value deletes the key. */
+export function keyedRecord(
+  name: string,
+  value: string | null,
+  headers: OutgoingRecord['headers'] = [],
+): OutgoingRecord {
+  const key = Buffer.from(name);
+  return { key, value: value === null ? null : Buffer.from(value), headers, partitionBy: key };
+}
+
 /** Sends the messages between modules that pass no outbox, through the log's client. */
 export class RecordSender {
   constructor(private readonly publisher: LogPublisher) {}

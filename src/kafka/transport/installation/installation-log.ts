@@ -1,7 +1,7 @@
 import { sleep } from '#common/async/wait.js';
 import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
 import type { InternalTopics } from '../connection/internal-topics.js';
-import { RecordSender } from '../connection/record-sender.js';
+import { keyedRecord, RecordSender } from '../connection/record-sender.js';
 import { PartitionFollower } from '../follow/partition-follower.js';
 import { assertFits, parseValue } from '../wire/contract-schemas.js';
 import * as s from '#common/json/schema.js';
@@ -164,11 +164,9 @@ export class InstallationLog {
 
   private async send(entries: readonly Entry[]): Promise<void> {
     if (entries.length === 0) return;
-    const records = entries.map(([name, content]) => {
-      const key = Buffer.from(name);
-      const value = content === null ? null : Buffer.from(JSON.stringify(content));
-      return { key, value, headers: [], partitionBy: key };
-    });
+    const records = entries.map(([name, content]) =>
+      keyedRecord(name, content === null ? null : JSON.stringify(content)),
+    );
     await new RecordSender(this.log.publisher).send([{ topic: this.topic, records }]);
   }
 

@@ -1,6 +1,5 @@
 import { Logger } from '@nestjs/common';
 import type { MessageHandler } from '@nestjs/microservices';
-import pDefer from 'p-defer';
 import type { DataSource } from 'typeorm';
 
 import { within } from '#common/async/wait.js';
@@ -19,7 +18,7 @@ import {
 import { splitValue } from '../wire/attachment.js';
 import { assertFits, payloadOf } from '../wire/contract-schemas.js';
 import { headerNames } from '../wire/headers.js';
-import { signedRequestParts, type MessageSigner } from '../wire/message-signer.js';
+import type { MessageSigner } from '../wire/message-signer.js';
 import { spanAttributes } from '../wire/span-attributes.js';
 import { toErrorOnWire } from '../wire/wire-error.js';
 import type { ConsumedRecord } from './consumed-record.js';
@@ -29,6 +28,7 @@ import type { ReplyAddress, ReplyAddresses } from './reply-addresses.js';
 import { isRefusal, type ReplyContent, type ReplySender } from './reply-sender.js';
 import { JsonReply, NO_REPLY } from './special-replies.js';
 import type { UnansweredRequests } from './unanswered-requests.js';
+import pDefer from 'p-defer';
 
 /** For requests without a deadline, counted from the record's timestamp. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
@@ -103,7 +103,7 @@ export class RequestProcessor {
       unanswered.note(contract.name, 'address-invalid', `was not executed: ${messageOf(error)}`);
       return { error };
     };
-    const isSigned = this.isSigned(contract, record);
+    const isSigned = this.parts.signer.isSignedRequest(contract.name, record);
     let address: ReplyAddress | undefined;
     try {
       address = await addresses.of(contract, record, isSigned);
@@ -192,16 +192,6 @@ export class RequestProcessor {
     const reply = await within(leftMs, invokeHandler(handler, payload, context), late);
     assertReply(contract, reply);
     return reply;
-  }
-
-  private isSigned(
-    contract: RequestContract<unknown, unknown>,
-    { headers, value }: ConsumedRecord,
-  ): boolean {
-    const signature = headers[headerNames.signature];
-    if (signature === undefined) return false;
-    const parts = signedRequestParts(contract.name, headers, value);
-    return this.parts.signer.isValid(parts, signature);
   }
 
   /** The position identifies the record: a command that is sent again is a new one. */

@@ -2,7 +2,7 @@ import type { RequestContract } from '#kafka/contracts/contract.js';
 import type { ModuleName } from '#kafka/contracts/module-names.js';
 import { ContractUnknown, ModuleOverloaded } from '../transport.errors.js';
 import { headerNames } from '../wire/headers.js';
-import { signedRequestParts, type MessageSigner } from '../wire/message-signer.js';
+import type { MessageSigner } from '../wire/message-signer.js';
 import type { ConsumedRecord } from './consumed-record.js';
 import type { WorkerRules, Sharing } from './partition-worker.js';
 import { replyUntil, type RequestProcessor, type RequestRoute } from './request-processor.js';
@@ -61,10 +61,8 @@ export class SharedRequests implements Sharing {
   /** Logs and metrics repeat the name, so a stranger must not choose it. */
   private trustedNameIn(record: ConsumedRecord): string {
     const name = nameIn(record);
-    if (this.routes.has(name)) return name;
-    const parts = signedRequestParts(name, record.headers, record.value);
-    const isSigned = this.signer.isValid(parts, record.headers[headerNames.signature]);
-    return isSigned ? name : `${this.module}.requests`;
+    const isTrusted = this.routes.has(name) || this.signer.isSignedRequest(name, record);
+    return isTrusted ? name : `${this.module}.requests`;
   }
 
   private fail(record: ConsumedRecord, error: Error): Promise<void> {

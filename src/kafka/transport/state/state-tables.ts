@@ -1,29 +1,20 @@
+import { once } from 'node:events';
+
 import {
   Injectable,
   Logger,
   type OnApplicationBootstrap,
   type OnApplicationShutdown,
 } from '@nestjs/common';
-import { once } from 'node:events';
+
 import { retryUntilAborted } from '#common/async/back-off.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
-import type { OutgoingRecord } from '#kafka/client/event-log.js';
 import type { StateContract } from '#kafka/contracts/contract.js';
-import type { OutgoingMessage } from '../outbox/outgoing-messages.js';
+import { keyedRecord } from '../connection/record-sender.js';
 import { TransportCore } from '../transport-core.js';
 import { InternalTopicMisshapen } from '../transport.errors.js';
 import { recordHeaders } from '../wire/headers.js';
 import { FollowedTable, type TableTopic } from './followed-table.js';
-
-function toRecord({ key, value, headers }: OutgoingMessage): OutgoingRecord {
-  const keyBytes = Buffer.from(key);
-  return {
-    key: keyBytes,
-    value: value === null ? null : Buffer.from(value),
-    headers: recordHeaders(headers),
-    partitionBy: keyBytes,
-  };
-}
 
 /** All state tables of the process: one per injected contract. */
 @Injectable()
@@ -47,8 +38,11 @@ export class StateTables implements OnApplicationBootstrap, OnApplicationShutdow
     const topic: TableTopic = {
       name,
       remake: () => void topics.remake(name, 'state'),
-      send: (note) =>
-        sender.send([{ topic: name, records: [toRecord(messages.refresh(contract, note))] }]),
+      send: (note) => {
+        const { key, value, headers } = messages.refresh(contract, note);
+        const record = keyedRecord(key, value, recordHeaders(headers));
+        return sender.send([{ topic: name, records: [record] }]);
+      },
     };
     const made = new FollowedTable(contract, topic, log, signer);
     this.tables.set(contract.name, made as FollowedTable<unknown>);

@@ -6,6 +6,11 @@ import { headerNames } from './headers.js';
 /** The signed parts of a message, in this order. Undefined and null differ from empty text. */
 export type SignedParts = readonly (string | number | null | undefined)[];
 
+interface RequestRecord {
+  readonly headers: Readonly<Record<string, string | undefined>>;
+  readonly value: Buffer | null;
+}
+
 /**
  * Proves that a process of this installation created a message: HMAC-SHA256 over the parts as a
  * JSON array (which keeps them apart), with a key derived from the installation's key.
@@ -32,6 +37,13 @@ export class MessageSigner {
       const expected = hmac(key, parts);
       return given.length === expected.length && timingSafeEqual(given, expected);
     });
+  }
+
+  /** Whether a process of this installation has signed the record as a request of this contract. */
+  isSignedRequest(contract: string, { headers, value }: RequestRecord): boolean {
+    const signature = headers[headerNames.signature];
+    if (signature === undefined) return false;
+    return this.isValid(signedRequestParts(contract, headers, value), signature);
   }
 }
 

@@ -6,14 +6,15 @@ import type { EventLog } from '#kafka/client/event-log.js';
 import { LogTopicGone } from '#kafka/client/log.errors.js';
 import { reconcile, type Gap, type LogState, type Reconciled } from '#kafka/client/position.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
+import { decodesFor } from '#shared/schema-registry/read-once.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import {
   newestRevision,
   SubscriptionMatcher,
 } from '#shared/subscriptions/domain/subscription-matcher.js';
 import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
+import type { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { cursorHead, cursorLayout, type Cursor } from '../domain/cursor.js';
 import { MovingCursor } from '../domain/moving-cursor.js';
 import type { Skipped } from '../domain/skipped.js';
@@ -289,7 +290,7 @@ export class Reader implements SourceOwner, EventsOwner {
     const cursor = new MovingCursor(this, cursorLayout);
     const { counts, decoder, decoding } = this.services;
     const { uid, topic, tenant, raw } = this.state;
-    const decodes = !raw && decoder.decodes(topic);
+    const decodes = decodesFor(decoder, { topic, raw });
     const eventOf = this.events.reading(decodes, (record) => isOfTenant(tenant, record));
     const now = Date.now();
     const { left, more } = this.sources.take(budget, eventOf, (record, event, source) => {

@@ -5,6 +5,7 @@ import type { CloudEvent } from '#common/events/cloud-event.js';
 import type { EventLog, LogRecord } from '#kafka/client/event-log.js';
 import { reconcile, type Gap, type LogState, type Reconciled } from '#kafka/client/position.js';
 import { isOfTenant } from '#shared/schema-registry/is-of-tenant.js';
+import { decodesFor } from '#shared/schema-registry/read-once.js';
 import { MovingCursor } from '../domain/moving-cursor.js';
 import { encodeRange, rangeLayout, type PartitionRange } from '../domain/topic-range.js';
 import type { BrowsedTopic } from './browse-start.js';
@@ -161,7 +162,7 @@ export class TopicReader implements ItemReader, SourceOwner, EventsOwner {
     const cursor = new MovingCursor(this, rangeLayout);
     const { topic, tenant, raw } = this.reading;
     const eventOf = this.events.reading(
-      !raw && this.decoder.decodes(topic.name),
+      decodesFor(this.decoder, { topic: topic.name, raw }),
       (record) =>
         record.offset < this.parts.get(record.partition)!.to && isOfTenant(tenant, record),
     );

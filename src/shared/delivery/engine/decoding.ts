@@ -2,6 +2,7 @@
 import type { ReadRecord } from '#common/events/codec/kafka-binding.js';
 import type { Clock } from '#common/time/clock.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { decodesFor } from '#shared/schema-registry/read-once.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { KeptRecord } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
@@ -16,9 +17,6 @@ export const PATIENTLY_MS = 3_000;
 const WAITS_FOR_MS = 2 * PATIENTLY_MS;
 
 type Subscription = Pick<SubscriptionState, 'topic' | 'raw'>;
-
-const decodes = (decoder: Decoder, { topic, raw }: Subscription): boolean =>
-  raw !== true && decoder.decodes(topic);
 
 /** Finds the schemas of records. @throws RegistryUnavailable, also after `withinMs` */
 async function resolve(
@@ -56,7 +54,7 @@ export async function asDelivered(
   subscription: Subscription,
   read: ReadEvent,
 ): Promise<ReadEvent> {
-  if (!decodes(decoder, subscription)) return read.decodedBy(undefined);
+  if (!decodesFor(decoder, subscription)) return read.decodedBy(undefined);
   await resolve(decoder, [read.record], PATIENTLY_MS);
   return read.decodedBy(decoder);
 }
@@ -82,7 +80,7 @@ export class SubscriptionDecoding {
   /** Undefined: it gets records as they are. Its topic and its settings can change that any time. */
   get decoder(): Decoder | undefined {
     const { decoder } = this.services;
-    return decodes(decoder, this.subscriber.state) ? decoder : undefined;
+    return decodesFor(decoder, this.subscriber.state) ? decoder : undefined;
   }
 
   /** Whether some of its events wait for the registry. */

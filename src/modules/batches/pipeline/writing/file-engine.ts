@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { Semaphore } from '#common/async/semaphore.js';
 
+import { Semaphore } from '#common/async/semaphore.js';
 import type {
   EventLog,
   PartitionGroup,
@@ -63,8 +63,8 @@ export interface FileEngineOptions extends Omit<
   readonly groupId: string;
   readonly eventLog: EventLog;
   readonly destinations: Destinations;
-  /** Whether a topic decodes now. After a change, `put` its subscriptions again. */
-  topicDecodes(topic: string): boolean;
+  /** Whether a subscription gets decoded events now. After a change, `put` it again. */
+  decodes(subscription: BatchSubscription): boolean;
 }
 
 interface Assigned extends TopicPartition {
@@ -106,7 +106,10 @@ export class FileEngine implements PartitionGroupListener {
   /** Follows a new definition from the stored progress on; undefined: it was deleted. */
   put(uid: string, subscription: BatchSubscription | undefined): void {
     const former = this.subscriptions.get(uid);
-    if (subscription !== undefined && former?.follow(subscription, this.decodes(subscription)))
+    if (
+      subscription !== undefined &&
+      former?.follow(subscription, this.options.decodes(subscription))
+    )
       return;
     const stopped = former?.stopAll();
     this.subscriptions.delete(uid);
@@ -165,17 +168,13 @@ export class FileEngine implements PartitionGroupListener {
     return all.filter(({ services }) => services.subscription.topic === topic);
   }
 
-  private decodes({ raw, topic }: BatchSubscription): boolean {
-    return raw !== true && this.options.topicDecodes(topic);
-  }
-
   private servicesOf(subscription: BatchSubscription): WriterServices {
     const { destinations, clock } = this.options;
     let warnedAt = -Infinity;
     return {
       ...this.options,
       subscription,
-      decodes: this.decodes(subscription),
+      decodes: this.options.decodes(subscription),
       destination: destinations.open(subscription, subscription.settings.files),
       semaphore: new Semaphore(READERS_PER_SUBSCRIPTION),
       isMember: () => isSurelyMember(this.group, clock.monotonicMs()),

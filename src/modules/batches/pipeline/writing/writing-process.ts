@@ -18,11 +18,12 @@ import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { StateTables } from '#kafka/transport/state/state-tables.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
+import { decodesFor } from '#shared/schema-registry/read-once.js';
 import { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
 import { DESTINATIONS, SPOOL, type Destinations, type Spool } from '../../domain/ports.js';
 import { FileStore } from '../../persistence/file.store.js';
 import { PostgresProgressStore } from '../../persistence/progress.store.js';
@@ -91,7 +92,7 @@ export class WritingProcess implements OnApplicationBootstrap, OnModuleDestroy {
       times,
       decoder,
       decodingReports,
-      topicDecodes: (topic) => decoder.decodes(topic),
+      decodes: (subscription) => decodesFor(decoder, subscription),
       countsOf: (topic) => metrics.of(topic),
       retentionOf: (topicUid) => topics.get(topicUid),
       awaitChanges: () => directory.caughtUp(),
