@@ -68,7 +68,7 @@ export class StoreQueue {
     while (this.waiting.length > 0) {
       await endOfTurn();
       this.expire();
-      if (this.waiting.length > 0) await this.settle(this.nextCalls());
+      if (this.waiting.length > 0) await this.sendAndAnswer(this.nextCalls());
     }
     this.isSending = false;
     this.onIdle();
@@ -92,7 +92,7 @@ export class StoreQueue {
     return this.waiting.splice(0, count);
   }
 
-  private async settle(calls: readonly StoreCall[]): Promise<void> {
+  private async sendAndAnswer(calls: readonly StoreCall[]): Promise<void> {
     const outcomes = await this.send(calls).catch((error: Error) => calls.map(() => error));
     const failures: [StoreCall, Error][] = [];
     calls.forEach((call, index) => {
@@ -103,7 +103,10 @@ export class StoreQueue {
     this.fail(failures);
   }
 
-  /** A call that its caller will repeat takes the later calls of its key with it. */
+  /**
+   * Rejects calls. If the caller will repeat one, the later calls with the same key fail too, so
+   * that they cannot overtake it.
+   */
   private fail(failures: readonly (readonly [StoreCall, Error])[]): void {
     const blocked = new Map<string | undefined, Error>();
     for (const [call, error] of failures) {

@@ -89,10 +89,10 @@ export class ClearTenants {
       if (part === undefined) return;
       const cleared = await this.ask(contract, part).catch(async (error: unknown) => {
         if (!stopped.aborted)
-          await this.note(part, module, { deleted: 0, done: false }, messageOf(error));
+          await this.saveProgress(part, module, { deleted: 0, done: false }, messageOf(error));
         throw error;
       });
-      await this.note(part, module, cleared, null);
+      await this.saveProgress(part, module, cleared, null);
       // The last module may have waited for this one.
       if (cleared.done) this.wake();
     }
@@ -114,8 +114,8 @@ export class ClearTenants {
     return homes.has('access') ? moduleNames.filter((module) => !homes.has(module)) : [];
   }
 
-  /** The last part that ends also ends the deletion. */
-  private note(
+  /** Saves one module's progress. When all modules have finished, the tenant becomes `deleted`. */
+  private saveProgress(
     { uid, id }: DuePart,
     module: ModuleName,
     { deleted, done }: Cleared,

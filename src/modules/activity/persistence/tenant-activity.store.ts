@@ -29,7 +29,7 @@ export class TenantActivityStore {
     private readonly tenants: TenantDirectory,
     listeners: ReportListeners,
   ) {
-    listeners.add((manager, reports) => this.note(manager, reports));
+    listeners.add((manager, reports) => this.saveLastActivity(manager, reports));
   }
 
   /** The activity of each tenant, in the order of the uids. */
@@ -42,7 +42,11 @@ export class TenantActivityStore {
     }));
   }
 
-  private async note(manager: EntityManager, reports: readonly ActivityReport[]): Promise<void> {
+  /** Stores when each active tenant last published an event, and when it last received one. */
+  private async saveLastActivity(
+    manager: EntityManager,
+    reports: readonly ActivityReport[],
+  ): Promise<void> {
     const signs: { uid: string; published: number | null; delivered: number | null }[] = [];
     const add = (tenant: string | null, published: number | null, delivered: number | null) => {
       const known = this.tenants.get(tenant);

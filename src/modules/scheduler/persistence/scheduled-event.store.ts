@@ -23,10 +23,10 @@ export interface NewScheduledEvent {
   readonly topic: string;
   /** Null: whichever topic has the name when the event is due. */
   readonly topicUid: string | null;
-  /** It has its tenant already. */
+  /** The caller has set `event.tenant`. The store does not derive it from the API key. */
   readonly event: CloudEvent;
   readonly timing: Timing;
-  /** The key that has scheduled it. */
+  /** The id of the API key that scheduled the event. */
   readonly keyId: string;
   /** Set for a run of a schedule. */
   readonly scheduleUid?: string;
@@ -314,7 +314,11 @@ export class ScheduledEventStore {
   /**
    * Takes an `Idempotency-Key`, or waits for the request that has it.
    */
-  async takeKey(manager: EntityManager, key: string, fingerprint: string): Promise<FirstRequest> {
+  async reserveIdempotencyKey(
+    manager: EntityManager,
+    key: string,
+    fingerprint: string,
+  ): Promise<FirstRequest> {
     const [first] = await manager.query<[FirstRequest]>(
       `INSERT INTO idempotency_keys (key, fingerprint, sweep_at) VALUES ($1, $2, now() + ${REMEMBER})
        ON CONFLICT (key) DO UPDATE SET key = excluded.key RETURNING fingerprint, answer`,
@@ -328,8 +332,8 @@ export class ScheduledEventStore {
     return { ...first, answer: answer ?? null };
   }
 
-  /** Keeps the answer for repeats, in the transaction of `takeKey`. */
-  async keepAnswer(
+  /** Keeps the answer for repeats, in the transaction of `reserveIdempotencyKey`. */
+  async saveAnswer(
     manager: EntityManager,
     key: string,
     answer: readonly ScheduledEvent[],

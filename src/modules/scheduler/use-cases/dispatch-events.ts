@@ -24,7 +24,7 @@ export class DispatchEvents {
   /** It begins with a pause, because the transport starts after the tasks. */
   private readonly task = this.tasks.add({
     name: 'Looking for due events',
-    run: (stopped) => this.look(stopped),
+    run: (stopped) => this.startDueRounds(stopped),
     pauseMs: () => this.pauseMs,
     drain: () => waitAtMost(DRAIN_MS, Promise.all(this.rounds.values())),
   });
@@ -40,7 +40,8 @@ export class DispatchEvents {
     this.task.wake();
   }
 
-  private async look(stopped: AbortSignal): Promise<void> {
+  /** Starts a round for each topic with due events, and sets the pause until the next are due. */
+  private async startDueRounds(stopped: AbortSignal): Promise<void> {
     this.pauseMs = LOOK_EVERY_MS;
     while (this.rounds.size < MAX_TOPICS) {
       const next = await this.store.next([...this.rounds.keys()]);

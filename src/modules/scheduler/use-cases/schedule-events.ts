@@ -179,11 +179,11 @@ export class ScheduleEvents {
     if (idempotency === undefined) return this.insertWithinLimits(transaction, timed, rows);
     const { topicUid, event } = rows[0]!;
     const key = `${dueListOf(topicUid!, event.tenant ?? null)} ${idempotency.key}`;
-    const first = await this.store.takeKey(manager, key, idempotency.fingerprint);
+    const first = await this.store.reserveIdempotencyKey(manager, key, idempotency.fingerprint);
     if (first.fingerprint !== idempotency.fingerprint) throw new IdempotencyKeyReused();
     if (first.answer !== null) return first.answer.map(asDuplicate);
     const added = await this.insertWithinLimits(transaction, timed, rows);
-    await this.store.keepAnswer(manager, key, added);
+    await this.store.saveAnswer(manager, key, added);
     return added;
   }
 

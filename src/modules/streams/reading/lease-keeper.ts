@@ -101,12 +101,12 @@ class ReaderGroup {
     for (const id of adopting) this.adopting.delete(id);
     if (coordination === 'deleted')
       for (const reader of this.readers.values()) reader.end('deleted');
-    else this.carryOut(coordination);
+    else this.applyGrants(coordination);
     this.done = asked;
   }
 
   /** All readers release first, then all acquire, so two of them never read the same partition. */
-  private carryOut({ generation, grants, moved }: Coordination): void {
+  private applyGrants({ generation, grants, moved }: Coordination): void {
     for (const [id, list] of grants) this.readers.get(id)?.release(list);
     for (const [id, list] of grants) this.readers.get(id)?.acquire(list);
     for (const id of moved) this.readers.get(id)?.end('superseded');

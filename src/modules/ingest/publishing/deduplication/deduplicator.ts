@@ -59,7 +59,7 @@ export class Deduplicator {
     const originals = new Originals(store, log, onTakeover);
     for (let round = 0; ; round += 1) {
       const attempt = new Attempt(accepted, planOf(identities, originals.found), log.ends);
-      if (await this.reserveAll(attempt)) return this.carryOut(attempt, send, onReserved);
+      if (await this.reserveAll(attempt)) return this.sendReserved(attempt, send, onReserved);
       // The second round is the normal end of a batch with repeats, however long the first took.
       if (round > 0) await this.pause(round, arrivedAt);
       const wanted = attempt.reservations.map(({ identity }) => identity);
@@ -112,7 +112,7 @@ export class Deduplicator {
     return false;
   }
 
-  private async carryOut(
+  private async sendReserved(
     attempt: Attempt,
     send: Send,
     onReserved: OnceRequest['onReserved'],
