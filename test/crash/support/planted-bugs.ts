@@ -73,7 +73,7 @@ export const webhookBugs: readonly Bug[] = [
 
 /** A queue that answers an ack before the ack is stored. */
 export const answerBeforeCommit: Plant = {
-  file: 'shared/delivery/engine/pull-subscriber.js',
+  file: 'modules/queues/leasing/engine/pull-subscriber.js',
   text: 'await this.services.save()',
   becomes: '(void this.services.save(), true)',
 };

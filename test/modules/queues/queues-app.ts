@@ -12,7 +12,7 @@ import {
   subscriptionsState,
   type SubscriptionOf,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import { PullDelivery } from '#shared/delivery/pull-delivery.js';
+import { PullDelivery } from '#modules/queues/leasing/engine/pull-delivery.js';
 // Imported here in one piece: Jest's loader cannot import two modules' graphs concurrently.
 import '#modules/queues/queues.module.js';
 import { queueDefaults } from '#modules/subscriptions/domain/queue-definition.js';

@@ -4,7 +4,7 @@ import { Logger } from '@nestjs/common';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { webhookHealthReported, type HealthAlert } from '#kafka/contracts/health.contracts.js';
 import { webhookEndpointDisabled } from '#kafka/contracts/webhook-endpoints.contracts.js';
-import { EndpointStore } from '#shared/delivery/persistence/endpoint.store.js';
+import { EndpointStore } from '#modules/webhooks/persistence/endpoint.store.js';
 import { eventually } from '../../support/eventually.js';
 import { ForeignProgram } from '../../support/foreign-program.js';
 import { failing, LabelledReceiver } from '../../support/labelled-receiver.js';

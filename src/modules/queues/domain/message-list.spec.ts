@@ -1,6 +1,6 @@
 import { EventData } from '#common/events/event-data.js';
 import type { Received } from '#kafka/contracts/queues.contracts.js';
-import type { LeasedRun } from '#shared/delivery/engine/lane-leases.js';
+import type { LeasedRun } from '../leasing/engine/lane-leases.js';
 import { endList, leasedMessages } from './message-list.js';
 import { Receipts } from './receipt.js';
 

@@ -8,7 +8,7 @@ import type {
   SubscriptionState,
   SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import type { LeasedRun } from '#shared/delivery/engine/lane-leases.js';
+import type { LeasedRun } from '../leasing/engine/lane-leases.js';
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
 import { attachedEventOf } from '#shared/publishing/attached-events.js';
 import type { Receipts } from './receipt.js';

@@ -19,7 +19,7 @@ import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { MAX_RESPONSE_BYTES } from '../domain/message-list.js';
-import { QueueAccess } from '../owners/queue-access.js';
+import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { PeekMessages } from '../use-cases/peek-messages.js';
 import { ReceiveMessages, type Received } from '../use-cases/receive-messages.js';
 import { SettleMessages, settleReply } from '../use-cases/settle-messages.js';

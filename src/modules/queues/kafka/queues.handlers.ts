@@ -18,7 +18,7 @@ import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { GetStats } from '#shared/subscriptions/use-cases/get-stats.js';
-import { QueueAccess } from '../owners/queue-access.js';
+import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { ReceiveMessages } from '../use-cases/receive-messages.js';
 import { SettleMessages, settleReply } from '../use-cases/settle-messages.js';
 

@@ -6,7 +6,7 @@ import type { QueueCounts } from '#kafka/contracts/lease-shapes.js';
 import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { SubscriptionProgress } from '#shared/delivery/status/subscription-progress.js';
-import { QueueOwners } from '../owners/queue-owners.js';
+import { QueueOwners } from '../leasing/owners/queue-owners.js';
 
 const WITHOUT_TOPIC: QueueCounts = {
   ready: 0,

@@ -6,7 +6,7 @@ import { Registry } from 'prom-client';
 import { Quotas } from '#common/quota/quotas.js';
 import type { Demand } from '#kafka/contracts/lease-shapes.js';
 import type { SettleRequest } from '#kafka/contracts/queues.contracts.js';
-import type { LocalOwner } from '../owners/local-owner.js';
+import type { LocalOwner } from '../leasing/owners/local-owner.js';
 import { LeaseForModule } from './lease-for-module.js';
 import type { SettleMessages } from './settle-messages.js';
 

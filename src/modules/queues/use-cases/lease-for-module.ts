@@ -5,7 +5,7 @@ import { Quotas } from '#common/quota/quotas.js';
 import type { Demand, LeasedMessage } from '#kafka/contracts/lease-shapes.js';
 import { callOwner } from '#kafka/contracts/queues.contracts.js';
 import { ModuleOverloaded } from '#kafka/transport/transport.errors.js';
-import type { LocalOwner } from '../owners/local-owner.js';
+import type { LocalOwner } from '../leasing/owners/local-owner.js';
 import { SettleMessages } from './settle-messages.js';
 
 /** A reply with fewer characters needs no turn. */

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 
 import type { Principal } from '#shared/auth/principal.js';
-import { QueueAccess } from '../owners/queue-access.js';
-import { QueueOwners } from '../owners/queue-owners.js';
+import { QueueAccess } from '../leasing/owners/queue-access.js';
+import { QueueOwners } from '../leasing/owners/queue-owners.js';
 
 /** Returns messages that wait for a worker, without leasing them. */
 @Injectable()

@@ -10,7 +10,7 @@ import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { SubscriptionBroken } from '#shared/subscriptions/subscription.errors.js';
 import { SeekSubscription } from '#shared/subscriptions/use-cases/seek-subscription.js';
-import { QueueAccess } from '../owners/queue-access.js';
+import { QueueAccess } from '../leasing/owners/queue-access.js';
 
 /**
  * Finishes all messages that were stored before the request, also leased, delayed, redriven and

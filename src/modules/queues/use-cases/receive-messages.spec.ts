@@ -8,8 +8,8 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { ADMIN } from '#shared/auth/principal.js';
 import { noMessages, startList, type LeasedMessages } from '../domain/message-list.js';
 import { Receipts } from '../domain/receipt.js';
-import type { QueueAccess } from '../owners/queue-access.js';
-import type { QueueOwners } from '../owners/queue-owners.js';
+import type { QueueAccess } from '../leasing/owners/queue-access.js';
+import type { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { ReceiveMessages } from './receive-messages.js';
 import { SettleMessages } from './settle-messages.js';
 

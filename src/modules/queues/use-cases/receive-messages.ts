@@ -9,8 +9,8 @@ import { holderOf } from '#shared/auth/holder.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { endList, startList, whyEmpty, type LeasedMessages } from '../domain/message-list.js';
 import { millisecondsOf } from '../domain/queue-policy.js';
-import { QueueAccess } from '../owners/queue-access.js';
-import { QueueOwners } from '../owners/queue-owners.js';
+import { QueueAccess } from '../leasing/owners/queue-access.js';
+import { QueueOwners } from '../leasing/owners/queue-owners.js';
 import { SettleMessages, settleReply } from './settle-messages.js';
 
 /** A waiting poll checks its key, its queue and the queue's owner this often. */

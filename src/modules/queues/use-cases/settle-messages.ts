@@ -28,8 +28,8 @@ import {
   ResultsNotSaved,
 } from '../domain/queues.errors.js';
 import { Receipts, type Receipt } from '../domain/receipt.js';
-import { QueueAccess } from '../owners/queue-access.js';
-import { QueueOwners } from '../owners/queue-owners.js';
+import { QueueAccess } from '../leasing/owners/queue-access.js';
+import { QueueOwners } from '../leasing/owners/queue-owners.js';
 
 const errorOfResult: Readonly<Record<Exclude<SettleResult, 'done'>, new () => MillraceError>> = {
   dead: MessageDead,

@@ -1,7 +1,7 @@
 import { TaskRunner } from '#common/async/task-runner.js';
 import { systemClock } from '#common/time/clock.js';
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import type { CountedFailure } from '#shared/delivery/persistence/endpoint.store.js';
+import type { CountedFailure } from '../persistence/endpoint.store.js';
 import { EndpointMonitor } from './endpoint-monitor.js';
 
 const LIMIT_SECONDS = 3_600;

@@ -6,12 +6,12 @@ import {
 import type { LaneRow, StoredSeek } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import type { Lane } from '../core/lane.js';
-import { LeasingLane } from '../core/leasing-lane.js';
+import { LeasingLane } from '#modules/queues/leasing/core/leasing-lane.js';
 import type { PendingShare } from '../core/pending-budget.js';
 import { CatchUp, type CatchUpLane } from './catch-up.js';
 import type { SubscriptionDecoding } from './decoding.js';
 import type { LaneOwner } from './lane-owner.js';
-import { MissedEvents } from './missed-events.js';
+import { MissedEvents } from '#modules/queues/leasing/engine/missed-events.js';
 import { ReadEvent } from './read-event.js';
 import { hasStaleRecord } from './record-loader.js';
 import type { Subscriber, SubscriberLane } from './subscriber.js';

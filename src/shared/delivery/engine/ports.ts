@@ -6,8 +6,8 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import type { RecordDecoder } from '#shared/schema-registry/record-decoder.js';
 import type { DecodingReports } from '#shared/subscriptions/health/decoding-reports.js';
 import type { BatchLimits } from '../core/batch.js';
-import type { LimitRange } from '../core/concurrency-limit.js';
-import type { RedeliveryRules } from '../core/redelivery.js';
+import type { LimitRange } from '#modules/webhooks/sending/core/concurrency-limit.js';
+import type { RedeliveryRules } from '#modules/queues/leasing/core/redelivery.js';
 import type { RetrySchedule } from '../core/retry-schedule.js';
 
 /** When a subscription's events are delivered. */

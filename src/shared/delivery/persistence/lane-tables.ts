@@ -4,7 +4,7 @@ import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { removeDelayed } from './delayed.store.js';
 import { containsOffset } from './packed-offsets.js';
-import { PRESENT_STALLS } from './stall.store.js';
+import { PRESENT_STALLS } from '#modules/queues/persistence/stall.store.js';
 
 const REMOVED_AT_ONCE = 1_000;
 const SMALL_TABLES = [

@@ -2,8 +2,11 @@ import { randomUUID } from 'node:crypto';
 
 import * as fc from 'fast-check';
 
-import { EndpointStore, type CountedFailure } from '#shared/delivery/persistence/endpoint.store.js';
-import { EndpointWatch } from '#shared/delivery/status/endpoint-watch.js';
+import {
+  EndpointStore,
+  type CountedFailure,
+} from '#modules/webhooks/persistence/endpoint.store.js';
+import { EndpointWatch } from '#modules/webhooks/domain/endpoint-watch.js';
 import { openDeliverySchema, type DeliverySchema } from './delivery-schema.js';
 
 const error = { code: 'TEST.FAILED', message: 'failed' };

@@ -1,7 +1,7 @@
 import type { CheckpointStore } from '../../core/checkpoint.js';
 import { PARTITION, StoreModel } from '../../core/testing/store-model.js';
-import type { DelayedRows } from '../delayed-messages.js';
-import type { EventPosition } from '../pull-subscriber.js';
+import type { DelayedRows } from '#modules/queues/leasing/engine/delayed-messages.js';
+import type { EventPosition } from '#modules/queues/leasing/engine/pull-subscriber.js';
 
 /** The store's only subscription. */
 export const UID = 'queue';

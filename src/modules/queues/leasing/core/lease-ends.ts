@@ -1,0 +1,60 @@
+import type { Delivery, LeaseGroup } from '#shared/delivery/core/delivery.js';
+import { DueHeap } from '#shared/delivery/core/due-heap.js';
+
+/**
+ * The running leases of a lane, by their ends. The leases of a response end together, so they share
+ * one entry in the heap. Times are Unix milliseconds. Pure.
+ */
+export class LeaseEnds {
+  private readonly groups = new DueHeap<LeaseGroup>();
+  private newest: LeaseGroup | undefined;
+  private count = 0;
+
+  get size(): number {
+    return this.count;
+  }
+
+  /** The earliest end; undefined: no lease runs. */
+  get next(): number | undefined {
+    return this.groups.nextDue;
+  }
+
+  /** Adds a lease, or changes its end. */
+  set(delivery: Delivery, until: number): void {
+    this.delete(delivery);
+    const group = this.groupOf(until);
+    delivery.leaseGroup = group;
+    delivery.indexInGroup = group.members.push(delivery) - 1;
+    group.size += 1;
+    this.count += 1;
+  }
+
+  delete(delivery: Delivery): void {
+    const group = delivery.leaseGroup;
+    if (group === undefined) return;
+    delivery.leaseGroup = undefined;
+    group.members[delivery.indexInGroup] = undefined;
+    group.size -= 1;
+    this.count -= 1;
+    if (group.size === 0) this.groups.delete(group);
+  }
+
+  /** Removes and returns a delivery whose lease has run out. Of a group, the last comes first. */
+  take(now: number): Delivery | undefined {
+    const group = this.groups.first;
+    if (group === undefined || group.until > now) return undefined;
+    const { members } = group;
+    while (members.at(-1) === undefined) members.pop();
+    const delivery = members.at(-1)!;
+    this.delete(delivery);
+    return delivery;
+  }
+
+  private groupOf(until: number): LeaseGroup {
+    if (this.newest?.until !== until || this.newest.size === 0) {
+      this.newest = { until, members: [], size: 0 };
+      this.groups.set(this.newest, until);
+    }
+    return this.newest;
+  }
+}

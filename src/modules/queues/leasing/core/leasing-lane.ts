@@ -1,0 +1,439 @@
+import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
+import type { EndedLease, LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
+import { Delivery } from '#shared/delivery/core/delivery.js';
+import { LaneDelays, type DelayKeeper } from './lane-delays.js';
+import type { LaneChanges } from '#shared/delivery/core/lane-journal.js';
+import { Lane, type LaneOptions, type Offer } from '#shared/delivery/core/lane.js';
+import { LeaseEnds } from './lease-ends.js';
+import { censusOf, type MessageCensus, type MessageState } from './message-counts.js';
+import { postpone } from '#shared/delivery/core/retry-schedule.js';
+
+/** Larger records do not stay in memory while they are leased or delayed. */
+const SMALL_BYTES = 2_048;
+/** Every ack causes a checkpoint, and a review looks at all events in memory. */
+const REVIEW_EVERY_MS = 50;
+
+/** Later than every lease. */
+const REDRIVEN: LeaseId = { seek: 0, ownerEpoch: Infinity, number: 0 };
+
+/**
+ * A lane whose events workers lease. Unlike a webhook's lane, it never repeats an event whose end
+ * is stored, a key waits until that end is stored, and only dead letters store their record. Pure.
+ */
+export class LeasingLane extends Lane {
+  private readonly leases = new LeaseEnds();
+  /** Events that workers finished before the lane read them, until that is stored. */
+  private readonly acknowledged = new Set<Delivery>();
+  private isMatching = true;
+  private reviewedBefore = -Infinity;
+  private readonly delays: LaneDelays;
+  /** The newest deferred offset at the last `keepOvertaken`, and how many were deferred since. */
+  private overtaking = { from: 0, count: 0 };
+  /** Whether an event became a dead letter although there was no room for its row. */
+  private exceedsRows = false;
+  /** Requested retries of `delayed` rows that are not recalled yet: operations by offset. */
+  private readonly requested = new Map<number, string>();
+
+  /**
+   * @param onFault called for each event that becomes a dead letter when it is read
+   * @param wantedReady how many ready deliveries the present requests need
+   * @param onDeadLetters called when a checkpoint has stored dead letters
+   */
+  constructor(
+    options: LaneOptions,
+    keeper: DelayKeeper,
+    private readonly onFault: () => void,
+    private readonly wantedReady: () => number,
+    private readonly onDeadLetters: () => void,
+  ) {
+    super(options);
+    this.delays = new LaneDelays(this.queue, this.rows, this.journal, keeper);
+  }
+
+  protected override get keepsRecords(): boolean {
+    return false;
+  }
+
+  /** A paused lane reads too, so users can count its events and look at them. */
+  override get wantsMore(): boolean {
+    return this.isMatching && this.hasRoomToCatchUp && !this.hasEnoughReady;
+  }
+
+  /**
+   * Whether reading further would give no worker a message sooner. Deliveries that wait long
+   * outlive the young generation of the heap, which costs more than all else that a lane does.
+   */
+  private get hasEnoughReady(): boolean {
+    const enough = Math.max(this.options.limits.catchUpReady, this.wantedReady());
+    return this.queue.size >= enough && !this.looksAhead;
+  }
+
+  /** Deliveries that wait only for a worker, without those that became due. */
+  get ready(): number {
+    return this.queue.size;
+  }
+
+  /** Whether the lane waits for a checkpoint or for `rematch` before it goes on. */
+  get isInterrupted(): boolean {
+    return !this.isMatching || this.acknowledged.size > 0;
+  }
+
+  /** How many events workers have. */
+  get leased(): number {
+    return this.leases.size;
+  }
+
+  /** How many events were returned, or are delayed and hold a key, whether they are due or not. */
+  get scheduled(): number {
+    return this.queue.scheduled - this.delays.untried;
+  }
+
+  /** How many events came from `delayed` rows, and wait for a worker. */
+  get recalled(): number {
+    return this.delays.recalledCount;
+  }
+
+  /** When the next lease ends, Unix milliseconds. */
+  get nextLeaseEnd(): number | undefined {
+    return this.leases.next;
+  }
+
+  find(position: Pick<Delivery, 'topicId' | 'offset'>): Delivery | undefined {
+    return this.deliveries.find(position);
+  }
+
+  /** The unfinished deliveries, in any order. */
+  *messageStates(now: number): IterableIterator<readonly [Delivery, MessageState]> {
+    for (const delivery of this.deliveries) {
+      const { state, due, pause } = delivery;
+      const isDue = (due ?? 0) <= (pause === null ? now : this.retryClock(now));
+      if (state === 'in-flight') yield [delivery, 'leased'];
+      else if (state === 'blocked') yield [delivery, 'blocked'];
+      else if (state === 'ready') yield [delivery, 'ready'];
+      else if (state === 'deferring') yield [delivery, 'delayed'];
+      else if (state === 'retrying') yield [delivery, isDue ? 'ready' : 'delayed'];
+    }
+  }
+
+  /** Counts the unfinished deliveries. @param onlyScheduled whether new events must wait */
+  census(now: number, onlyScheduled: boolean): MessageCensus {
+    const room = { onlyScheduled, onlyStored: this.rows.full };
+    return censusOf([...this.messageStates(now)], room, now);
+  }
+
+  /** Whether the subscription has as many rows as it may have, so that the lane reads nothing. */
+  get isOutOfRows(): boolean {
+    return this.rows.full;
+  }
+
+  /** Takes the next delivery for a worker. @param onlyScheduled whether new events must wait */
+  take(now: number, onlyScheduled: boolean): Delivery | undefined {
+    this.releaseHeld();
+    // The keys of these events are unknown, so all keys wait.
+    if (this.acknowledged.size > 0) return undefined;
+    const delivery = onlyScheduled ? this.queue.nextScheduled(now) : this.next(now);
+    if (delivery?.due != null) this.delays.dismiss(delivery);
+    return delivery;
+  }
+
+  /** Whether a delivery is ready or due, whatever the limits. */
+  hasReady(now: number): boolean {
+    this.releaseHeld();
+    return this.queue.size > 0 || (this.nextDue ?? Infinity) <= now;
+  }
+
+  /** Whether a delivery that is due by this time waits for an earlier one of its key. */
+  hasBlocked(dueBy: number): boolean {
+    if (!this.options.ordered()) return false;
+    for (const { state, due } of this.deliveries)
+      if (state === 'blocked' && (due ?? 0) <= dueBy) return true;
+    return false;
+  }
+
+  /** Whether `take` would return a delivery. */
+  canTake(now: number, onlyScheduled: boolean): boolean {
+    this.releaseHeld();
+    if (this.acknowledged.size > 0) return false;
+    if ((this.nextDue ?? Infinity) <= now) return true;
+    const { first } = this.queue;
+    return !onlyScheduled && first !== undefined && (first.rowState !== 'none' || !this.rows.full);
+  }
+
+  /** Starts or extends the lease of a taken delivery. @param until Unix milliseconds */
+  lease(delivery: Delivery, id: LeaseId, until: number): void {
+    delivery.lease = id;
+    delivery.lastLease = id;
+    delivery.endedLease = null;
+    delivery.pause = null;
+    delivery.due = until;
+    this.leases.set(delivery, until);
+    this.unloadLarge(delivery);
+    if (this.rows.has(delivery)) this.rows.keep(delivery);
+  }
+
+  /** Returns a delivery whose lease has run out. The caller decides what becomes of it. */
+  takeExpired(now: number): Delivery | undefined {
+    const delivery = this.leases.take(now);
+    if (delivery !== undefined) delivery.lease = null;
+    return delivery;
+  }
+
+  /** Remembers the lease that has just ended, before its end changes the counts. */
+  noteEnd(delivery: Delivery, by: EndedLease['by']): void {
+    const { lastLease: id, attempts, expiredLeases } = delivery;
+    delivery.endedLease = id && { id, by, attempts, expiredLeases };
+  }
+
+  /** Takes a waiting delivery, as if this lease had not ended. The caller decides what becomes of it. */
+  undoEnd(delivery: Delivery, { id, attempts, expiredLeases }: EndedLease): void {
+    this.withdraw(delivery);
+    delivery.lastLease = id;
+    delivery.endedLease = null;
+    delivery.attempts = attempts;
+    delivery.expiredLeases = expiredLeases;
+  }
+
+  /** Ends the lease or the wait of a delivery. The caller decides what becomes of it. */
+  withdraw(delivery: Delivery): void {
+    this.leases.delete(delivery);
+    if (delivery.lease === null) this.delays.dismiss(delivery);
+    delivery.lease = null;
+    this.queue.withdraw(delivery);
+  }
+
+  /** Takes a `delayed` row that is nearly due, unless its delivery is still in memory. */
+  recall(stored: PendingRecord, readAt: number): void {
+    if (this.find(stored) !== undefined) return;
+    const delivery = this.deliveryOf(stored, readAt);
+    if (!delivery.ofFormerTopic) this.skip.delete(delivery.offset);
+    this.deliveries.add(delivery);
+    this.delays.recall(delivery);
+    const operationId = this.requested.get(delivery.offset);
+    this.requested.delete(delivery.offset);
+    if (operationId !== undefined) this.retryNow(delivery, operationId);
+  }
+
+  override putBack(delivery: Delivery, due: number): void {
+    if (delivery.state !== 'in-flight') return;
+    delivery.due = null;
+    delivery.pause = null;
+    super.putBack(delivery, due);
+    if (this.rows.has(delivery)) this.rows.keep(delivery);
+  }
+
+  /** Counts a delivery, and lets the event wait. */
+  retryAfter(delivery: Delivery, pauseMs: number, now: number, error: AttemptFault): void {
+    const since = this.retryClock(now);
+    this.retry(delivery, { since, notBefore: null, due: since + pauseMs }, error);
+  }
+
+  /** Whether an event is settled that `find` does not know. Otherwise the lane will read it. */
+  isSettled(offset: number, liveOffset: number): boolean {
+    if (this.position.followsLive && offset < liveOffset) return true;
+    return (
+      this.position.isSettled(offset) ||
+      this.skip.has(offset) ||
+      this.formerlySettled?.has(offset) === true
+    );
+  }
+
+  /** Settles an event that the lane has yet to read, with a row in the state `done`. */
+  settleUnread(offset: number): void {
+    const { topicId } = this.options;
+    const delivery = new Delivery({ topicId, offset, recordKey: null, ordered: false, readAt: 0 });
+    delivery.state = 'acknowledged';
+    this.acknowledged.add(delivery);
+    this.deliveries.add(delivery);
+    this.rows.keep(delivery);
+  }
+
+  /**
+   * Stops reading until `rematch`, because a newer filter applies to events that it has read.
+   * @returns whether `rematch` may follow now: all remaining deliveries have stored rows
+   */
+  stopMatching(liveOffset: number): boolean {
+    this.isMatching = false;
+    this.goBehind('filter', liveOffset);
+    super.review(Infinity, liveOffset);
+    return this.withoutRow.size === 0;
+  }
+
+  /** Reads on with a newer filter. @param missed offsets that only it lets through, ascending */
+  rematch(filterRevision: number, missed: readonly number[]): void {
+    const from = this.position.lowestUnsettled ?? this.position.nextOffset;
+    this.jump(Math.min(missed[0] ?? from, from), 'filter', Infinity);
+    this.formerlySettled = this.formerlySettled?.without(missed);
+    this.filterRevision = filterRevision;
+    this.isMatching = true;
+  }
+
+  override canRejoin(liveOffset: number, readBefore: number): boolean {
+    return this.isMatching && !this.rows.full && super.canRejoin(liveOffset, readBefore);
+  }
+
+  override goBehind(reason: BehindReason, liveOffset: number): void {
+    super.goBehind(reason, liveOffset);
+    this.delays.prune();
+  }
+
+  override jump(offset: number, reason: BehindReason, settledBefore: number): void {
+    super.jump(offset, reason, settledBefore);
+    this.delays.prune();
+  }
+
+  override offer(offer: Offer, readAt: number): void {
+    if (offer.fault !== undefined) return this.refuse(offer, offer.fault, readAt);
+    super.offer(offer, readAt);
+    const delayed = offer.due == null ? undefined : this.deliveries.at(offer.offset);
+    if (delayed?.state !== 'retrying') return;
+    this.unloadLarge(delayed);
+    this.delays.admit(delayed);
+  }
+
+  /** A stored lease continues, unless a seek came after it. */
+  override restore(stored: PendingRecord, readAt: number): void {
+    const present = this.find(stored);
+    // A user wants the event again.
+    if (present?.state === 'acknowledged') this.endAcknowledged(present);
+    if (present?.state === 'deferring') {
+      this.delays.dismiss(present);
+      this.queue.wait(present, present.due ?? 0);
+    }
+    super.restore(stored, readAt);
+    const delivery = this.find(stored);
+    const { lease, due, state } = stored;
+    if (state === 'redrive' && delivery?.lease === null) {
+      delivery.lastLease = REDRIVEN;
+      delivery.endedLease = null;
+    }
+    if (state !== 'retry' || delivery?.state !== 'retrying') return;
+    if (lease === undefined) return this.delays.admit(delivery);
+    if (lease.seek !== this.seek) return this.queue.wait(delivery, 0);
+    this.queue.withdraw(delivery);
+    delivery.lease = lease;
+    delivery.lastLease = lease;
+    this.leases.set(delivery, due ?? 0);
+  }
+
+  /** Ends a delay or a pause. A lease goes on, and its worker may still choose a pause. */
+  override retryNow(position: Pick<Delivery, 'topicId' | 'offset'>, operationId: string): void {
+    const delivery = this.find(position);
+    if (delivery?.requestedRetry?.operationId === operationId) return;
+    if (delivery?.state === 'in-flight') return this.journal.retryFailed(position, operationId);
+    if (delivery === undefined) this.requested.set(position.offset, operationId);
+    else if (delivery.due !== null) delivery.due = 0;
+    super.retryNow(position, operationId);
+  }
+
+  override review(readBefore: number, liveOffset: number): void {
+    if (readBefore < this.reviewedBefore + REVIEW_EVERY_MS) return;
+    this.reviewedBefore = readBefore;
+    if (this.exceedsRows && this.position.followsLive) this.goBehind('full', liveOffset);
+    this.exceedsRows = false;
+    super.review(readBefore, liveOffset);
+  }
+
+  override stored(changes: LaneChanges): void {
+    super.stored(changes);
+    if (changes.writes.some(({ state }) => state === 'dead')) this.onDeadLetters();
+    for (const delivery of changes.ended) this.leave(delivery);
+    for (const [index, delivery] of changes.written.entries()) {
+      if (this.delays.stored(delivery, changes.writes[index]?.state)) this.endDeferred(delivery);
+      if (delivery.state !== 'acknowledged') continue;
+      this.endAcknowledged(delivery);
+      this.journal.end(delivery);
+      this.skip.add(delivery.offset);
+    }
+  }
+
+  /** Until `rematch`, the lane's position says nothing about the missed events. */
+  protected override releaseHeld(): void {
+    if (this.isMatching) super.releaseHeld();
+  }
+
+  protected override deliveryOf(stored: PendingRecord, readAt: number): Delivery {
+    const delivery = super.deliveryOf(stored, readAt);
+    delivery.firstDeliveredAt = stored.firstDeliveredAt ?? null;
+    delivery.endedLease = stored.endedLease ?? null;
+    return delivery;
+  }
+
+  protected override isOrdered(): boolean {
+    return this.options.ordered();
+  }
+
+  protected override freeKey(delivery: Delivery): void {
+    if (delivery.orderKey !== null) this.journal.keyWaits(delivery);
+  }
+
+  protected override mayUnload({ state, bytes }: Delivery): boolean {
+    // Blocked events would fill the window, and keep other keys from being read.
+    return state === 'blocked' || (state === 'retrying' && bytes > SMALL_BYTES);
+  }
+
+  /** A worker may have chosen the pause, so a changed schedule applies only to later ones. */
+  protected override dueOf({ due }: Delivery): number | null {
+    return due;
+  }
+
+  /** Leases and first delays go on during a pause of the subscription. */
+  protected override postponeRetries(byMs: number): void {
+    for (const delivery of this.deliveries) {
+      if (delivery.state !== 'retrying' || delivery.pause === null) continue;
+      delivery.pause = postpone(delivery.pause, byMs);
+      this.queue.wait(delivery, (delivery.due ?? 0) + byMs);
+      this.rows.keep(delivery);
+    }
+  }
+
+  /** Makes an event a dead letter without a delivery, unless the lane knows it already. */
+  private refuse(offer: Offer, fault: AttemptFault, readAt: number): void {
+    const isKnown = this.deliveries.at(offer.offset) !== undefined;
+    // With a due time, it does not enter the list of ready ones.
+    super.offer({ ...offer, due: 0 }, readAt);
+    const delivery = this.deliveries.at(offer.offset);
+    if (isKnown || delivery === undefined) return;
+    this.withdraw(delivery);
+    delivery.record = offer.record;
+    this.deadLetter(delivery, fault);
+    delivery.attempts = 0;
+    this.exceedsRows ||= this.rows.full;
+    this.onFault();
+  }
+
+  private endDeferred(delivery: Delivery): void {
+    this.leaveToRow(delivery);
+    this.overtaking.count += 1;
+    if (this.overtaking.count > this.options.limits.maxWaiting) this.keepOvertaken(delivery.offset);
+  }
+
+  /**
+   * Gives rows to ready events that many deferred ones have overtaken. While they hold the floor,
+   * the lane remembers each deferred offset, and a new owner loads its row.
+   */
+  private keepOvertaken(offset: number): void {
+    for (const delivery of this.withoutRow) {
+      const isOvertaken = delivery.state === 'ready' && delivery.offset < this.overtaking.from;
+      if (isOvertaken && !this.rows.full) this.rows.keep(delivery);
+    }
+    this.overtaking = { from: offset, count: 0 };
+  }
+
+  private unloadLarge(delivery: Delivery): void {
+    if (delivery.bytes <= SMALL_BYTES) return;
+    delivery.summary ??= this.options.summarise(delivery);
+    this.queue.unload(delivery);
+  }
+
+  /** This clock stands still while the subscription is paused. */
+  private retryClock(now: number): number {
+    return Math.min(now, this.haltedAt ?? now);
+  }
+
+  private endAcknowledged(delivery: Delivery): void {
+    this.acknowledged.delete(delivery);
+    this.rows.count(-1);
+    delivery.state = 'finished';
+    this.forget(delivery);
+  }
+}

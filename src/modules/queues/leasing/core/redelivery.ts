@@ -1,0 +1,39 @@
+/** When and how a message returns to the workers of a queue. Pure. */
+import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { RetrySchedule } from '#shared/delivery/core/retry-schedule.js';
+
+/** The settings that decide about a message whose delivery has failed. */
+export interface RedeliveryRules {
+  /** Its last pause repeats. Without pauses, a message returns at once. */
+  readonly schedule: RetrySchedule;
+  /** After this many failed deliveries, a message is a dead letter; Infinity: never. */
+  readonly maxDeliveries: number;
+}
+
+/** One expired lease is common, for example after a deployment. */
+const EXPIRIES_BEFORE_ALONE = 2;
+
+/**
+ * The pause after a failed delivery, in milliseconds; undefined: the deliveries are used up.
+ * @param failed deliveries, with this one
+ * @param random 0 to 1
+ */
+export function backoffAfter(
+  { schedule: { pausesMs, jitter }, maxDeliveries }: RedeliveryRules,
+  failed: number,
+  random: number,
+): number | undefined {
+  if (failed >= maxDeliveries) return undefined;
+  const pauseMs = pausesMs[failed - 1] ?? pausesMs.at(-1) ?? 0;
+  return Math.round(pauseMs * (1 + jitter * random));
+}
+
+/**
+ * Whether a message may be the one that ends its workers, and so shares a response with no other.
+ * A queue with only two deliveries cannot wait for the second expiry.
+ */
+export const comesAlone = (
+  { expiredLeases }: Pick<Delivery, 'expiredLeases'>,
+  { maxDeliveries }: RedeliveryRules,
+): boolean =>
+  expiredLeases > 0 && expiredLeases >= Math.min(EXPIRIES_BEFORE_ALONE, maxDeliveries - 1);

@@ -1,0 +1,222 @@
+import { setImmediate as turn } from 'node:timers/promises';
+
+import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
+import {
+  TOPIC_ID,
+  type SimulatedEvent,
+} from '#shared/delivery/engine/testing/engine-simulation.js';
+import { eventsOf, runsOf, type LeasedEvent } from './testing/leased-event.js';
+import { DELAY_FAULT, QueueSimulation } from './testing/queue-simulation.js';
+
+const WEEK = 604_800_000;
+/** The queue may have this many rows more than its `maxOutstanding`. */
+const MAX_PENDING = 8;
+
+let queue: QueueSimulation;
+
+async function start(ordered: boolean, maxOutstanding = 3): Promise<void> {
+  const schedule = { pausesMs: [], jitter: 0 };
+  const policy = { schedule, maxDeliveries: 5, maxPerSecond: null, leaseMs: 2 * WEEK };
+  queue = new QueueSimulation({ ...policy, ordered, maxOutstanding }, MAX_PENDING);
+  await queue.takeOver();
+}
+
+function publish(count: number, event: (index: number) => Partial<SimulatedEvent>): void {
+  for (let index = 0; index < count; index += 1)
+    queue.publish({ key: undefined, type: 'a', delayMs: 0, bytes: 100, ...event(index) });
+}
+
+/** Lets the lane read and store as far as it can. Less than 100 ms of its time pass. */
+async function settleDown(): Promise<void> {
+  queue.now += 50;
+  for (let before = -1, quiet = 0; quiet < 3; quiet = before === queue.reads ? quiet + 1 : 0) {
+    before = queue.reads;
+    await queue.owner.save();
+    await turn();
+  }
+}
+
+/** The queue's own waits end by its clock, so a test moves that clock while it waits. */
+async function whileSaving<Result>(work: Promise<Result>): Promise<Result> {
+  const state = { isDone: false };
+  const ended = work.finally(() => (state.isDone = true));
+  while (!state.isDone) await settleDown();
+  return ended;
+}
+
+const counts = () => whileSaving(queue.owner.subscriber.counts());
+
+async function receive(): Promise<readonly LeasedEvent[]> {
+  await counts();
+  const demand = { maxEvents: 100, maxBytes: 1e6, waitMs: 0, leaseMs: null };
+  return eventsOf(await whileSaving(queue.owner.subscriber.receive(demand)));
+}
+
+const offsetsOf = (given: readonly LeasedEvent[]): number[] => given.map(({ offset }) => offset);
+
+const settle = (given: readonly LeasedEvent[], verb: 'ack' | 'reject' = 'ack') =>
+  queue.owner.subscriber.settle(runsOf(given), { verb, reason: 'no' });
+
+async function crash(): Promise<void> {
+  await queue.kill();
+  await queue.takeOver();
+}
+
+/** The reason at once, and whether it is a stall some seconds later. */
+function hold(): readonly unknown[] {
+  const first = queue.owner.subscriber.hold();
+  queue.now += 3_000;
+  return [first?.reason, typeof queue.owner.subscriber.hold()?.stalledSince === 'string'];
+}
+
+afterEach(() => queue.kill());
+
+describe('delayed messages without an order', () => {
+  it('hold up no ready one, stay out of memory, and each comes once when it is due', async () => {
+    await start(false);
+    publish(41, (index) => ({ delayMs: index < 40 ? WEEK : 0 }));
+    const ready = await receive();
+    expect(offsetsOf(ready)).toEqual([40]);
+    await settle(ready);
+    await crash();
+    expect(await receive()).toEqual([]);
+    expect(await counts()).toMatchObject({ delayed: 40, ready: 0, available: 0, oldestAt: null });
+    expect(queue.owner.subscriber.budget.held).toBe(0);
+    expect(queue.owner.subscriber.hold()).toBeNull();
+
+    queue.now += WEEK;
+    expect(await counts()).toMatchObject({ delayed: 0, ready: 40, available: 40 });
+    expect(queue.owner.subscriber.budget.held).toBeLessThanOrEqual(MAX_PENDING / 2);
+    const offsets: number[] = [];
+    for (let given; (given = await receive()).length > 0;) {
+      offsets.push(...offsetsOf(given));
+      await settle(given);
+      if (offsets.length % 2 === 0) await crash();
+    }
+    expect(offsets.toSorted((one, other) => one - other)).toEqual([...Array(40).keys()]);
+    expect(queue.store.model.rows.size).toBe(0);
+  });
+
+  it('come in the order of their due times, whatever their offsets', async () => {
+    await start(false);
+    publish(2, (index) => ({ delayMs: index === 0 ? WEEK : 60_000 }));
+    expect(await receive()).toEqual([]);
+    await settleDown();
+    queue.now += 60_000;
+    expect(offsetsOf(await receive())).toEqual([1]);
+  });
+
+  it('let the stored position pass although a ready message before them has no worker', async () => {
+    await start(false);
+    publish(40, (index) => ({ delayMs: index === 0 ? 0 : WEEK }));
+    expect(await counts()).toMatchObject({ ready: 1 });
+    await settleDown();
+    expect(queue.store.model.readsFrom).toBe(40);
+    await crash();
+    expect(offsetsOf(await receive())).toEqual([0]);
+  });
+
+  it.each(['failed', 'lost'] as const)('reach no worker while a write is %s', async (outcome) => {
+    await start(false);
+    publish(1, () => ({ delayMs: WEEK }));
+    await counts();
+    await settleDown();
+    queue.now += WEEK;
+    queue.store.outcome = outcome;
+    expect(await receive()).toEqual([]);
+    queue.store.outcome = 'stored';
+    queue.now += 1_000;
+    await settleDown();
+    const given = await receive();
+    expect(offsetsOf(given)).toEqual([0]);
+    await crash();
+    expect(await settle(given)).toEqual(['done']);
+    expect(await receive()).toEqual([]);
+  });
+
+  it('leave memory at the next claim if an ordered queue has stored them', async () => {
+    await start(true);
+    publish(3, (index) => ({ key: String(index), delayMs: WEEK }));
+    await counts();
+    await queue.owner.engine.onRevoked([PARTITION]);
+    Object.assign(queue.policy, { ordered: false });
+    await crash();
+    await settleDown();
+    expect(queue.store.model.delayed).toHaveLength(3);
+    expect(queue.owner.subscriber.budget.held).toBe(0);
+  });
+});
+
+describe('an event whose delay cannot be obeyed', () => {
+  it('becomes a dead letter that says why, also behind its key', async () => {
+    await start(true);
+    publish(3, (index) => ({ key: 'k', delayMs: index === 1 ? -1 : 0 }));
+    await settle(await receive());
+    expect(offsetsOf(await receive())).toEqual([2]);
+    const dead = { state: 'dead', error: DELAY_FAULT, attempts: 0, record: expect.anything() };
+    expect(queue.store.model.row(TOPIC_ID, 1)).toMatchObject(dead);
+  });
+
+  it('waits in the topic when the queue is full of dead letters, and the queue says so', async () => {
+    await start(false);
+    for (let round = 0; round < 20; round += 1) {
+      publish(2, () => ({ delayMs: -1 }));
+      await counts();
+    }
+    expect(queue.store.model.counted).toBeLessThan(20);
+    expect(hold()).toEqual(['too-many-dead-letters', true]);
+  });
+});
+
+describe('a queue that hands out nothing although messages wait', () => {
+  it('is stalled by delayed messages that hold keys', async () => {
+    await start(true);
+    publish(4, (index) => ({ key: String(index), delayMs: index < 3 ? WEEK : 0 }));
+    expect(await receive()).toEqual([]);
+    expect(hold()).toEqual(['too-many-delayed', true]);
+  });
+
+  it('is stalled by more delayed messages of one key than it can read past', async () => {
+    await start(true, 20);
+    publish(40, () => ({ key: 'k', delayMs: WEEK }));
+    for (let round = 0; round < 3; round += 1) {
+      expect(await receive()).toEqual([]);
+      queue.now += 1_100;
+      await settleDown();
+    }
+    publish(1, () => ({}));
+    expect(await receive()).toEqual([]);
+    expect(hold()).toEqual(['too-many-waiting', true]);
+  });
+
+  it('is stalled by leases until one ends', async () => {
+    await start(false);
+    publish(4, () => ({}));
+    const given = await receive();
+    expect(hold()).toEqual(['too-many-leased', true]);
+    await settle(given);
+    expect(queue.owner.subscriber.hold()).toBeNull();
+  });
+
+  it('is stalled by dead letters if the waiting messages are only rows', async () => {
+    await start(false, 20);
+    publish(29, (index) => ({ delayMs: index < 28 ? 0 : WEEK }));
+    for (let given; (given = await receive()).length > 0;) await settle(given, 'reject');
+    queue.now += WEEK;
+    await crash();
+    await settle(await receive(), 'reject');
+    publish(1, () => ({}));
+    expect(await receive()).toEqual([]);
+    expect(hold()).toEqual(['too-many-dead-letters', true]);
+  });
+
+  it.each([
+    ['is stalled behind a delayed message', WEEK, true],
+    ['is not stalled behind a leased message', 0, false],
+  ])('%s of the same key', async (_, delayMs, isStalled) => {
+    await start(true);
+    publish(2, (index) => ({ key: 'k', delayMs: index === 0 ? delayMs : 0 }));
+    await receive();
+    expect(hold()).toEqual(['key-blocked', isStalled]);
+  });
+});

@@ -1,0 +1,98 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { TaskRunner } from '#common/async/task-runner.js';
+import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
+import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
+import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
+import { defaultLaneLimits } from '#shared/delivery/core/lane.js';
+import { DELIVERY_POLICIES, type DeliveryMode } from '#shared/delivery/delivery-module.options.js';
+import {
+  defaultDeliveryLimits,
+  type CreateSubscriber,
+  type DeliveryEngine,
+  type DeliveryLimits,
+} from '#shared/delivery/engine/delivery-engine.js';
+import type { DeliveryPolicies, PullPolicy } from '#shared/delivery/engine/ports.js';
+import { PullSubscriber } from './pull-subscriber.js';
+import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
+import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
+import { StallStore } from '../../persistence/stall.store.js';
+import { StallReporter } from './stall-reporter.js';
+
+const MiB = 1024 * 1024;
+const REPORT_STALLS_EVERY_MS = 1_000;
+
+/**
+ * The limits of kinds whose workers ask for events. What a worker has finished never comes back, so
+ * its end is stored before it counts.
+ */
+export const pullLimits: DeliveryLimits = {
+  ...defaultDeliveryLimits,
+  lane: {
+    ...defaultLaneLimits,
+    maxWaiting: 5_000,
+    catchUpWaiting: 2_000,
+    catchUpBytes: 4 * MiB,
+    maxRepeated: 0,
+  },
+};
+
+/** Leases the events of subscriptions to workers, for the topics that this process owns. */
+@Injectable()
+export class PullDelivery implements DeliveryMode {
+  readonly wholeTopics = true;
+  /** See `PullServices.onDeadLetters`. The module may set it. */
+  onDeadLetters: ((subscriptionUid: string) => void) | undefined;
+  private engine: DeliveryEngine | undefined;
+  private readonly stalls = new StallReporter((stalls) => this.stallStore.put(stalls));
+
+  constructor(
+    @Inject(DELIVERY_POLICIES) private readonly policies: DeliveryPolicies<PullPolicy>,
+    private readonly store: DeadLetterStore,
+    private readonly delayedRows: DelayedStore,
+    private readonly stallStore: StallStore,
+    private readonly reporter: Reporter,
+    private readonly metrics: DeliveryMetrics,
+    @Inject(EVENT_LOG) private readonly eventLog: EventLog,
+    tasks: TaskRunner,
+  ) {
+    tasks.add({
+      name: 'Reporting stalled queues',
+      everyMs: REPORT_STALLS_EVERY_MS,
+      run: () => this.reportStalls(),
+    });
+  }
+
+  readonly createSubscriber: CreateSubscriber = (state, services) => {
+    const { policies, delayedRows, store: deadLetters } = this;
+    const counts = this.metrics.of(state.topic);
+    const { recorder } = this.reporter;
+    const onDeadLetters = (uid: string): void => this.onDeadLetters?.(uid);
+    const own = { policies, onDeadLetters, delayedRows, deadLetters, counts, recorder };
+    return new PullSubscriber(state, { ...services, ...own, admin: this.eventLog.admin });
+  };
+
+  watch(engine: DeliveryEngine): void {
+    this.engine = engine;
+  }
+
+  /** The subscriber of a subscription; undefined: this process does not own its topic. */
+  find(subscriptionUid: string): PullSubscriber | undefined {
+    const subscriber = this.engine?.subscriber(subscriptionUid);
+    if (!(subscriber instanceof PullSubscriber)) return undefined;
+    const { topic } = subscriber.state;
+    return this.engine?.isAssigned({ topic, partition: 0 }) ? subscriber : undefined;
+  }
+
+  /** See `DeliveryEngine.rowsRemoved`. */
+  rowsRemoved(subscriptionUid: string): void {
+    this.engine?.rowsRemoved(subscriptionUid);
+  }
+
+  private reportStalls(): Promise<void> {
+    const queues = [...(this.engine?.allSubscribers ?? [])].flatMap(({ state: { uid } }) => {
+      const queue = this.find(uid);
+      return queue?.isComplete && queue.saves ? [{ uid, hold: queue.hold() }] : [];
+    });
+    return this.stalls.report(queues);
+  }
+}

@@ -1,0 +1,295 @@
+import * as fc from 'fast-check';
+
+import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+import { cases } from '../../../../../test/support/property-cases.js';
+import { runsOf } from './testing/leased-event.js';
+import { QueueRun, type RunOptions } from './testing/queue-run.js';
+
+type Step = Exclude<keyof QueueRun, 'simulation' | 'model'>;
+type Command = fc.AsyncCommand<object, QueueRun>;
+
+/** A step with random arguments, as often as its weight says. */
+function command<Name extends Step>(
+  weight: number,
+  name: Name,
+  args: fc.Arbitrary<Parameters<QueueRun[Name]>>,
+): fc.Arbitrary<Command>[] {
+  const one = args.map((given): Command => ({
+    check: () => true,
+    run: (_, run) => Reflect.apply(run[name], run, given),
+    toString: () => `${name}${JSON.stringify(given)}`,
+  }));
+  return Array.from({ length: weight }, () => one);
+}
+
+const age = fc.oneof(fc.nat(2), fc.nat(12));
+const ages = fc.oneof(fc.subarray([6, 5, 4, 3, 2, 1, 0]), fc.array(age, { maxLength: 6 }));
+const event = fc.record({
+  key: fc.constantFrom('k', 'l', undefined),
+  tenant: fc.constantFrom(undefined, 'x', 'x', 'y'),
+  type: fc.constantFrom('a', 'b'),
+  delayMs: fc.constantFrom(0, 0, 0, 0, 2_000, 6_000, 12_000),
+  bytes: fc.constantFrom(100, 100, 4_000),
+  schema: fc.nat(3),
+});
+const settlement = fc.constantFrom<Settlement[]>(
+  { verb: 'release' },
+  { verb: 'nack', delayMs: 0 },
+  { verb: 'nack', delayMs: 2_000 },
+  { verb: 'extend', leaseMs: 5_000 },
+  { verb: 'reject', reason: 'no' },
+);
+const commands = [
+  ...command(5, 'publish', fc.tuple(fc.array(event, { minLength: 1, maxLength: 5 }))),
+  ...command(8, 'receive', fc.tuple(fc.integer({ min: 1, max: 5 }))),
+  ...command(5, 'settle', fc.tuple(age, fc.constant({ verb: 'ack' }))),
+  ...command(5, 'settle', fc.tuple(age, settlement)),
+  ...command(3, 'settleMany', fc.tuple(ages, fc.constant({ verb: 'ack' }))),
+  ...command(2, 'settleMany', fc.tuple(ages, settlement)),
+  ...command(
+    2,
+    'ackSlowly',
+    fc.tuple(age, fc.constantFrom('stored', 'failed', 'lost'), fc.boolean()),
+  ),
+  ...command(
+    4,
+    'wait',
+    fc.tuple(fc.constantFrom(600, 1_100, 3_000, 11_000), fc.option(age, { freq: 2 })),
+  ),
+  ...command(2, 'crash', fc.tuple()),
+  ...command(1, 'handOver', fc.tuple()),
+  ...command(1, 'ackAtFormerOwner', fc.tuple(age)),
+  ...command(1, 'seek', fc.tuple(fc.nat(50))),
+  ...command(1, 'changeFilter', fc.tuple(fc.constantFrom(null, 'a', 'b'))),
+  ...command(2, 'setRegistry', fc.tuple(fc.constantFrom('up', 'down'))),
+  ...command(1, 'learnFilter', fc.tuple()),
+];
+
+async function play(options: RunOptions, script: (run: QueueRun) => Promise<void>): Promise<void> {
+  const run = new QueueRun(options);
+  await run.simulation.takeOver();
+  try {
+    await script(run);
+    await run.drain();
+  } finally {
+    await run.simulation.kill();
+  }
+}
+
+const PLAIN = { key: 'k', type: 'a', delayMs: 0, bytes: 100 };
+
+/** Interleavings that random scripts seldom reach: promise, whether it is ordered, script. */
+const RARE: [string, boolean, (run: QueueRun) => Promise<void>][] = [
+  [
+    'counts a delay from now on if the timestamp lies in the future',
+    false,
+    async (run) => {
+      const publishing = run.publish([{ ...PLAIN, delayMs: 2_000 }]);
+      Object.assign(run.simulation.records[0]!, { timestamp: run.simulation.now * 1_000 });
+      await publishing;
+    },
+  ],
+  [
+    'stores an ack although the row of its lease could not be written',
+    false,
+    async (run) => {
+      await run.publish([PLAIN, PLAIN]);
+      await run.receive(2);
+      await run.wait(0, null);
+      await run.wait(1_100, 0);
+    },
+  ],
+  [
+    "gives a key's next message only after the commit",
+    true,
+    async (run) => {
+      await run.publish([PLAIN, PLAIN]);
+      await run.receive(1);
+      await run.ackSlowly(0, 'stored', false);
+    },
+  ],
+  [
+    'delivers what an outdated filter has passed over, and nothing twice',
+    false,
+    async (run) => {
+      await run.changeFilter('a');
+      await run.learnFilter();
+      await run.changeFilter(null);
+      await run.publish([{ ...PLAIN, type: 'b' }, PLAIN]);
+      await run.receive(1);
+      await run.settle(0, { verb: 'ack' });
+    },
+  ],
+  [
+    'lets a returned message wait for an earlier one of its key that an outdated filter passed over',
+    true,
+    async (run) => {
+      await run.changeFilter('a');
+      await run.learnFilter();
+      await run.changeFilter(null);
+      await run.publish([{ ...PLAIN, type: 'b' }, PLAIN]);
+      await run.receive(1);
+      await run.settle(0, { verb: 'nack', delayMs: 0 });
+      await run.learnFilter();
+      await run.receive(1);
+    },
+  ],
+];
+
+describe('a queue', () => {
+  it.each(RARE)('%s', async (_, ordered, script) => {
+    await expect(play({ ordered, maxOutstanding: 1_000 }, script)).resolves.toBeUndefined();
+  });
+
+  it.each(['nothing', 'crash', 'handOver'] as const)(
+    'makes one dead letter of a message that ends its workers, with %s between the leases',
+    async (between) => {
+      await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
+        await run.publish(Array.from({ length: 8 }, () => PLAIN));
+        await run.simulation.owner.subscriber.counts();
+        for (let turn = 0; run.model.unfinished.length > 0 && turn < 50; turn += 1) {
+          const given = await run.receive(8);
+          if (given.some(({ offset }) => offset === 3)) await run.wait(3_000, null);
+          else for (const at of given.keys()) await run.settle(at, { verb: 'ack' });
+          if (between !== 'nothing') await run[between]();
+        }
+        const fates = run.model.messages.map(({ fate }) => fate);
+        expect(fates).toEqual(Array<string>(8).fill('finished').with(3, 'dead'));
+        await run.wait(1_100, null);
+        const rows = [...run.simulation.store.model.rows.values()];
+        expect(rows.find(({ state }) => state === 'dead')?.error?.message).toMatch(/alone.*crash/);
+      });
+    },
+  );
+
+  it('reads a backlog only as far as workers need, but further to count it', async () => {
+    await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
+      const { simulation } = run;
+      await run.publish(Array.from({ length: 30 }, () => PLAIN));
+      for (let count = 0; count < 12; count += 1) {
+        expect(await run.receive(1)).toHaveLength(1);
+        await run.settle(0, { verb: 'ack' });
+      }
+      // Slices have three events, and the window has room for four.
+      const { reads } = simulation;
+      for (let count = 0; count < 5; count += 1) await run.wait(0, null);
+      expect(simulation.reads).toBe(reads);
+      expect(await simulation.owner.subscriber.counts()).toMatchObject({ ready: 6 });
+      expect(simulation.reads).toBe(reads + 1);
+    });
+  });
+
+  it('leases messages as one run, and keeps their order if they are released', async () => {
+    await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
+      await run.publish([PLAIN, PLAIN, PLAIN]);
+      await run.simulation.owner.subscriber.counts();
+      const first = await run.receive(3);
+      expect(new Set(first.map(({ name }) => name)).size).toBe(1);
+      await run.settleMany([2, 1, 0], { verb: 'release' });
+      expect((await run.receive(3)).map(({ offset }) => offset)).toEqual([0, 1, 2]);
+    });
+  });
+
+  it("checks each event of a former owner's run against the log", async () => {
+    await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
+      await run.publish([PLAIN, PLAIN]);
+      await run.simulation.owner.subscriber.counts();
+      const [replaced, same] = await run.receive(2);
+      await run.crash();
+      const runs = runsOf([{ ...replaced!, mark: 'replaced' }, same!]);
+      const results = await run.simulation.owner.subscriber.settle(runs, { verb: 'ack' });
+      expect(results).toEqual(['outdated', 'done']);
+      run.model.settled(same!, { verb: 'ack' }, 'done', run.simulation.now);
+    });
+  });
+
+  it('lets a message that comes alone take turns with new ones', async () => {
+    await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
+      await run.publish([PLAIN]);
+      for (const _ of [1, 2]) {
+        await run.receive(1);
+        await run.wait(3_000, null);
+      }
+      await run.publish(Array.from({ length: 20 }, () => PLAIN));
+      await run.simulation.owner.subscriber.counts();
+      for (const _ of [1, 2, 3, 4]) {
+        const responses = [await run.receive(2), await run.receive(2)];
+        expect(responses.map(([first]) => first?.alone)).toContain(true);
+        const at = run.model.receipts.toReversed().findIndex(({ alone }) => alone);
+        await run.settle(at, { verb: 'release' });
+      }
+    });
+  });
+
+  it("orders by tenant and key: a tenant's delayed key holds back only its own, also after a crash", async () => {
+    await play({ ordered: true, maxOutstanding: 1_000 }, async (run) => {
+      const of = (tenant?: string, delayMs = 0) => ({ ...PLAIN, key: '42', tenant, delayMs });
+      const offsets = async () => (await run.receive(10)).map(({ offset }) => offset);
+      await run.publish([of('ä', 6_000), of('ä'), of('b'), of()]);
+      expect(await offsets()).toEqual([2, 3]);
+      for (const back of [0, 1]) await run.settle(back, { verb: 'ack' });
+      await run.wait(1_100, null);
+      await run.crash();
+      await run.publish([of('ä'), of('b')]);
+      expect(await offsets()).toEqual([5]);
+    });
+  });
+
+  it('keeps the order behind a row that was stored without its tenant', async () => {
+    await play({ ordered: true, maxOutstanding: 1_000 }, async (run) => {
+      await run.publish([{ ...PLAIN, tenant: 'a', delayMs: 6_000 }]);
+      await run.receive(1);
+      await run.wait(1_100, null);
+      const [row] = run.simulation.store.model.rows.values();
+      Object.assign(row!, { orderKey: Buffer.from('\xff\0k', 'latin1') });
+      await run.crash();
+      await run.publish([{ ...PLAIN, tenant: 'a' }]);
+      expect(await run.receive(1)).toEqual([]);
+    });
+  });
+
+  it('counts blocked messages as available, unless a delay holds their key', async () => {
+    await play({ ordered: true, maxOutstanding: 1_000 }, async (run) => {
+      const { subscriber } = run.simulation.owner;
+      const delayed = { ...PLAIN, key: 'l', delayMs: 6_000 };
+      await run.publish([PLAIN, PLAIN, PLAIN, delayed, { ...PLAIN, key: 'l' }]);
+      await run.receive(1);
+      let respond!: (outcome: 'stored') => void;
+      run.simulation.store.outcome = new Promise((resolve) => (respond = resolve));
+      const acking = run.settle(0, { verb: 'ack' });
+      const counts = await subscriber.counts();
+      respond('stored');
+      await acking;
+      expect(counts).toMatchObject({ ready: 0, leased: 0, blocked: 3, available: 2 });
+    });
+  });
+
+  it('counts the age of a message from the end of its delay', async () => {
+    await play({ ordered: false, maxOutstanding: 1_000 }, async (run) => {
+      const { owner, now: start } = run.simulation;
+      await run.publish([{ ...PLAIN, delayMs: 6_000 }]);
+      await owner.subscriber.counts();
+      await run.wait(2_000, null);
+      expect(await owner.subscriber.counts()).toMatchObject({ delayed: 1, oldestAt: null });
+      await run.wait(5_000, null);
+      const due = { available: 1, oldestAt: start + 6_000 };
+      expect(await owner.subscriber.counts()).toMatchObject(due);
+    });
+  });
+
+  it('answers like a plain queue in memory, over crashes, hand-overs, seeks, new filters and outages of the registry', async () => {
+    const options = fc.record({
+      ordered: fc.boolean(),
+      maxOutstanding: fc.constantFrom(1_000, 1_000, 1, 3),
+      decodes: fc.boolean(),
+    });
+    const scripts = fc.commands(commands, { maxCommands: 60, size: 'max' });
+    const property = fc.asyncProperty(options, scripts, (chosen, script) =>
+      play(chosen, (real) => fc.asyncModelRun(() => ({ model: real.model, real }), script)),
+    );
+    const numRuns = Number(process.env['RUNS'] ?? cases(300));
+    await expect(
+      fc.assert(property, { numRuns, includeErrorInReport: true }),
+    ).resolves.toBeUndefined();
+  });
+});

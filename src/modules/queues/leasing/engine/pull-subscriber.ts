@@ -1,0 +1,518 @@
+/** Long because reading ahead, taking and settling share the lanes, their turns and one timer. */
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { WaitQueue } from '#common/async/wait-queue.js';
+import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import type {
+  QueueCounts,
+  Demand,
+  Hold,
+  LeasedOffsets,
+  Settlement,
+  SettleResult,
+} from '#kafka/contracts/lease-shapes.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { LaneOptions } from '#shared/delivery/core/lane.js';
+import { LeasingLane } from '../core/leasing-lane.js';
+import { holdOf } from '../core/queue-hold.js';
+import { comesAlone } from '../core/redelivery.js';
+import { DelayedMessages, type DelayedRows } from './delayed-messages.js';
+import { LaneLeases, mapInOrderOf, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
+import type {
+  DeliverableEvent,
+  DeliveryPolicies,
+  PullPolicy,
+} from '#shared/delivery/engine/ports.js';
+import { countsOf, readyEventsOf } from './queue-contents.js';
+import { laneFactsOf } from './queue-facts.js';
+import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
+import {
+  RECHECK_MS,
+  Subscriber,
+  type SubscriberLane,
+  type SubscriberServices,
+} from '#shared/delivery/engine/subscriber.js';
+import { TopicEnd, type TopicEndServices } from './topic-end.js';
+
+/** Where a leased event is in the log. */
+export interface EventPosition {
+  readonly topicId: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+/** Services that all subscribers with workers share. */
+export interface PullServices extends SubscriberServices, TopicEndServices {
+  readonly policies: DeliveryPolicies<PullPolicy>;
+  readonly deadLetters: {
+    deadAmong(
+      subscriptionUid: string,
+      positions: readonly EventPosition[],
+    ): Promise<ReadonlySet<EventPosition>>;
+  };
+  readonly delayedRows: DelayedRows;
+  readonly counts: DeliveryCounts;
+  /** Called when a subscription may have new stored dead letters, also those of a former owner. */
+  readonly onDeadLetters?: (subscriptionUid: string) => void;
+}
+
+/** Deliveries that were taken out of one lane for a worker. */
+interface Taken {
+  readonly leases: LaneLeases;
+  readonly deliveries: readonly Delivery[];
+}
+
+/** Lanes keep events in memory for this long after the last request. */
+const READ_ON_MS = 10_000;
+/** A request waits this long for lanes to read events that the log already has. */
+const CATCH_UP_MS = 1_000;
+/** Responses with this many events take turns. */
+const BULK_EVENTS = 32;
+const CHECK_AGAIN_MS = 5;
+const LOAD_AGAIN_MS = 1_000;
+/** A worker that asks once a second gets nearly the whole rate. */
+const BURST_MS = 900;
+/** A queue is stalled if it holds messages back for this long, and hands out none meanwhile. */
+const STALLED_AFTER_MS = 3_000;
+
+/** A subscription whose events workers ask for. This process owns all its partitions, or none. */
+export class PullSubscriber extends Subscriber {
+  /** A stored event without a lease is due at once for the next owner. */
+  readonly attemptTimeoutMs = 0;
+  /** A lane rejoins the live reader only when the workers have taken all its events. */
+  readonly waitsUntil = Infinity;
+  protected policy!: PullPolicy;
+  /** By partition, in the order of their turns. */
+  private readonly partitions = new Map<number, LaneLeases>();
+  private readonly polls = new WaitQueue<Demand, readonly Taken[]>();
+  private readonly watchers = new WaitQueue<null, true>();
+  /** Deliveries that are taken, but not leased yet. */
+  private taken = 0;
+  /** A lane whose next due delivery comes alone, and so did not fit into the last response. */
+  private passedOver: LaneLeases | undefined;
+  /** Monotonic: until when lanes read; undefined: they do not. */
+  private readsUntil: number | undefined;
+  /** The most events that a worker has asked for since lanes began to read. */
+  private largestDemand = 0;
+  /** Calls that wait until lanes have read as far ahead as they may. */
+  private readingAhead = 0;
+  private readonly delayed: DelayedMessages;
+  private readonly topicEnd: TopicEnd;
+  /** Unix milliseconds: since when it holds messages back, and has handed out none. */
+  private heldSince: number | undefined;
+
+  constructor(
+    state: SubscriptionState,
+    protected override readonly services: PullServices,
+  ) {
+    super(state, services, BURST_MS);
+    this.usePolicyOf(state);
+    const { budget, partitions } = this;
+    const queue = { uid: state.uid, budget, partitions, pump: () => void this.pump() };
+    this.delayed = new DelayedMessages(queue, services);
+    this.topicEnd = new TopicEnd(state.topic, services);
+  }
+
+  /** Events that workers have. */
+  get busy(): number {
+    let count = this.taken;
+    for (const { lane } of this.partitions.values()) count += lane.leased;
+    return count;
+  }
+
+  get readsOn(): boolean {
+    return this.readsUntil !== undefined;
+  }
+
+  /** The next worker that asks wakes the lanes. */
+  override get rests(): boolean {
+    return !this.readsOn;
+  }
+
+  /** Whether results can be saved at present. Otherwise workers get no events. */
+  get saves(): boolean {
+    return this.services.saves();
+  }
+
+  /** Whether it has the lanes of all partitions. Otherwise some are still being claimed or moved. */
+  get isComplete(): boolean {
+    return this.partitions.size >= (this.services.partitionCount(this.state.topic) ?? 1);
+  }
+
+  override firstDue(event: DeliverableEvent): number | AttemptFault | null {
+    const delayMs = this.policy.delayMsOf(event.event);
+    if (delayMs === 0) return null;
+    if (typeof delayMs !== 'number') return delayMs;
+    // A producer's timestamp may lie in any future.
+    const due = Math.min(event.timestamp, this.now) + delayMs;
+    return due > this.now ? due : null;
+  }
+
+  override createLane(options: LaneOptions): LeasingLane {
+    // One response, and the next one while the lane reads again.
+    const wantedReady = (): number => (this.readingAhead > 0 ? Infinity : 2 * this.largestDemand);
+    const onFault = (): void => void (this.services.counts.deadLetters += 1);
+    const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
+    return new LeasingLane(options, this.delayed, onFault, wantedReady, onDeadLetters);
+  }
+
+  override attach(owned: SubscriberLane): void {
+    super.attach(owned);
+    const leases = new LaneLeases(owned, this.services, () => this.policy, this.state);
+    this.partitions.set(owned.owner.name.partition, leases);
+    this.delayed.lookAgain();
+    this.services.onDeadLetters?.(this.state.uid);
+  }
+
+  override detach(owned: SubscriberLane): void {
+    super.detach(owned);
+    this.partitions.delete(owned.owner.name.partition);
+  }
+
+  override update(state: SubscriptionState): void {
+    const { ordered } = this;
+    this.usePolicyOf(state);
+    // Waiting events are read again under the new order.
+    if (ordered !== this.ordered) for (const owned of this.lanes) owned.goBehind('full');
+    super.update(state);
+  }
+
+  retryNow(): void {
+    this.delayed.lookAgain();
+    this.proceed();
+  }
+
+  /**
+   * Leases events to a worker. Waits for the first one, and then gives all that are ready.
+   * @returns none if none came in time, the signal was aborted, or the taken ones are gone
+   */
+  async receive(demand: Demand, signal?: AbortSignal): Promise<readonly LeasedRun[]> {
+    this.largestDemand = Math.max(this.largestDemand, demand.maxEvents);
+    // Otherwise, the first poll after a quiet time would get the events of one partition only.
+    if (!this.readsOn) await this.readAhead();
+    const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
+    if (demand.isShortPoll) await this.readToEnd(demand.maxEvents);
+    for (let { waitMs } = demand; ; waitMs = CHECK_AGAIN_MS) {
+      const turn = this.polls.wait(demand, waitMs, signal);
+      this.readFor(waitMs);
+      const taken = await turn;
+      if (taken !== undefined) return this.give(taken, demand, signal);
+      if (signal?.aborted || !this.catchesUp(until)) return [];
+    }
+  }
+
+  /** Waits until a worker could get an event. @returns false if the time ran out first */
+  async whenReady(waitMs: number): Promise<boolean> {
+    const ready = this.watchers.wait(null, waitMs);
+    this.readFor(waitMs);
+    return (await ready) ?? false;
+  }
+
+  /**
+   * Applies what a worker says about its leases, and waits until that is saved.
+   * @returns a result for each offset of each run, in the same order
+   * @throws an error of the store
+   */
+  async settle(
+    runs: readonly LeasedOffsets[],
+    settlement: Settlement,
+  ): Promise<readonly SettleResult[]> {
+    const lanes = runs.map(({ lease }) => this.partitions.get(lease.partition));
+    const moment = momentOf(this.services.clock);
+    const applied = mapInOrderOf(
+      settlement,
+      runs,
+      (run, at) =>
+        lanes[at]?.settle(run, settlement, moment) ?? run.offsets.map((): Verdict => 'elsewhere'),
+    );
+    const verdicts = applied.every(areKnown)
+      ? applied
+      : await Promise.all(applied.map((ofRun) => Promise.all(ofRun)));
+    for (const leases of new Set(lanes)) leases?.owned.deliveryEnded();
+    this.pump();
+    const saved = await this.services.save();
+    // A lane that was closed meanwhile was fenced, or may have missed the checkpoint.
+    const kept = runs.map(({ lease }, at) => this.partitions.get(lease.partition) === lanes[at]);
+    const results: SettleResult[] = [];
+    /** By their places among the results: events that had ended before, perhaps as dead letters. */
+    const ended = new Map<number, EventPosition>();
+    for (const [at, { lease, offsets }] of runs.entries()) {
+      const counted = saved ? (kept[at] ? 'done' : 'elsewhere') : 'not-saved';
+      const { topicId, partition } = lease;
+      verdicts[at]!.forEach((verdict, index) => {
+        if (verdict === 'settled' && counted === 'done')
+          ended.set(results.length, { topicId, partition, offset: offsets[index]! });
+        results.push(verdict === 'done' || verdict === 'settled' ? counted : verdict);
+      });
+    }
+    if (ended.size === 0) return results;
+    const dead = await this.services.deadLetters.deadAmong(this.state.uid, [...ended.values()]);
+    for (const [place, position] of ended) if (dead.has(position)) results[place] = 'dead';
+    return results;
+  }
+
+  /** Stores the present state. @returns whether that succeeded */
+  save(): Promise<boolean> {
+    return this.services.save();
+  }
+
+  /** Counts the unfinished events. @throws LogUnavailable, or an error of the store */
+  async counts(): Promise<QueueCounts> {
+    await this.readToEnd();
+    await this.readAhead();
+    const lanes = [...this.partitions.values()];
+    const counting = countsOf(lanes, this.services.records, this.now, this.isFull);
+    const [counts, { due, notDue }] = await Promise.all([counting, this.delayed.count()]);
+    const available = counts.available + (this.budget.exhausted ? 0 : due);
+    return { ...counts, ready: counts.ready + due, delayed: counts.delayed + notDue, available };
+  }
+
+  /** Why a worker would get nothing although messages wait; null: none wait, or it would get one. */
+  hold(): Hold | null {
+    const { now } = this;
+    const mono = this.services.clock.monotonicMs();
+    const lanes = [...this.partitions.values()];
+    const isOpen = this.saves && !this.halted && !this.canTake(now, mono);
+    const facts = isOpen ? laneFactsOf(lanes, this.budget, now) : undefined;
+    const hold =
+      facts &&
+      holdOf({
+        ...facts,
+        hasWaiting: facts.hasWaiting || this.delayed.hasDue,
+        maxOutstanding: this.policy.maxOutstanding,
+        leased: this.busy,
+        isRateLimited: mono < this.nextOfRate(mono),
+      });
+    this.heldSince = hold?.stalls ? (this.heldSince ?? now) : undefined;
+    if (hold === undefined) return null;
+    const since = this.heldSince ?? now;
+    const stalledSince = now - since >= STALLED_AFTER_MS ? new Date(since).toISOString() : null;
+    return { reason: hold.reason, message: hold.message, stalledSince };
+  }
+
+  /** The events that wait for a worker. They stay where they are. @throws like `counts` */
+  async *peek(): AsyncGenerator<ReadEvent> {
+    await this.readToEnd();
+    await this.readAhead();
+    yield* readyEventsOf([...this.partitions.values()], this.services.records, this.now);
+  }
+
+  pump(): boolean {
+    const { taken } = this;
+    const moment = momentOf(this.services.clock);
+    const { now, mono } = moment;
+    for (const leases of this.partitions.values()) leases.expire(moment);
+    if (mono >= (this.readsUntil ?? Infinity)) this.stopReading();
+    this.polls.serve((demand) => this.take(demand, now, mono));
+    this.watchers.serve(() => this.canTake(now, mono) || undefined);
+    if (this.readsOn) this.delayed.recall(now);
+    this.planWake(now, mono);
+    return this.taken > taken;
+  }
+
+  private get now(): number {
+    return this.services.clock.now().getTime();
+  }
+
+  private usePolicyOf(state: SubscriptionState): void {
+    this.policy = this.services.policies.policyOf(state);
+    this.budget.maximum = this.policy.maxOutstanding + this.services.maxPending;
+    this.budget.reserved = this.policy.maxOutstanding;
+  }
+
+  private readFor(waitMs: number): void {
+    const until = this.services.clock.monotonicMs() + waitMs + READ_ON_MS;
+    this.readsUntil = Math.max(this.readsUntil ?? 0, until);
+    this.proceed();
+  }
+
+  /** Without workers, waiting events stay in the log instead of in memory. */
+  private stopReading(): void {
+    this.readsUntil = undefined;
+    this.largestDemand = 0;
+    for (const owned of this.lanes) {
+      const { reason } = owned.lane.position;
+      if (reason !== null) owned.goBehind(reason);
+    }
+  }
+
+  private async readAhead(): Promise<void> {
+    this.readingAhead += 1;
+    try {
+      this.readFor(0);
+      const until = this.services.clock.monotonicMs() + CATCH_UP_MS;
+      while (this.catchesUp(until)) await pause(CHECK_AGAIN_MS);
+    } finally {
+      this.readingAhead -= 1;
+    }
+  }
+
+  /**
+   * Waits until the events that Kafka has now are read, unless `enough` are ready. A producer gets its
+   * response before the live reader gets its event, so its next request could overtake that.
+   */
+  private async readToEnd(enough = Infinity): Promise<void> {
+    const lanes = (): LaneLeases[] => [...this.partitions.values()];
+    if (lanes().reduce((sum, { lane }) => sum + lane.ready, 0) >= enough) return;
+    const { clock } = this.services;
+    const until = clock.monotonicMs() + CATCH_UP_MS;
+    this.readFor(0);
+    const end = await this.topicEnd.find(CATCH_UP_MS);
+    if (end === undefined) return;
+    const isReading = (): boolean =>
+      !this.isComplete || lanes().some((each) => each.readsTowards(end));
+    while (isReading() && clock.monotonicMs() <= until) await pause(CHECK_AGAIN_MS);
+  }
+
+  /** Whether to wait for lanes that are still being claimed or read. @param until monotonic */
+  private catchesUp(until: number): boolean {
+    if (this.services.clock.monotonicMs() > until) return false;
+    if (!this.isComplete || this.delayed.isRecalling) return true;
+    return [...this.partitions.values()].some((leases) => leases.catchesUp);
+  }
+
+  private mayGive(mono: number): boolean {
+    if (this.halted || !this.saves) return false;
+    return this.busy < this.policy.maxOutstanding && mono >= this.nextOfRate(mono);
+  }
+
+  /** Whether so many events are leased, returned or delayed with a key that new ones must wait. */
+  private get isFull(): boolean {
+    return this.outstanding >= this.policy.maxOutstanding;
+  }
+
+  private get outstanding(): number {
+    let outstanding = this.busy;
+    for (const { lane } of this.partitions.values()) outstanding += lane.scheduled;
+    return outstanding;
+  }
+
+  private canTake(now: number, mono: number): boolean {
+    const { isFull } = this;
+    const has = ({ owned, lane }: LaneLeases): boolean =>
+      owned.mayDeliver && lane.canTake(now, isFull);
+    return this.mayGive(mono) && [...this.partitions.values()].some(has);
+  }
+
+  private take({ maxEvents, maxBytes }: Demand, now: number, mono: number): Taken[] | undefined {
+    if (!this.mayGive(mono)) return undefined;
+    const taken: Taken[] = [];
+    let bytes = 0;
+    // Both counts visit all lanes, so they are not repeated for each delivery.
+    const most = Math.min(maxEvents, this.policy.maxOutstanding - this.busy);
+    const mayFill = this.outstanding + most > this.policy.maxOutstanding;
+    let room = most;
+    for (const [partition, leases] of this.turns()) {
+      if (room === 0) break;
+      if (!leases.owned.mayDeliver) continue;
+      const deliveries: Delivery[] = [];
+      while (room > 0 && bytes < maxBytes && mono >= this.rate.nextAt) {
+        const delivery = this.takeFrom(leases, now, mayFill && this.isFull);
+        if (delivery === undefined) break;
+        const alone = comesAlone(delivery, this.policy);
+        const isFirst = room === most;
+        room = alone ? 0 : room - 1;
+        if (alone && !isFirst) {
+          leases.lane.putBack(delivery, delivery.due ?? now);
+          leases.owned.deliveryEnded();
+          this.passedOver = leases;
+          break;
+        }
+        delivery.startedAt = mono;
+        // Without a limit, only the retention ends a message that always fails.
+        leases.owned.dropStaleRecord(delivery, mono, this.policy.maxDeliveries === Infinity);
+        bytes += delivery.bytes || delivery.unloadedBytes;
+        this.rate.started(mono);
+        this.taken += 1;
+        deliveries.push(delivery);
+      }
+      if (deliveries.length === 0) continue;
+      taken.push({ leases, deliveries });
+      this.partitions.delete(partition);
+      this.partitions.set(partition, leases);
+    }
+    return taken.length > 0 ? taken : undefined;
+  }
+
+  /** The lanes in the order in which a response takes from them. */
+  private turns(): [number, LaneLeases][] {
+    const turns = Array.from(this.partitions);
+    const at = turns.findIndex(([, leases]) => leases === this.passedOver);
+    return at > 0 ? [...turns.splice(at, 1), ...turns] : turns;
+  }
+
+  /** A delivery that was passed over goes first. Otherwise new ones could hold it up for ever. */
+  private takeFrom(leases: LaneLeases, now: number, isFull: boolean): Delivery | undefined {
+    if (leases !== this.passedOver) return leases.lane.take(now, isFull);
+    this.passedOver = undefined;
+    return leases.lane.take(now, true) ?? leases.lane.take(now, isFull);
+  }
+
+  private async give(
+    taken: readonly Taken[],
+    { leaseMs, maxBytes }: Demand,
+    signal?: AbortSignal,
+  ): Promise<readonly LeasedRun[]> {
+    const count = taken.reduce((sum, { deliveries }) => sum + deliveries.length, 0);
+    if (count >= BULK_EVENTS) await this.services.bulk.turn();
+    const failed = await loadRecords(taken, maxBytes);
+    const { now } = this;
+    const isWanted = !signal?.aborted && !this.halted;
+    const given = taken.flatMap(({ leases, deliveries }) => {
+      const mayGrant = isWanted && leases.owned.mayDeliver;
+      const granted = mayGrant ? deliveries.filter((each) => leases.mayGrant(each)) : [];
+      // Backwards, because each goes to the front of its lane.
+      for (const delivery of deliveries.toReversed()) {
+        if (mayGrant && leases.mayGrant(delivery)) continue;
+        leases.lane.putBack(delivery, failed.has(leases) ? now + LOAD_AGAIN_MS : now);
+      }
+      return leases.grant(granted, now, leaseMs ?? this.policy.leaseMs);
+    });
+    this.taken -= count;
+    if (given.length > 0) this.heldSince = undefined;
+    for (const { leases } of taken) leases.owned.deliveryEnded();
+    this.pump();
+    if (given.length === 0 && failed.size > 0) await pause(RECHECK_MS);
+    return given;
+  }
+
+  /** Sets a timer if only time delays the next step. All other changes call `pump`. */
+  private planWake(now: number, mono: number): void {
+    const isAsked = this.polls.size + this.watchers.size > 0;
+    let inMs = (this.readsUntil ?? Infinity) - mono;
+    const consider = (ms: number): void => {
+      if (ms > 0) inMs = Math.min(inMs, ms);
+    };
+    if (this.readsOn) consider(this.delayed.recallAt - now);
+    const rateMs = this.nextOfRate(mono) - mono;
+    if (isAsked) consider(rateMs === Infinity || !this.saves ? RECHECK_MS : rateMs);
+    for (const { lane, owned } of this.partitions.values()) {
+      consider((lane.nextLeaseEnd ?? Infinity) - now);
+      if (isAsked) consider(owned.mayDeliver ? (lane.nextDue ?? Infinity) - now : RECHECK_MS);
+    }
+    this.wake(mono + inMs, mono);
+  }
+}
+
+const areKnown = (verdicts: readonly (Verdict | Promise<Verdict>)[]): verdicts is Verdict[] =>
+  verdicts.every((verdict) => typeof verdict === 'string');
+
+/** Loads missing records until there are enough bytes. @returns the lanes in which that failed */
+async function loadRecords(
+  taken: readonly Taken[],
+  maxBytes: number,
+): Promise<ReadonlySet<LaneLeases>> {
+  const failed = new Set<LaneLeases>();
+  let bytes = 0;
+  for (const { leases, deliveries } of taken) {
+    for (const delivery of deliveries) {
+      if (bytes >= maxBytes) return failed;
+      const mustLoad = !leases.owned.decoding.isLoaded(delivery) && !failed.has(leases);
+      if (mustLoad && !(await leases.load(delivery))) failed.add(leases);
+      bytes += delivery.bytes;
+    }
+  }
+  return failed;
+}

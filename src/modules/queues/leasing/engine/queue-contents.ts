@@ -1,0 +1,79 @@
+/** Counts and lists the messages of a queue, and leaves them where they are. */
+import type { QueueCounts } from '#kafka/contracts/lease-shapes.js';
+import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { LaneLeases } from './lane-leases.js';
+import { ReadEvent } from '#shared/delivery/engine/read-event.js';
+import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
+
+/**
+ * Counts the unfinished deliveries of lanes.
+ * @param isFull whether new events must wait, because too many are outstanding
+ * @throws LogUnavailable, or an error of the store
+ */
+export async function countsOf(
+  lanes: readonly LaneLeases[],
+  records: RecordLoader,
+  now: number,
+  isFull: boolean,
+): Promise<QueueCounts> {
+  const counts = { ready: 0, leased: 0, delayed: 0, blocked: 0, available: 0 };
+  const unreadFrom: Record<number, number> = {};
+  const stopped: number[] = [];
+  const dueTimes: Promise<number>[] = [];
+  for (const leases of lanes) {
+    const { position, isOutOfRows } = leases.lane;
+    const { name } = leases.owned.owner;
+    unreadFrom[name.partition] = leases.unreadFrom;
+    const census = leases.lane.census(now, isFull);
+    for (const state of Object.keys(counts) as (keyof typeof counts)[])
+      counts[state] += census[state];
+    const moves = census.available + census.leased > 0 || position.followsLive;
+    if (isFull || isOutOfRows || !(moves || leases.catchesUp)) stopped.push(name.partition);
+    for (const delivery of census.oldest) {
+      const loading = eventOf(leases, delivery, records);
+      dueTimes.push(loading.then((event) => (event ? leases.dueSince(event) : Infinity)));
+    }
+  }
+  const oldestAt = Math.min(...(await Promise.all(dueTimes)));
+  return { ...counts, unreadFrom, stopped, oldestAt: oldestAt === Infinity ? null : oldestAt };
+}
+
+/**
+ * The events that wait for a worker: the first of each partition, then the second, and so on.
+ * @throws LogUnavailable, RegistryUnavailable, or an error of the store
+ */
+export async function* readyEventsOf(
+  lanes: readonly LaneLeases[],
+  records: RecordLoader,
+  now: number,
+): AsyncGenerator<ReadEvent> {
+  const ready = lanes.flatMap((leases) =>
+    [...leases.lane.messageStates(now)]
+      .flatMap(([delivery, state]) => (state === 'ready' ? [delivery] : []))
+      .sort((one, other) => one.offset - other.offset)
+      .map((delivery, rank) => ({ leases, delivery, rank })),
+  );
+  for (const { leases, delivery } of ready.sort((one, other) => one.rank - other.rank)) {
+    // Kafka may have erased the event since the lane has read it.
+    const event = await eventOf(leases, delivery, records, delivery.hasCachedRecord);
+    if (event !== undefined) yield await leases.owned.decoding.of(event, delivery);
+  }
+}
+
+/** Counts need no schema, so it decodes nothing. Undefined: the event is gone. Its next delivery records the gap. */
+async function eventOf(
+  { owned }: LaneLeases,
+  delivery: Delivery,
+  records: RecordLoader,
+  readsAgain = false,
+): Promise<ReadEvent | undefined> {
+  const { topicId, offset } = delivery;
+  try {
+    const record =
+      (readsAgain ? undefined : delivery.record) ?? (await records.read(owned, delivery));
+    return ReadEvent.at(record, { ...owned.owner.name, topicId, offset });
+  } catch (error) {
+    if (error instanceof RecordMissing) return undefined;
+    throw error;
+  }
+}

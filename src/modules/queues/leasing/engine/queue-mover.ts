@@ -1,0 +1,157 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import { messageOf } from '#common/errors/message-of.js';
+import type { CloudEvent } from '#common/events/cloud-event.js';
+import { problemOf } from '#common/http/problem.js';
+import type { AttemptFault, DeadLetterSummary } from '#kafka/contracts/delivery-shapes.js';
+import { ReadEvent } from '#shared/delivery/engine/read-event.js';
+import {
+  FIRST_DEAD,
+  type DeadLetterStore,
+  type StoredDeadLetter,
+} from '#shared/delivery/persistence/dead-letter.store.js';
+import { isFinal } from '#shared/publishing/is-final.js';
+
+const PAGE = { letters: 200, bytes: 1024 * 1024 };
+const FIRST_PAUSE_MS = 1_000;
+const LONGEST_PAUSE_MS = 60_000;
+
+/** What the mover of one queue needs. */
+export interface MoverPorts {
+  readonly store: Pick<DeadLetterStore, 'listWithRecords' | 'removeMoved' | 'setMoveErrors'>;
+  /** Stores the queue's state. @returns false if that failed, or this process is not its owner */
+  save(): Promise<boolean>;
+  /** The event to publish. It rejects if the letter must stay. */
+  eventOf(read: ReadEvent, letter: DeadLetterSummary): Promise<CloudEvent>;
+  /** Like `IngestClient.publish`. */
+  publish(event: CloudEvent, deduplicationKey: string): Promise<unknown>;
+  /** Gets the numbers of letters after each page. */
+  count(moved: number, failed: number): void;
+  warn(reason: string): void;
+  monotonicMs(): number;
+}
+
+/** A letter that the topic refuses frees its key. A missing topic says nothing about the letter. */
+const holdsKey = (error: unknown): boolean => !isFinal(error) || problemOf(error).status === 404;
+
+/**
+ * Moves the dead letters of one queue to its dead-letter topic, oldest first. It passes those that
+ * fail, and begins again with them after a pause.
+ */
+export class QueueMover {
+  private hasNews = true;
+  /** The letters up to here have failed. */
+  private after = FIRST_DEAD;
+  /** The errors of failed letters that the later ones of their keys wait for. */
+  private readonly held = new Map<string, unknown>();
+  private hasFailed = false;
+  /** Monotonic. */
+  private retryAt = Infinity;
+  private pauseMs = FIRST_PAUSE_MS;
+  private warnedAt = -Infinity;
+
+  constructor(
+    private readonly uid: string,
+    private readonly ports: MoverPorts,
+  ) {}
+
+  /** Makes the next run look for new letters. */
+  notify(): void {
+    this.hasNews = true;
+  }
+
+  /**
+   * Moves what is new or due. Without either, it makes no query. Calls must not overlap.
+   * @throws an error of the store; the next run goes on
+   */
+  async run(stopped: AbortSignal): Promise<void> {
+    const isRetry = this.ports.monotonicMs() >= this.retryAt;
+    if (!isRetry && !this.hasNews) return;
+    if (isRetry) {
+      this.after = FIRST_DEAD;
+      this.held.clear();
+      this.hasFailed = false;
+      this.retryAt = Infinity;
+    }
+    this.hasNews = false;
+    let isDone = false;
+    try {
+      isDone = await this.movePages(stopped, isRetry);
+    } finally {
+      this.hasNews ||= !isDone;
+    }
+    if (!this.hasFailed) this.pauseMs = FIRST_PAUSE_MS;
+    else if (this.retryAt === Infinity) {
+      this.retryAt = this.ports.monotonicMs() + this.pauseMs;
+      this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);
+    }
+  }
+
+  /** @returns whether it has reached the last letter */
+  private async movePages(stopped: AbortSignal, isRetry: boolean): Promise<boolean> {
+    for (;;) {
+      const letters = await this.ports.store.listWithRecords(this.uid, PAGE, this.after);
+      if (letters.length === 0) return true;
+      // A checkpoint whose response was lost is written again, and would bring a removed row back.
+      if (!(await this.ports.save()) || stopped.aborted) return false;
+      const moved = await this.record(letters, await this.publish(letters));
+      if (isRetry && moved > 0) this.pauseMs = FIRST_PAUSE_MS;
+      const { id, deadAt } = letters.at(-1)!.summary;
+      if (this.hasFailed) this.after = { id, deadAt: new Date(deadAt) };
+    }
+  }
+
+  private async publish(letters: readonly StoredDeadLetter[]) {
+    const reads = letters.map(({ record, position }) => ReadEvent.at(record, position));
+    // All events first, so that the calls below keep the order of the letters.
+    const events = await Promise.allSettled(
+      reads.map((read, at) => this.ports.eventOf(read, letters[at]!.summary)),
+    );
+    const calls = events.map(async (event, at) => {
+      const { orderKey } = reads[at]!;
+      const { id, deadAt } = letters[at]!.summary;
+      try {
+        if (orderKey !== null && this.held.has(orderKey)) throw this.held.get(orderKey);
+        if (event.status === 'rejected') throw event.reason;
+        // A redriven event keeps its row, so the id alone would drop its next dead letter.
+        await this.ports.publish(event.value, `dead letter ${this.uid} ${id} ${deadAt}`);
+      } catch (error) {
+        this.hasFailed = true;
+        if (orderKey !== null && holdsKey(error)) this.held.set(orderKey, error);
+        throw error;
+      }
+    });
+    return Promise.allSettled(calls);
+  }
+
+  /** Removes the moved letters, and notes why the others stay. @returns how many have moved */
+  private async record(
+    letters: readonly StoredDeadLetter[],
+    outcomes: readonly PromiseSettledResult<void>[],
+  ): Promise<number> {
+    const moved: DeadLetterSummary[] = [];
+    const errors = new Map<string, AttemptFault>();
+    for (const [at, { summary }] of letters.entries()) {
+      const outcome = outcomes[at]!;
+      if (outcome.status === 'fulfilled') {
+        moved.push(summary);
+        continue;
+      }
+      const { code, detail: message } = problemOf(outcome.reason).body;
+      if (isDeepStrictEqual(summary.moveError, { code, message })) continue;
+      errors.set(summary.id, { code, message });
+      this.warn(outcome.reason);
+    }
+    await this.ports.store.removeMoved(this.uid, moved);
+    this.ports.count(moved.length, letters.length - moved.length);
+    await this.ports.store.setMoveErrors(errors);
+    return moved.length;
+  }
+
+  private warn(error: unknown): void {
+    const now = this.ports.monotonicMs();
+    if (now < this.warnedAt + LONGEST_PAUSE_MS) return;
+    this.warnedAt = now;
+    this.ports.warn(messageOf(error));
+  }
+}

@@ -1,0 +1,207 @@
+import type { Settlement, SettleResult } from '#kafka/contracts/lease-shapes.js';
+import { promise } from '#shared/delivery/core/testing/ledger.js';
+import type { SimulatedEvent } from '#shared/delivery/engine/testing/engine-simulation.js';
+import type { LeasedEvent } from './leased-event.js';
+
+export const MAX_DELIVERIES = 3;
+
+/** `unsure`: an ack got no `ok`, so it may count or not. */
+type Fate = 'open' | 'unsure' | 'finished' | 'dead';
+
+interface Message extends Pick<SimulatedEvent, 'key' | 'tenant'> {
+  /** Whether the filter that is valid at its offset lets it through. */
+  readonly isWanted: boolean;
+  /** Whether an outdated filter was applied to it, so that it comes late, or although unwanted. */
+  readonly hasStaleFilter: boolean;
+  readonly firstDue: number;
+  fate: Fate;
+  due: number;
+  /** Deliveries that have counted. */
+  count: number;
+  /** Those of them whose lease expired. */
+  expired: number;
+  lease?:
+    | {
+        readonly of: LeasedEvent;
+        readonly since: number;
+        endsAt: number;
+        readonly isResumed?: true;
+      }
+    | undefined;
+  /** The last lease that has counted, and the counts before that. */
+  ended?:
+    | { readonly of: LeasedEvent; readonly count: number; readonly expired: number }
+    | undefined;
+  firstDeliveredAt?: number;
+}
+
+/** A plain queue in memory. It checks what the real one answers. Times are Unix milliseconds. */
+export class QueueModel {
+  readonly messages: Message[] = [];
+  /** All leases that workers ever got. */
+  readonly receipts: LeasedEvent[] = [];
+  /** The receipts before this index are older than the last seek. */
+  private validFrom = 0;
+
+  constructor(private readonly ordered: boolean) {}
+
+  get unfinished(): readonly number[] {
+    return this.messages.flatMap(({ fate, isWanted }, offset) =>
+      fate === 'open' && isWanted ? [offset] : [],
+    );
+  }
+
+  publish(
+    message: Pick<Message, 'key' | 'tenant' | 'isWanted' | 'hasStaleFilter' | 'firstDue'>,
+  ): void {
+    this.messages.push({ ...message, fate: 'open', due: message.firstDue, count: 0, expired: 0 });
+  }
+
+  /** @param knowsFilter whether the owner knows the newest filter */
+  received(leased: LeasedEvent, now: number, knowsFilter: boolean): void {
+    const { offset } = leased;
+    const message = this.messages[offset]!;
+    const { fate, lease, due, count, key, tenant } = message;
+    promise(fate === 'open' || fate === 'unsure', `${offset} is ${fate}, but came back`);
+    promise(message.isWanted || message.hasStaleFilter, `the filter excludes ${offset}`);
+    promise(lease === undefined, `two workers have ${offset}`);
+    promise(due <= now, `${offset} came too early`);
+    promise(fate === 'unsure' || leased.deliveryCount === count + 1, `${offset} has a wrong count`);
+    promise(
+      fate === 'unsure' || leased.alone === message.expired >= 2,
+      `${offset} has a wrong mark "alone" after ${message.expired} expired leases`,
+    );
+    for (const [at, other] of this.messages.entries()) {
+      if (!this.ordered || key === undefined || other.key !== key) continue;
+      if (other.tenant !== tenant) continue;
+      promise(other.lease === undefined, `workers have ${at} and ${offset}, of one key`);
+      const isOwed =
+        other.fate === 'open' && other.isWanted && (knowsFilter || !other.hasStaleFilter);
+      promise(at >= offset || !isOwed, `${offset} came before ${at}, of its key`);
+    }
+    if (leased.deliveryCount === 1) message.firstDeliveredAt = now;
+    promise(
+      leased.firstDeliveredAt === message.firstDeliveredAt,
+      `${offset} has a wrong first time`,
+    );
+    message.fate = 'open';
+    // After an ack that did not count, the lease has gone on and may have expired.
+    message.expired += leased.deliveryCount - 1 - count;
+    message.count = leased.deliveryCount - 1;
+    message.lease = { of: leased, since: now, endsAt: leased.endsAt };
+    this.receipts.push(leased);
+  }
+
+  settled(
+    leased: LeasedEvent,
+    settlement: Settlement,
+    result: SettleResult | undefined,
+    now: number,
+  ): void {
+    const message = this.messages[leased.offset]!;
+    if (result === 'done' && (settlement.verb === 'extend' || settlement.verb === 'nack'))
+      this.resume(message, leased, now);
+    const expected = this.expected(leased, message, settlement);
+    // The owner may have forgotten a later lease that has ended.
+    const newest = this.receipts.findLast(({ offset }) => offset === leased.offset);
+    const isOvertaken = message.fate === 'open' && newest !== leased && result === 'leased-again';
+    const isAny = (message.fate === 'unsure' || isOvertaken) && expected !== 'outdated';
+    promise(
+      result === expected || isAny,
+      `${settlement.verb} of ${leased.offset}: ${result}, not ${expected}`,
+    );
+    if (result !== 'done') return;
+    if (settlement.verb === 'extend') {
+      if (message.lease) message.lease.endsAt = now + settlement.leaseMs!;
+      return;
+    }
+    if (settlement.verb === 'nack') this.noteEnd(message);
+    else message.ended = undefined;
+    message.lease = undefined;
+    if (settlement.verb === 'ack') message.fate = 'finished';
+    if (settlement.verb === 'reject') message.fate = 'dead';
+    if (settlement.verb === 'nack') this.fail(message, now + settlement.delayMs!);
+  }
+
+  /** An ack got no `ok`. */
+  doubt(leased: LeasedEvent): void {
+    const message = this.messages[leased.offset]!;
+    if (message.fate !== 'open' || this.expected(leased, message, { verb: 'ack' }) !== 'done')
+      return;
+    message.fate = 'unsure';
+    this.noteEnd(message);
+    message.lease = undefined;
+  }
+
+  /** Ends the leases that have run out. */
+  expire(now: number): void {
+    for (const message of this.messages) {
+      if (message.lease === undefined || message.lease.endsAt > now) continue;
+      this.noteEnd(message);
+      message.expired += 1;
+      this.fail(message, now);
+    }
+  }
+
+  /** A crash ends the leases that are not stored. @param storedBefore older leases must be stored */
+  crash(storedBefore: number, isStored: (leased: LeasedEvent) => boolean): void {
+    for (const [offset, message] of this.messages.entries()) {
+      if (message.lease === undefined || isStored(message.lease.of)) continue;
+      promise(message.lease.since > storedBefore, `the old lease of ${offset} was not stored`);
+      message.lease = undefined;
+    }
+  }
+
+  seek(to: number): void {
+    this.validFrom = this.receipts.length;
+    for (const [offset, message] of this.messages.entries()) {
+      const fate = offset < to ? 'finished' : 'open';
+      this.messages[offset] = {
+        ...message,
+        fate,
+        count: 0,
+        expired: 0,
+        due: message.firstDue,
+        lease: undefined,
+        ended: undefined,
+      };
+    }
+  }
+
+  private expected(
+    leased: LeasedEvent,
+    { lease, fate }: Message,
+    { verb }: Settlement,
+  ): SettleResult {
+    if (this.receipts.indexOf(leased) < this.validFrom) return 'outdated';
+    if (lease?.of === leased) return 'done';
+    if (verb !== 'ack') return 'ended';
+    if (lease !== undefined) return 'leased-again';
+    return fate === 'dead' ? 'dead' : 'done';
+  }
+
+  private noteEnd(message: Message): void {
+    const { lease, count, expired } = message;
+    if (lease !== undefined) message.ended = { of: lease.of, count, expired };
+  }
+
+  /** The owner may let an ended lease go on, if no worker has its message or its key. */
+  private resume(message: Message, leased: LeasedEvent, now: number): void {
+    const { ended, lease, fate, key, tenant } = message;
+    if (ended?.of !== leased || lease !== undefined || fate === 'dead') return;
+    const hasKey = (other: Message) => other.lease && other.key === key && other.tenant === tenant;
+    promise(
+      !this.ordered || key === undefined || !this.messages.some(hasKey),
+      `two workers have the key of ${leased.offset}`,
+    );
+    Object.assign(message, { fate: 'open', count: ended.count, expired: ended.expired, due: now });
+    message.lease = { of: leased, since: now, endsAt: now, isResumed: true };
+  }
+
+  private fail(message: Message, due: number): void {
+    message.lease = undefined;
+    message.count += 1;
+    message.due = due;
+    if (message.count >= MAX_DELIVERIES && message.fate === 'open') message.fate = 'dead';
+  }
+}

@@ -1,0 +1,216 @@
+import { setImmediate as turn } from 'node:timers/promises';
+
+import type { Settlement } from '#kafka/contracts/lease-shapes.js';
+import { promise } from '#shared/delivery/core/testing/ledger.js';
+import { PARTITION } from '#shared/delivery/core/testing/store-model.js';
+import {
+  TOPIC_ID,
+  type SimulatedEvent,
+} from '#shared/delivery/engine/testing/engine-simulation.js';
+import { eventsOf, runsOf, type LeasedEvent } from './leased-event.js';
+import type { WriteOutcome } from '#shared/delivery/engine/testing/memory-store.js';
+import { MAX_DELIVERIES, QueueModel } from './queue-model.js';
+import { QueueSimulation } from './queue-simulation.js';
+
+const LEASE_MS = 3_000;
+const ACK = { verb: 'ack' } as const;
+
+/** The settings of the queue. */
+export interface RunOptions {
+  readonly ordered: boolean;
+  readonly maxOutstanding: number;
+  /** Whether its topic decodes; default: no. */
+  readonly decodes?: boolean;
+}
+
+/** Does each step with the real queue and with its model. A broken promise throws. */
+export class QueueRun {
+  readonly simulation: QueueSimulation;
+  readonly model: QueueModel;
+  private wantedType: string | null = null;
+  private knowsFilter = true;
+  private savedAt = 0;
+
+  constructor(private readonly options: RunOptions) {
+    this.simulation = new QueueSimulation({
+      ...options,
+      schedule: { pausesMs: [], jitter: 0 },
+      maxDeliveries: MAX_DELIVERIES,
+      maxPerSecond: null,
+      leaseMs: LEASE_MS,
+    });
+    this.simulation.registry.isUsed = options.decodes === true;
+    this.model = new QueueModel(options.ordered);
+  }
+
+  async publish(events: readonly SimulatedEvent[]): Promise<void> {
+    for (const event of events) {
+      const { key, tenant, type, delayMs } = event;
+      const isWanted = (this.wantedType ?? type) === type;
+      this.model.publish({
+        key,
+        tenant,
+        isWanted,
+        hasStaleFilter: !this.knowsFilter,
+        firstDue: this.simulation.now + delayMs,
+      });
+      this.simulation.publish(event);
+    }
+    await turn();
+  }
+
+  async receive(maxEvents: number, signal?: AbortSignal): Promise<readonly LeasedEvent[]> {
+    const { subscriber } = this.simulation.owner;
+    const demand = { maxEvents, maxBytes: 10_000, waitMs: 0, leaseMs: null };
+    const runs = await subscriber.receive(demand, signal);
+    for (const { event, offset } of runs.flatMap(({ events }) => events))
+      promise(this.simulation.hasPresentForm(event), `${offset} came in the wrong form`);
+    const given = eventsOf(runs);
+    promise(given.length <= 1 || !given.some(({ alone }) => alone), 'a message did not come alone');
+    for (const leased of given) this.model.received(leased, this.simulation.now, this.knowsFilter);
+    const { length } = this.model.messages.filter(({ lease }) => lease && !lease.isResumed);
+    promise(length <= this.options.maxOutstanding, `${length} messages are leased`);
+    return given;
+  }
+
+  /** @param age 0: the newest receipt */
+  settle(age: number, settlement: Settlement): Promise<void> {
+    return this.settleMany([age], settlement);
+  }
+
+  /** One request settles several messages: whole runs, parts of runs, old and new ones. */
+  async settleMany(ages: readonly number[], settlement: Settlement): Promise<void> {
+    const chosen = ages.flatMap((age) => this.receiptOf(age) ?? []);
+    // The model cannot tell which of two receipts of a message the owner applies first.
+    const many = [...new Map(chosen.map((leased) => [leased.offset, leased])).values()];
+    if (many.length === 0) return;
+    const results = await this.simulation.owner.subscriber.settle(runsOf(many), settlement);
+    promise(results.length === many.length, `${many.length} receipts got ${results.join()}`);
+    for (const [index, leased] of many.entries())
+      this.model.settled(leased, settlement, results[index], this.simulation.now);
+  }
+
+  /** An ack waits for a slow store. Another worker must not get the key's next message meanwhile. */
+  async ackSlowly(age: number, outcome: WriteOutcome, crashes: boolean): Promise<void> {
+    const leased = this.receiptOf(age);
+    if (leased === undefined) return;
+    const { store, owner } = this.simulation;
+    await owner.subscriber.counts();
+    let respond!: (outcome: WriteOutcome) => void;
+    store.outcome = new Promise((resolve) => (respond = resolve));
+    const acking = owner.subscriber.settle(runsOf([leased]), ACK);
+    await turn();
+    // The ack has freed its slot among the outstanding messages.
+    if (this.options.maxOutstanding > 100) await this.receive(1, AbortSignal.timeout(2));
+    respond(outcome);
+    const [result] = await acking;
+    store.outcome = 'stored';
+    if (result === 'not-saved') this.model.doubt(leased);
+    else this.model.settled(leased, ACK, result, this.simulation.now);
+    await (crashes ? this.crash() : owner.save());
+  }
+
+  /** Time passes. The first checkpoint after it fails if there is an ack to come before the second. */
+  async wait(ms: number, ackAge: number | null): Promise<void> {
+    const { simulation } = this;
+    simulation.now += ms;
+    simulation.owner.subscriber.pump();
+    this.model.expire(simulation.now);
+    await turn();
+    if (ackAge === null || this.model.receipts.length === 0) await simulation.owner.save();
+    else {
+      simulation.store.outcome = 'failed';
+      await simulation.owner.save();
+      simulation.store.outcome = 'stored';
+      await this.settle(ackAge, ACK);
+    }
+    this.savedAt = simulation.now;
+  }
+
+  async crash(): Promise<void> {
+    await this.simulation.kill();
+    await this.takeOver(this.savedAt - 1_000);
+  }
+
+  async handOver(): Promise<void> {
+    await this.simulation.owner.engine.onRevoked([PARTITION]);
+    await this.simulation.kill();
+    await this.takeOver(Infinity);
+  }
+
+  /** Another process claims the partition. An `ok` of the former one, which runs on, must hold too. */
+  async ackAtFormerOwner(age: number): Promise<void> {
+    const former = this.simulation.owner;
+    await this.takeOver(this.savedAt - 1_000);
+    const leased = this.receiptOf(age);
+    const [result] = await former.subscriber.settle(runsOf(leased ? [leased] : []), ACK);
+    if (result === 'done') this.model.settled(leased!, ACK, result, this.simulation.now);
+    await this.simulation.kill(former);
+  }
+
+  async seek(position: number): Promise<void> {
+    await this.learnFilter();
+    const offset = position % (this.model.messages.length + 1);
+    await this.simulation.seek(offset);
+    this.model.seek(offset);
+  }
+
+  /** The owner learns of it later. */
+  async changeFilter(type: string | null): Promise<void> {
+    const { state, records } = this.simulation;
+    const filter = type === null ? null : { exact: { type } };
+    const revision = { number: state.filters.length + 1, from: { 0: records.length }, filter };
+    this.simulation.state = { ...state, filters: [...state.filters, revision] };
+    this.wantedType = type;
+    this.knowsFilter = false;
+  }
+
+  async learnFilter(): Promise<void> {
+    this.simulation.announce();
+    this.knowsFilter = true;
+  }
+
+  /** The registry goes away or comes back. */
+  async setRegistry(state: 'up' | 'down'): Promise<void> {
+    this.simulation.registry.state = state;
+  }
+
+  /** Workers finish everything. No message may be missing, and none may come back after a crash. */
+  async drain(): Promise<void> {
+    await this.setRegistry('up');
+    await this.learnFilter();
+    await this.crash();
+    for (let idle = 0; idle < 3 || (idle < 50 && this.model.unfinished.length > 0); idle += 1) {
+      await this.wait(LEASE_MS, null);
+      for (const age of (await this.receive(100)).keys()) {
+        await this.settle(age, ACK);
+        idle = 0;
+      }
+    }
+    promise(this.model.unfinished.length === 0, `${this.model.unfinished.join()} never came`);
+    for (const [offset, { fate }] of this.model.messages.entries()) {
+      const row = this.simulation.store.model.row(TOPIC_ID, offset);
+      promise(
+        fate !== 'dead' || (row?.state === 'dead' && row.record !== null),
+        `the dead letter ${offset} is lost`,
+      );
+    }
+  }
+
+  private receiptOf(age: number): LeasedEvent | undefined {
+    return this.model.receipts.at(-1 - (age % this.model.receipts.length));
+  }
+
+  private async takeOver(storedBefore: number): Promise<void> {
+    const { model: stored } = this.simulation.store;
+    for (const { state, record } of stored.rows.values()) {
+      promise(state === 'dead' || record === null, 'a row contains a payload');
+    }
+    await this.simulation.takeOver();
+    this.knowsFilter = true;
+    this.model.crash(storedBefore, ({ name, offset }) => {
+      const row = stored.row(TOPIC_ID, offset);
+      return row?.lease?.number === name.number && row.lease.ownerEpoch === name.ownerEpoch;
+    });
+  }
+}

@@ -1,0 +1,45 @@
+import type { LogAdmin } from '#kafka/client/event-log.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import { pullLimits } from '../pull-delivery.js';
+import type { PullPolicy } from '#shared/delivery/engine/ports.js';
+import { PullSubscriber } from '../pull-subscriber.js';
+import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
+import { EngineSimulation, TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
+
+/** The policy's answer to an event with a negative delay. */
+export const DELAY_FAULT = { code: 'QUEUES.DELAY_INVALID', message: 'It is negative.' };
+
+/** Processes that take turns to own one queue. */
+export class QueueSimulation extends EngineSimulation<PullSubscriber> {
+  /** Kafka's answer to where the log ends. A test may replace it. */
+  offsetsOfTopics: LogAdmin['offsetsOfTopics'] = async () => {
+    const offsets = new Map([[0, this.records.length]]);
+    return new Map([[this.state.topic, { topicId: TOPIC_ID, offsets }]]);
+  };
+
+  constructor(
+    readonly policy: Omit<PullPolicy, 'delayMsOf'>,
+    maxPending = pullLimits.maxPending,
+  ) {
+    // Small windows make lanes leave and rejoin the live reader often.
+    const small = { maxWaiting: 5, catchUpWaiting: 4, catchUpBytes: 8_000, lookAhead: 12 };
+    const lane = { ...pullLimits.lane, ...small, catchUpReady: 1 };
+    super({ ...pullLimits, maxPending, lane });
+  }
+
+  protected createSubscriber(state: SubscriptionState, shared: SubscriberServices): PullSubscriber {
+    const policy: PullPolicy = {
+      ...this.policy,
+      delayMsOf: ({ extensions: { delay } }) => (Number(delay) < 0 ? DELAY_FAULT : Number(delay)),
+    };
+    return new PullSubscriber(state, {
+      ...shared,
+      policies: { policyOf: () => policy },
+      delayedRows: this.store,
+      deadLetters: this.store,
+      admin: this,
+      counts: new DeliveryCounts(),
+    });
+  }
+}

@@ -1,0 +1,44 @@
+import { GroupCommit } from '#common/async/group-commit.js';
+import { within } from '#common/async/wait.js';
+import { messageOf } from '#common/errors/message-of.js';
+import type { LogAdmin, TopicOffsets } from '#kafka/client/event-log.js';
+import { LogUnavailable } from '#kafka/client/log.errors.js';
+import type { DeliveryLog } from '#shared/delivery/engine/ports.js';
+
+/** The services that finding a topic's end needs. */
+export interface TopicEndServices {
+  readonly admin: Pick<LogAdmin, 'offsetsOfTopics'>;
+  readonly log: DeliveryLog;
+}
+
+/** Asks Kafka where a topic ends. Concurrent callers share a lookup, so they cannot flood it. */
+export class TopicEnd {
+  private readonly lookups = new GroupCommit(() =>
+    this.services.admin.offsetsOfTopics([this.topic], 'latest'),
+  );
+  private isFailing = false;
+
+  constructor(
+    private readonly topic: string,
+    private readonly services: TopicEndServices,
+  ) {}
+
+  /** The readable end at some moment after the call; undefined: Kafka does not say in time. Never rejects. */
+  async find(withinMs: number): Promise<TopicOffsets | undefined> {
+    // One caller is enough to wait for a silent broker.
+    if (this.isFailing && !this.lookups.isIdle) return undefined;
+    try {
+      const late = (): Error => new LogUnavailable('Kafka is slow to say where the topic ends.');
+      const ends = await within(withinMs, this.lookups.run(null, 1), late);
+      this.isFailing = false;
+      return ends.get(this.topic);
+    } catch (error) {
+      if (!this.isFailing)
+        this.services.log.warn(
+          `Short polls may miss new events of ${this.topic}: ${messageOf(error)}`,
+        );
+      this.isFailing = true;
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,106 @@
+import type { Counter } from 'prom-client';
+
+import type {
+  QueueCounts,
+  Demand,
+  Hold,
+  LeasedMessage,
+  LeasedOffsets,
+  Settlement,
+  SettleResult,
+} from '#kafka/contracts/lease-shapes.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { PullSubscriber } from '../engine/pull-subscriber.js';
+import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
+import {
+  addPeeked,
+  endList,
+  leasedMessages,
+  messagesOfRun,
+  startList,
+  type LeasedMessages,
+} from '../../domain/message-list.js';
+import { ResultsNotSaved } from '../../domain/queues.errors.js';
+import type { Receipts } from '../../domain/receipt.js';
+import type { QueueOwner } from './queue-owner.js';
+import type { QueueSpans } from './queue-spans.js';
+
+const WATCH_MS = 2_000;
+
+/** This process as the owner of a queue. It turns the engine's events into messages. */
+export class LocalOwner implements QueueOwner {
+  constructor(
+    private readonly subscriber: PullSubscriber,
+    private readonly isOwned: () => boolean,
+    private readonly receipts: Receipts,
+    private readonly counter: Counter<'verb'>,
+    private readonly spans?: QueueSpans,
+  ) {}
+
+  get queue(): SubscriptionState {
+    return this.subscriber.state;
+  }
+
+  async receive(demand: Demand, signal?: AbortSignal): Promise<LeasedMessages> {
+    if (!this.subscriber.saves) throw new ResultsNotSaved();
+    const runs = await this.subscriber.receive(demand, signal);
+    const messages = leasedMessages(this.subscriber.state, runs, this.receipts, demand.maxBytes);
+    // The engine has counted the bytes of records, and their JSON is longer.
+    const { surplus, count } = messages;
+    if (surplus.length > 0) await this.subscriber.settle(surplus, { verb: 'release' });
+    this.counter.inc({ verb: 'receive' }, count);
+    this.spans?.received(this.subscriber.state, runs, count);
+    return messages;
+  }
+
+  /** Like `receive`, for another module. @throws ResultsNotSaved */
+  async lease(demand: Demand): Promise<readonly LeasedMessage[]> {
+    if (!this.subscriber.saves) throw new ResultsNotSaved();
+    const runs = await this.subscriber.receive(demand);
+    const messages = runs.flatMap((run) => messagesOfRun(this.queue.uid, run, this.receipts));
+    this.counter.inc({ verb: 'receive' }, messages.length);
+    this.spans?.received(this.queue, runs, messages.length);
+    return messages;
+  }
+
+  /** Waits up to 2 s until `receive` would have an answer. Leases nothing. */
+  async watch(): Promise<boolean> {
+    return !this.subscriber.saves || this.subscriber.whenReady(WATCH_MS);
+  }
+
+  async settle(
+    leases: readonly LeasedOffsets[],
+    settlement: Settlement,
+  ): Promise<readonly SettleResult[]> {
+    const settling = this.subscriber.settle(leases, settlement);
+    this.spans?.settling(this.subscriber.state, leases, settlement, settling);
+    const results = await settling;
+    this.counter.inc(
+      { verb: settlement.verb },
+      results.filter((result) => result === 'done').length,
+    );
+    return results;
+  }
+
+  async peek(limit: number): Promise<string> {
+    const list = startList();
+    let count = 0;
+    for await (const event of this.subscriber.peek())
+      if (!addPeeked(list, this.subscriber.state, event) || (count += 1) === limit) break;
+    return this.unlessLost(endList(list).toString());
+  }
+
+  async hold(): Promise<Hold | null> {
+    return this.subscriber.hold();
+  }
+
+  async counts(): Promise<QueueCounts> {
+    return this.unlessLost(await this.subscriber.counts());
+  }
+
+  /** A queue that has moved to another process meanwhile looks empty here. */
+  private unlessLost<Contents>(contents: Contents): Contents {
+    if (!this.isOwned()) throw new OwnerUnavailable();
+    return contents;
+  }
+}

@@ -1,0 +1,304 @@
+import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
+import {
+  Batch,
+  BatchFill,
+  nextPauseOf,
+  type BatchLimits,
+  type StoredBatch,
+} from '#shared/delivery/core/batch.js';
+import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type {
+  CheckpointMoment,
+  LaneChanges,
+  LaneJournal,
+} from '#shared/delivery/core/lane-journal.js';
+import { Lane, type LaneOptions } from '#shared/delivery/core/lane.js';
+import { dueUnder, type PauseWithEnd } from '#shared/delivery/core/retry-schedule.js';
+
+/** The unfinished batches of a lane. Each change is stored with the lane's row. Pure. */
+class LaneBatches {
+  private batches: Batch<Delivery>[];
+  /** No batch has a higher offset, so new events need no search. */
+  private highest = -1;
+
+  constructor(
+    stored: readonly StoredBatch[],
+    private readonly journal: Pick<LaneJournal, 'rowMoved'>,
+  ) {
+    this.batches = stored.map((each) => Batch.restore(each));
+    for (const { runs } of stored) this.highest = Math.max(this.highest, runs.at(-1)?.[1] ?? -1);
+  }
+
+  get all(): readonly Batch<Delivery>[] {
+    return this.batches;
+  }
+
+  /** Returns a delivery that was read again or restored to its batch, if it has one. */
+  rejoin(delivery: Delivery): void {
+    const { offset, topicId } = delivery;
+    if (offset > this.highest) return;
+    delivery.batch = this.batches.find((one) => one.members.has(offset) && one.topicId === topicId);
+    delivery.batch?.members.set(offset, delivery);
+  }
+
+  /** Makes a new batch of deliveries, which must have one topic id and ascending offsets. */
+  form(members: readonly Delivery[]): Batch<Delivery> {
+    const batch = new Batch<Delivery>(members[0]!.topicId);
+    for (const member of members) {
+      this.remove(member);
+      member.batch = batch;
+      batch.members.set(member.offset, member);
+      this.highest = Math.max(this.highest, member.offset);
+    }
+    this.batches.push(batch);
+    this.journal.rowMoved();
+    return batch;
+  }
+
+  /** Takes a delivery out of its batch. */
+  remove(delivery: Delivery): void {
+    const { batch } = delivery;
+    if (batch === undefined) return;
+    delivery.batch = undefined;
+    batch.members.delete(delivery.offset);
+    batch.saved = false;
+    this.journal.rowMoved();
+  }
+
+  /** The batches for the lane's row. @param readsFrom the lane reads no lower offset again */
+  collect(topicId: string, readsFrom: number): readonly StoredBatch[] {
+    this.batches = this.batches.filter((batch) => !batch.isGone(topicId, readsFrom));
+    return this.batches.map((batch) => batch.toStored());
+  }
+}
+
+/** How long a batch waits for members that are read again. The log may have lost them. */
+const REREAD_MS = 5_000;
+
+/** The limits of batches, and the measure of their events. */
+export interface BatchRules {
+  readonly limits: BatchLimits;
+  /** The event's bytes in a batch. Its record must be in memory. */
+  sizeOf(delivery: Delivery): number;
+}
+
+/** Deliveries that may be sent together. */
+interface NextBatch {
+  readonly members: readonly Delivery[];
+  /** How long to wait for more members, from the reading of the first one. */
+  readonly waitMs: number;
+}
+
+/** The batch that `first` belongs to, or a new one. @param ready oldest first */
+function nextBatch(first: Delivery, ready: Iterable<Delivery>, rules: BatchRules): NextBatch {
+  if (first.batch !== undefined) {
+    const { waiting, members } = first.batch;
+    return { members: waiting, waitMs: waiting.length < members.size ? REREAD_MS : 0 };
+  }
+  const fill = new BatchFill(rules.limits);
+  const members: Delivery[] = [];
+  for (const each of ready) {
+    if (each.batch !== undefined || each.topicId !== first.topicId) continue;
+    // A lane that falls behind drops only deliveries without a row, which would tear a mixed batch.
+    if ((each.rowState === 'none') !== (first.rowState === 'none')) continue;
+    // A batch is cut to its limit again when its records are loaded.
+    if (!fill.add(each.record === undefined ? 0 : rules.sizeOf(each))) break;
+    members.push(each);
+  }
+  return { members, waitMs: fill.isFull || first.rowState !== 'none' ? 0 : rules.limits.maxWaitMs };
+}
+
+/** How long the events of batches hold the partition's floor, and so the window of other lanes. */
+const HOLDS_FLOOR_MS = 100;
+/** How much later a batch is due if its sample has no result yet. */
+const SAMPLE_MS = 250;
+
+/** The present state of a lane's subscription. */
+export interface BatchingSubscription {
+  /** Undefined: events are sent one by one. */
+  readonly batchLimits: BatchLimits | undefined;
+  readonly breakerClosed: boolean;
+}
+
+/** The moment at which a batch is taken. */
+export interface BatchMoment {
+  /** Unix milliseconds. */
+  readonly now: number;
+  readonly mono: number;
+  /** Whether a new batch closes without waiting for more events. */
+  readonly atOnce: boolean;
+}
+
+/**
+ * A lane that can send its events in batches. Events that wait for a batch, or for its response,
+ * get no rows: the lane leaves live and keeps them in memory. Without limits it is a plain lane,
+ * which reads further ahead and stays behind while the breaker is open. Pure.
+ */
+export class BatchingLane extends Lane {
+  readonly batches: LaneBatches;
+  /** When the open batch closes, Unix milliseconds. */
+  private closesAt: number | undefined;
+
+  constructor(
+    options: LaneOptions,
+    private readonly subscription: BatchingSubscription,
+  ) {
+    super(options);
+    this.batches = new LaneBatches(options.row?.batches ?? [], this.journal);
+  }
+
+  override get nextDue(): number | undefined {
+    const { nextDue } = this.queue;
+    return this.closesAt === undefined ? nextDue : Math.min(this.closesAt, nextDue ?? Infinity);
+  }
+
+  protected override get hasRoomToCatchUp(): boolean {
+    const { batchLimits, breakerClosed } = this.subscription;
+    if (batchLimits === undefined && breakerClosed) return super.hasRoomToCatchUp;
+    const crowded = batchLimits === undefined ? this.overflows : this.isCrowded(batchLimits);
+    return !this.position.followsLive && !this.rows.full && !crowded;
+  }
+
+  /** Takes the deliveries of the next request, by ascending offset; none: nothing is due. */
+  takeBatch(rules: BatchRules, moment: BatchMoment): readonly Delivery[] {
+    this.releaseHeld();
+    this.closesAt = undefined;
+    let ready: readonly Delivery[] | undefined;
+    const first = this.queue.takeTurn(moment.now, () => (ready = this.takeReady(rules, moment))[0]);
+    if (first === undefined) return [];
+    if (ready?.[0] === first) return this.formed(ready);
+    const { batch } = first;
+    if (batch === undefined || batch.sample === first) return [first];
+    const { waiting } = batch;
+    if (batch.sample?.state === 'in-flight') {
+      for (const member of [first, ...waiting]) this.queue.wait(member, moment.now + SAMPLE_MS);
+      // Other batches may be ready.
+      this.closesAt = moment.now;
+      return [];
+    }
+    this.queue.takeAll(waiting);
+    return this.formed([first, ...waiting]);
+  }
+
+  /**
+   * Lets the members of a failed batch wait. They keep their attempts. Without room for rows, they
+   * wait in the log until there is room.
+   */
+  retryTogether(members: readonly Delivery[], pause: PauseWithEnd, error: AttemptFault): void {
+    const { full } = this.rows;
+    for (const member of members.toReversed()) {
+      if (full && !this.rows.has(member)) this.putBack(member, pause.due);
+      else this.schedule(member, pause, error);
+    }
+    this.journal.rowMoved();
+  }
+
+  /** Changes when a delivery that waits for a retry is due. */
+  setDue(delivery: Delivery, due: number): void {
+    if (delivery.state !== 'retrying' || delivery.due === due) return;
+    this.queue.wait(delivery, due);
+    this.rows.keep(delivery);
+  }
+
+  /** An event that fails by itself leaves its batch. */
+  override retry(delivery: Delivery, pause: PauseWithEnd, error: AttemptFault): void {
+    this.batches.remove(delivery);
+    super.retry(delivery, pause, error);
+  }
+
+  override deadLetter(delivery: Delivery, error: AttemptFault): void {
+    this.batches.remove(delivery);
+    super.deadLetter(delivery, error);
+  }
+
+  override reschedule(): void {
+    super.reschedule();
+    this.closesAt = undefined;
+    for (const { failures, waiting, sample } of this.batches.all) {
+      const schedule = nextPauseOf(this.options.schedule(), failures);
+      for (const member of failures === 0 ? [] : waiting) {
+        const { pause, due } = member;
+        if (pause === null || due === null || member === sample) continue;
+        this.setDue(member, dueUnder(schedule, 1, { ...pause, due }));
+      }
+    }
+  }
+
+  override canRejoin(liveOffset: number, readBefore: number): boolean {
+    const { batchLimits, breakerClosed } = this.subscription;
+    if (!breakerClosed) return false;
+    if (batchLimits === undefined) return super.canRejoin(liveOffset, readBefore);
+    if (!this.hasCaughtUp(liveOffset)) return false;
+    const { reason } = this.position;
+    // With events in memory it leaves live again soon, but its former reason has ended.
+    return this.withoutRow.size === 0 || (reason !== 'batch' && this.hasRoomToCatchUp);
+  }
+
+  override review(readBefore: number, liveOffset: number): void {
+    const limits = this.subscription.batchLimits;
+    if (limits === undefined) return super.review(readBefore, liveOffset);
+    const [oldest] = this.withoutRow;
+    if (oldest === undefined) return;
+    const { followsLive, reason } = this.position;
+    const stuck = this.rows.full && oldest.readAt <= readBefore;
+    if (stuck || (followsLive && this.isCrowded(limits))) {
+      return this.goBehind(reason === null || reason === 'batch' ? 'full' : reason, liveOffset);
+    }
+    const waitedMs = readBefore + this.options.limits.settleWithinMs - oldest.readAt;
+    if (!followsLive || waitedMs < HOLDS_FLOOR_MS) return;
+    this.position.goBehind('batch', liveOffset);
+    this.position.passTo(liveOffset);
+    this.journal.rowMoved();
+  }
+
+  override collect(moment: CheckpointMoment): LaneChanges {
+    const changes = super.collect(moment);
+    const { row, coveredBelow } = changes;
+    if (row === undefined || this.batches.all.length === 0) return changes;
+    const batches = this.batches.collect(this.options.topicId, coveredBelow);
+    return { ...changes, row: { ...row, batches } };
+  }
+
+  protected override enter(delivery: Delivery): void {
+    this.batches.rejoin(delivery);
+    super.enter(delivery);
+  }
+
+  protected override forget(delivery: Delivery): void {
+    this.batches.remove(delivery);
+    super.forget(delivery);
+  }
+
+  /** Whether as many events wait in memory as may. */
+  private isCrowded({ maxEvents, maxBytes }: BatchLimits): boolean {
+    const { catchUpWaiting, catchUpBytes } = this.options.limits;
+    const { size, bytes } = this.queue;
+    return size >= maxEvents + catchUpWaiting || bytes >= maxBytes + catchUpBytes;
+  }
+
+  private takeReady(rules: BatchRules, { now, mono, atOnce }: BatchMoment): readonly Delivery[] {
+    const { waiting } = this.queue;
+    const first = this.rows.full
+      ? [...waiting].find(({ rowState }) => rowState !== 'none')
+      : this.queue.first;
+    if (first === undefined) return [];
+    const { members, waitMs } = nextBatch(first, waiting, rules);
+    const leftMs = atOnce && first.batch === undefined ? 0 : first.readAt + waitMs - mono;
+    // A crowded lane reads no more, so waiting would add nothing.
+    if (leftMs > 0 && !this.isCrowded(rules.limits)) {
+      this.closesAt = now + leftMs;
+      return [];
+    }
+    this.queue.takeAll(members);
+    return members;
+  }
+
+  /** Makes the deliveries a batch, unless they are a whole one already. */
+  private formed(taken: readonly Delivery[]): readonly Delivery[] {
+    const members = taken.toSorted((one, other) => one.offset - other.offset);
+    const batch = members[0]?.batch;
+    if (batch?.members.size === members.length) batch.sample = undefined;
+    else this.batches.form(members);
+    return members;
+  }
+}

@@ -1,0 +1,128 @@
+import type { Delivery } from '#shared/delivery/core/delivery.js';
+import type { Lane } from '#shared/delivery/core/lane.js';
+
+/** Settings of a breaker. */
+export interface BreakerOptions {
+  /** Failures in a row that open the breaker. */
+  readonly failures: number;
+  readonly firstPauseMs: number;
+  readonly longestPauseMs: number;
+}
+
+const defaultBreakerOptions: BreakerOptions = {
+  failures: 20,
+  firstPauseMs: 1_000,
+  longestPauseMs: 60_000,
+};
+
+/** `closed`: sends everything. `open`: sends nothing. `probing`: waits for a probe's result. */
+export type BreakerState = 'closed' | 'open' | 'probing';
+
+/**
+ * A subscription's circuit breaker. It opens after several failures in a row and allows one probe
+ * after a pause. A successful probe closes it; a failed one doubles the pause. Failures while it is
+ * not closed use up no attempts. Pure: the caller passes monotonic milliseconds.
+ */
+export class Breaker {
+  private failures = 0;
+  private pauseMs: number;
+  private current: BreakerState = 'closed';
+  private probeAt = 0;
+
+  constructor(private readonly options: BreakerOptions = defaultBreakerOptions) {
+    this.pauseMs = options.firstPauseMs;
+  }
+
+  get state(): BreakerState {
+    return this.current;
+  }
+
+  /** When the next probe may start; undefined unless open. */
+  get nextProbeAt(): number | undefined {
+    return this.current === 'open' ? this.probeAt : undefined;
+  }
+
+  /** Whether an attempt may start. If the breaker is open, that attempt is the probe. */
+  allows(now: number): boolean {
+    return this.current === 'closed' || (this.current === 'open' && now >= this.probeAt);
+  }
+
+  /** Allows the next probe at once. */
+  probeNow(): void {
+    this.probeAt = 0;
+  }
+
+  /** Records the start of an attempt. If the breaker is open, the attempt is the probe. */
+  started(): void {
+    if (this.current === 'open') this.current = 'probing';
+  }
+
+  /** The probe ended without a result that says anything about the receiver. */
+  probeAbandoned(): void {
+    if (this.current === 'probing') this.current = 'open';
+  }
+
+  succeeded(): void {
+    this.failures = 0;
+    this.pauseMs = this.options.firstPauseMs;
+    this.current = 'closed';
+  }
+
+  /** Records a failed attempt. @returns whether the breaker is open now */
+  failed(now: number): boolean {
+    this.failures += 1;
+    if (this.current === 'closed' && this.failures < this.options.failures) return false;
+    if (this.current === 'probing') {
+      this.pauseMs = Math.min(this.pauseMs * 2, this.options.longestPauseMs);
+    }
+    // A late failure of an attempt that started before the breaker opened changes nothing.
+    if (this.current !== 'open') this.probeAt = now + this.pauseMs;
+    this.current = 'open';
+    return true;
+  }
+}
+
+/**
+ * Helps a breaker to tell bad events from a receiver that is down (docs/design/engine.md). Pure.
+ */
+export class ProbeSearch {
+  private accepted = 0;
+  private newestTurn = true;
+  /** The offset with which each lane last probed as its newest. */
+  private readonly tried = new WeakMap<Lane, number>();
+
+  /** Records that the receiver accepted an event. */
+  succeeded(): void {
+    this.accepted += 1;
+    this.newestTurn = true;
+  }
+
+  /** Records a failure. @returns whether the receiver has accepted others since its first one */
+  failed(delivery: Delivery): boolean {
+    if (delivery.attempts === 0) delivery.acceptedBefore = this.accepted;
+    return this.accepted > delivery.acceptedBefore;
+  }
+
+  /** Leaves the next probe to the lanes' turns, which include retries. */
+  passTurn(): void {
+    this.newestTurn = false;
+  }
+
+  /**
+   * The lane whose newest event is the next probe; undefined: the lanes take turns. They do so at
+   * least every second time, because the new events may be the bad ones.
+   * @param random 0 to 1
+   */
+  choose<Owned extends { readonly lane: Lane }>(
+    lanes: readonly Owned[],
+    random: number,
+  ): Owned | undefined {
+    const untried = lanes.filter(
+      ({ lane }) => lane.newest !== undefined && lane.newest.offset !== this.tried.get(lane),
+    );
+    const chosen = this.newestTurn ? untried[Math.floor(random * untried.length)] : undefined;
+    if (chosen?.lane.newest) this.tried.set(chosen.lane, chosen.lane.newest.offset);
+    this.newestTurn = chosen === undefined;
+    return chosen;
+  }
+}

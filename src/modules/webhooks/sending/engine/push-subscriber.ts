@@ -1,0 +1,486 @@
+import { ownedBy, type Holder, type Quota } from '#common/quota/quota.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import { Breaker, ProbeSearch } from '../core/breaker.js';
+import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.js';
+import type { Delivery } from '#shared/delivery/core/delivery.js';
+import { notBeforeOf, pauseAfter } from '#shared/delivery/core/retry-schedule.js';
+import { entriesOfRequest } from '#shared/delivery/engine/attempt-entry.js';
+import { countDelivered } from '#shared/delivery/engine/count-delivered.js';
+import type {
+  AttemptOutcome,
+  DeliveryListener,
+  DeliveryTarget,
+  DeliveryTargets,
+  FailedOutcome,
+  PushPolicy,
+} from '#shared/delivery/engine/ports.js';
+import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
+import type { ShareQueues } from './share-queues.js';
+import {
+  RECHECK_MS,
+  Subscriber,
+  type SubscriberLane,
+  type SubscriberServices,
+} from '#shared/delivery/engine/subscriber.js';
+
+/** Services that all subscribers that send share. */
+export interface PushServices extends SubscriberServices {
+  readonly targets: DeliveryTargets;
+  readonly listener: DeliveryListener;
+  readonly counts: DeliveryCounts;
+  /** Running attempts of all subscribers. */
+  readonly attempts: Quota;
+  /** Those beyond where their limits begin. */
+  readonly extraAttempts: Quota;
+  readonly shareQueues: ShareQueues;
+}
+
+interface Taken {
+  readonly owned: SubscriberLane;
+  readonly delivery: Delivery;
+}
+
+/** The longest time for which one response of a receiver can stop the whole subscription. */
+const LONGEST_HOLD_MS = 300_000;
+/** After a longer time of loading its record, an attempt needs a new start under the rate limit. */
+const LONGEST_LOAD_MS = 100;
+/** After a longer attempt, or a failed one, a sibling that waits for the share comes first. */
+const LONGEST_TURN_MS = 1_000;
+const LOAD_AGAIN_MS = 1_000;
+const WARN_EVERY_MS = 10_000;
+const REPORT_AGAIN_MS = 1_000;
+
+/** A subscription whose events this process sends to its receiver. */
+export class PushSubscriber extends Subscriber {
+  protected readonly breaker = new Breaker();
+  private readonly search = new ProbeSearch();
+  private readonly limit: ConcurrencyLimit;
+  protected readonly ended = new AbortController();
+  protected target: DeliveryTarget;
+  private readonly holder: Holder;
+  /** Whether the last check for room found the share of the process's attempts used up. */
+  private waitsForShare = false;
+  private inFlight = 0;
+  /** Running attempts beyond where the limit begins. */
+  private extra = 0;
+  /** The delivery that tests the receiver while the breaker is open. */
+  private probe: Delivery | undefined;
+  /** Monotonic: the receiver wants no request before this time. */
+  private holdUntil = 0;
+  /** Monotonic: no attempt starts before this time, because a record could not be loaded. */
+  private loadAgainAt = 0;
+  /** Monotonic: failures to load a record are not logged before this time. */
+  private quietUntil = 0;
+  /** Whether the receiver said that it is gone. A change of status resets this. */
+  protected gone = false;
+
+  constructor(
+    state: SubscriptionState,
+    protected override readonly services: PushServices,
+  ) {
+    super(state, services);
+    this.holder = ownedBy(state.tenant, `subscription ${state.id}`);
+    this.target = services.targets.prepare(state);
+    this.limit = new ConcurrencyLimit(this.target.policy.inFlight);
+  }
+
+  protected get policy(): PushPolicy {
+    return this.target.policy;
+  }
+
+  get attemptTimeoutMs(): number {
+    return this.policy.attemptTimeoutMs;
+  }
+
+  get busy(): number {
+    return this.inFlight;
+  }
+
+  /** Also behind an open breaker: a probe needs a whole batch, or events that have not failed. */
+  get readsOn(): boolean {
+    return !this.halted && !this.gone;
+  }
+
+  /** The receiver or the rate limit may delay the next attempt. */
+  get waitsUntil(): number {
+    return this.blockedUntil(this.services.clock.monotonicMs());
+  }
+
+  override update(state: SubscriptionState): void {
+    const { status, since, settings } = this.state;
+    const changed = state.status !== status || state.since !== since;
+    if (changed) this.gone = false;
+    if (changed || state.settings !== settings) this.target = this.services.targets.prepare(state);
+    this.limit.setRange(this.policy.inFlight);
+    super.update(state);
+  }
+
+  /** The breaker allows a probe now, and the receiver's pause ends. */
+  retryNow(): void {
+    this.holdUntil = 0;
+    this.loadAgainAt = 0;
+    this.breaker.probeNow();
+    this.search.passTurn();
+    this.proceed();
+  }
+
+  /** Aborts running attempts. */
+  override end(): void {
+    super.end();
+    this.ended.abort();
+    this.services.shareQueues.leave(this);
+  }
+
+  pump(): boolean {
+    if (this.ended.signal.aborted) return false;
+    const now = this.services.clock.now().getTime();
+    // One moment for all: what becomes possible after it gets a timer.
+    const mono = this.services.clock.monotonicMs();
+    let sends = false;
+    while (this.mayStart(mono)) {
+      const found = this.nextOf(now);
+      if (found === undefined) break;
+      sends = true;
+      found.delivery.startedAt = mono;
+      this.rate.started(mono);
+      void this.attempt(found.owned, found.delivery);
+    }
+    this.planWake(now, mono);
+    return sends;
+  }
+
+  private mayStart(mono: number): boolean {
+    if (this.halted || this.gone || !this.hasRoom) return false;
+    return mono >= this.blockedUntil(mono) && this.breaker.allows(mono);
+  }
+
+  private blockedUntil(now: number): number {
+    return Math.max(this.holdUntil, this.loadAgainAt, this.nextOfRate(now));
+  }
+
+  /** Whether the limits allow one more attempt. The end of each attempt makes room. */
+  private get hasRoom(): boolean {
+    this.waitsForShare = false;
+    if (this.inFlight >= this.limit.value) return false;
+    const { attempts, extraAttempts } = this.services;
+    const isBeyond = this.inFlight >= this.policy.inFlight.from;
+    this.waitsForShare = !attempts.allows(this.holder);
+    if (!this.waitsForShare && (!isBeyond || extraAttempts.allows(this.holder))) return true;
+    // The search must know what limits the attempts, or it could not lower that.
+    this.limit.restrict(this.inFlight);
+    return false;
+  }
+
+  /** Lanes take turns: a lane that returned a delivery moves to the end. */
+  private nextOf(now: number): Taken | undefined {
+    const probe = this.breaker.state === 'closed' ? undefined : Math.random();
+    const newest = probe === undefined ? undefined : this.takeNewest(probe);
+    if (newest !== undefined) return newest;
+    for (const owned of this.lanes) {
+      if (!owned.mayDeliver) continue;
+      const delivery = this.take(owned, now, probe);
+      if (delivery === undefined) continue;
+      this.lanes.delete(owned);
+      this.lanes.add(owned);
+      return { owned, delivery };
+    }
+    return undefined;
+  }
+
+  private takeNewest(random: number): Taken | undefined {
+    if (this.target.batches !== undefined) return undefined;
+    const lanes = [...this.lanes].filter(({ mayDeliver }) => mayDeliver);
+    const owned = this.search.choose(lanes, random);
+    const delivery = owned?.lane.takeNewest();
+    if (owned === undefined || delivery === undefined) return undefined;
+    owned.attemptStarted();
+    return { owned, delivery };
+  }
+
+  private async attempt(owned: SubscriberLane, delivery: Delivery): Promise<void> {
+    this.count(1);
+    const among = this.inFlight;
+    let ended: Pick<EndedAttempt, 'delivered' | 'tookMs'> | undefined;
+    if (this.breaker.state === 'open') this.probe = delivery;
+    this.breaker.started();
+    try {
+      const preparing = this.prepare(owned, delivery);
+      if (preparing !== undefined) {
+        await preparing;
+        if (!this.maySendNow(owned, delivery)) return this.takeBack(owned, delivery);
+      }
+      const startedAt = this.services.clock.monotonicMs();
+      if (this.isBulk(owned)) {
+        // The wait counts as time of the attempt, so the limit does not rise because of it.
+        await this.services.bulk.turn();
+        if (!this.maySendNow(owned, delivery)) return this.takeBack(owned, delivery);
+      }
+      const outcome = await this.send(owned, delivery);
+      const tookMs = this.services.clock.monotonicMs() - startedAt;
+      ended = { delivered: outcome.outcome === 'delivered', tookMs };
+      this.services.listener.attempted(this.state, outcome);
+      this.applyAndLog(owned, delivery, outcome, tookMs);
+    } catch (error) {
+      this.abandon(delivery);
+      this.giveBack(owned, delivery, error);
+    } finally {
+      if (delivery === this.probe) this.probe = undefined;
+      const wasFull = this.inFlight >= this.limit.value;
+      this.count(-1);
+      owned.attemptEnded();
+      if (ended !== undefined && (!ended.delivered || ended.tookMs > LONGEST_TURN_MS))
+        this.services.shareQueues.passOn(this);
+      const heldBack = this.pump() && wasFull;
+      if (ended !== undefined) {
+        const { delivered, tookMs } = ended;
+        this.limit.ended({ delivered, tookMs, timeoutMs: this.attemptTimeoutMs, among, heldBack });
+      }
+    }
+  }
+
+  /** Whether the lane works off a backlog that no rate limit paces. */
+  private isBulk({ lane: { position }, owner }: SubscriberLane): boolean {
+    const hasBacklog = !position.followsLive && position.nextOffset < owner.liveOffset;
+    return hasBacklog && this.policy.maxPerSecond === null;
+  }
+
+  protected take(owned: SubscriberLane, now: number, probe?: number): Delivery | undefined {
+    return owned.next(now, probe);
+  }
+
+  /** Undefined: the delivery can be sent at once. */
+  protected prepare(owned: SubscriberLane, delivery: Delivery): Promise<void> | undefined {
+    owned.dropStaleRecord(delivery, delivery.startedAt);
+    return this.decoding.isLoaded(delivery)
+      ? undefined
+      : this.services.records.load(owned, delivery);
+  }
+
+  protected send(owned: SubscriberLane, delivery: Delivery): Promise<AttemptOutcome> {
+    return this.target.deliver(owned.eventOf(delivery), this.ended.signal);
+  }
+
+  protected putBack(owned: SubscriberLane, delivery: Delivery, due: number): void {
+    owned.lane.putBack(delivery, due);
+  }
+
+  private count(change: 1 | -1): void {
+    this.inFlight += change;
+    const extra = Math.max(0, this.inFlight - this.policy.inFlight.from);
+    this.services.attempts.add(this.holder, change);
+    if (extra !== this.extra) this.services.extraAttempts.add(this.holder, extra - this.extra);
+    this.extra = extra;
+  }
+
+  /**
+   * While an attempt waited, another process may have taken over, a user may have paused delivery
+   * or changed its decoding, or other attempts may have opened the breaker or got a Retry-After.
+   */
+  protected maySendNow(owned: SubscriberLane, delivery: Delivery): boolean {
+    if (!owned.mayDeliver || this.halted || this.gone) return false;
+    if (this.breaker.state !== 'closed' && delivery !== this.probe) return false;
+    if (!this.membersOf(delivery).every((member) => this.decoding.isLoaded(member))) return false;
+    const mono = this.services.clock.monotonicMs();
+    if (mono < this.holdUntil) return false;
+    // Attempts that all waited for a slow database would otherwise exceed the rate together.
+    return this.policy.maxPerSecond === null || mono - delivery.startedAt <= LONGEST_LOAD_MS;
+  }
+
+  /** The attempt ended without a result that says anything about the receiver. */
+  protected abandon(delivery: Delivery): void {
+    if (delivery === this.probe) this.breaker.probeAbandoned();
+  }
+
+  private takeBack(owned: SubscriberLane, delivery: Delivery): void {
+    this.abandon(delivery);
+    this.putBack(owned, delivery, delivery.due ?? this.services.clock.now().getTime());
+  }
+
+  private applyAndLog(
+    owned: SubscriberLane,
+    delivery: Delivery,
+    outcome: AttemptOutcome,
+    tookMs: number,
+  ): void {
+    const { recorder, clock } = this.services;
+    const at = clock.now().getTime();
+    const members = this.membersOf(delivery);
+    this.countAttempt(members, outcome, at);
+    if (recorder === undefined) return this.applyOutcome(owned, delivery, outcome);
+    const isProbe = delivery === this.probe;
+    const end = {
+      recorder,
+      subscription: this.state,
+      owned,
+      at,
+      tookMs,
+      isProbe,
+      namesSuccesses: true,
+    };
+    const entries = entriesOfRequest(end, members, outcome);
+    this.applyOutcome(owned, delivery, outcome);
+    for (const entry of entries) entry.record();
+  }
+
+  private countAttempt(members: readonly Delivery[], outcome: AttemptOutcome, at: number): void {
+    const { counts } = this.services;
+    if (outcome.outcome !== 'delivered' || outcome.rejected?.all) {
+      counts.failedAttempts += 1;
+      return;
+    }
+    counts.succeededAttempts += 1;
+    for (let index = 0; index < members.length; index += 1) {
+      if (outcome.rejected?.indexes.has(index)) continue;
+      countDelivered(counts, members[index]!, at);
+      this.decoding.handedOut(members[index]!.record);
+    }
+  }
+
+  /** The deliveries that the request of a taken delivery contains. */
+  protected membersOf(delivery: Delivery): readonly Delivery[] {
+    return [delivery];
+  }
+
+  protected applyOutcome(owned: SubscriberLane, delivery: Delivery, outcome: AttemptOutcome): void {
+    switch (outcome.outcome) {
+      case 'delivered':
+        this.succeeded();
+        owned.lane.delivered(delivery);
+        return;
+      case 'failed':
+        this.onFailure(owned, delivery, outcome);
+        return;
+      case 'gone':
+        this.takeBack(owned, delivery);
+        this.onGone();
+        return;
+      case 'refused':
+        this.abandon(delivery);
+        owned.lane.deadLetter(delivery, outcome.error);
+        this.services.counts.deadLetters += 1;
+    }
+  }
+
+  /** The receiver accepted a request. */
+  protected succeeded(): void {
+    this.breaker.succeeded();
+    this.search.succeeded();
+    this.budget.reserved = 0;
+  }
+
+  private onFailure(owned: SubscriberLane, delivery: Delivery, failed: FailedOutcome): void {
+    const mono = this.services.clock.monotonicMs();
+    if (failed.slowDown) this.slowDown(failed.retryAfterMs ?? 0);
+    const wasClosed = this.breaker.state === 'closed';
+    // An attempt from before the breaker opened says nothing about the receiver's present state.
+    const isLate = !wasClosed && delivery !== this.probe;
+    const rejected = this.isRejection(failed);
+    const isBadEvent = this.search.failed(delivery) && rejected && wasClosed;
+    const isOpen = isLate || (!isBadEvent && this.breaker.failed(mono));
+    if (isOpen) this.makeRoom(owned, delivery, rejected && delivery === this.probe);
+    const decides = delivery.isRequestedAttempt || delivery === this.probe;
+    this.waitAgain(owned, delivery, failed, wasClosed);
+    if (!isOpen) return;
+    // A receiver that has just recovered may not bear as much as before.
+    this.limit.restrict(0);
+    for (const each of this.lanes) each.goBehind('breaker');
+    if (decides) for (const each of this.lanes) each.lane.giveUpRetries();
+  }
+
+  /** Whether the receiver answered a single event with a status that the event may have caused. */
+  private isRejection({ error }: FailedOutcome): boolean {
+    if (this.target.batches !== undefined || error.status === undefined) return false;
+    return this.target.causeOf(error) !== 'receiver';
+  }
+
+  /** Behind an open breaker, waiting events get rows only if they may hide good ones. */
+  private makeRoom(owned: SubscriberLane, delivery: Delivery, isRejectedProbe: boolean): void {
+    const mayHide = isRejectedProbe && [...this.lanes].some(({ lane }) => lane.overflows);
+    this.budget.reserved = mayHide ? this.budget.maximum / 2 : Infinity;
+    owned.lane.setAside(delivery);
+  }
+
+  /** @param counts whether the failure uses up an attempt; that of a requested retry never does */
+  protected waitAgain(
+    owned: SubscriberLane,
+    delivery: Delivery,
+    failed: FailedOutcome,
+    counts: boolean,
+  ): void {
+    const now = this.services.clock.now().getTime();
+    const { error, retryAfterMs = 0 } = failed;
+    if (delivery.isRequestedAttempt) return this.requestedRetryFailed(owned, delivery, failed);
+    if (!counts) return owned.lane.putBack(delivery, now);
+    const extra = { random: Math.random(), retryAfterMs };
+    const pause = pauseAfter(this.schedule, delivery.attempts + 1, now, extra);
+    if (pause !== undefined) return owned.lane.retry(delivery, pause, error);
+    owned.lane.deadLetter(delivery, error);
+    this.services.counts.deadLetters += 1;
+  }
+
+  protected requestedRetryFailed(
+    owned: SubscriberLane,
+    delivery: Delivery,
+    failed: FailedOutcome,
+  ): void {
+    const notBefore = notBeforeOf(this.services.clock.now().getTime(), failed.retryAfterMs ?? 0);
+    owned.lane.retryFailed(delivery, notBefore, failed.error);
+  }
+
+  private slowDown(retryAfterMs: number): void {
+    this.limit.slowDown();
+    const hold = Math.min(retryAfterMs, LONGEST_HOLD_MS);
+    this.holdUntil = Math.max(this.holdUntil, this.services.clock.monotonicMs() + hold);
+  }
+
+  /** Stops sending, and reports the gone receiver until the listener accepts that. */
+  private onGone(): void {
+    if (this.gone) return;
+    this.gone = true;
+    for (const owned of this.lanes) owned.goBehind('halted');
+    const report = (): void => {
+      if (!this.gone || this.ended.signal.aborted) return;
+      this.services.listener.gone(this.state).catch((error: unknown) => {
+        this.services.log.warn(`Disabling ${this.state.id} failed, will retry: ${error}`);
+        setTimeout(report, REPORT_AGAIN_MS).unref();
+      });
+    };
+    report();
+  }
+
+  private giveBack(owned: SubscriberLane, delivery: Delivery, error: unknown): void {
+    if (this.ended.signal.aborted) return;
+    if (error instanceof RecordMissing)
+      return owned.lane.skipAsGap(delivery, error.reason, owned.owner.liveOffset);
+    const mono = this.services.clock.monotonicMs();
+    // The registry's client logs its outage once, for all subscriptions.
+    if (mono >= this.quietUntil && !(error instanceof RegistryUnavailable)) {
+      this.quietUntil = mono + WARN_EVERY_MS;
+      const { id } = this.state;
+      this.services.log.warn(`${id}: cannot send offset ${delivery.offset} yet: ${String(error)}`);
+    }
+    this.putBack(owned, delivery, this.services.clock.now().getTime() + LOAD_AGAIN_MS);
+    this.loadAgainAt = mono + LOAD_AGAIN_MS / 10;
+  }
+
+  /** Sets a timer if only time delays the next delivery. All other changes call `pump`. */
+  private planWake(now: number, mono: number): void {
+    if (this.halted || this.gone) return;
+    const blockedUntil = Math.max(this.blockedUntil(mono), this.breaker.nextProbeAt ?? 0);
+    let at = blockedUntil > mono ? blockedUntil : Infinity;
+    if (this.waitsForShare) {
+      this.services.shareQueues.join(this);
+      // Fast attempts and other tenants make room too, and they do not call this one's `pump`.
+      at = Math.min(at, mono + RECHECK_MS);
+    }
+    for (const owned of this.lanes) {
+      if (!owned.mayDeliver || blockedUntil === Infinity) at = Math.min(at, mono + RECHECK_MS);
+      else if (owned.lane.nextDue !== undefined && this.hasRoom) {
+        at = Math.min(at, Math.max(blockedUntil, mono + owned.lane.nextDue - now));
+      }
+    }
+    this.wake(at, mono);
+  }
+}

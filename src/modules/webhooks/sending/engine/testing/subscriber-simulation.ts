@@ -1,0 +1,200 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { Quota } from '#common/quota/quota.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import type { LimitRange } from '../../core/concurrency-limit.js';
+import type { Delivery } from '#shared/delivery/core/delivery.js';
+import { defaultLaneLimits, Lane } from '#shared/delivery/core/lane.js';
+import { PendingBudget } from '#shared/delivery/core/pending-budget.js';
+import { BulkPace } from '#shared/delivery/engine/bulk-pace.js';
+import type { AttemptOutcome, LoggedEvent, PushPolicy } from '#shared/delivery/engine/ports.js';
+import { PushSubscriber, type PushServices } from '../push-subscriber.js';
+import type { RecordLoader } from '#shared/delivery/engine/record-loader.js';
+import { ShareQueues } from '../share-queues.js';
+import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
+import { SimulatedRegistry } from '#shared/delivery/engine/testing/simulated-registry.js';
+
+const record = { key: null, value: null, headers: [], timestamp: 0 };
+const state = {
+  uid: 'u',
+  tenant: null,
+  status: 'active',
+  since: '',
+  filters: [],
+} as unknown as SubscriptionState;
+
+/** A subscription, its lane, and a receiver that answers when the test says so. */
+export class SubscriberSimulation {
+  nowMs = 0;
+  /** How far each reading of the clock moves it. */
+  driftMs = 0;
+  /** Requests that the receiver has not answered yet, oldest first. */
+  readonly open: ((outcome: AttemptOutcome) => void)[] = [];
+  most = 0;
+  /** Records that are being loaded. */
+  readonly loading: (() => void)[] = [];
+  /** When requests began. */
+  readonly starts: number[] = [];
+  /** How many partitions the topic has. The subscription has one of them here. */
+  partitions: number | undefined = 1;
+  private policy: PushPolicy;
+  private offset = 0;
+  private sent = 0;
+  readonly lane: Lane;
+  readonly bulk = new BulkPace({ monotonicMs: () => this.nowMs });
+  readonly subscriber: PushSubscriber;
+
+  constructor(
+    inFlight: LimitRange,
+    {
+      attempts = new Quota(Infinity),
+      extraAttempts = new Quota(Infinity),
+      shareQueues = new ShareQueues(),
+      id = 'u',
+      tenant = state.tenant,
+      liveOffset = 0,
+    } = {},
+  ) {
+    const schedule = { pausesMs: [1_000], jitter: 0 };
+    const attemptTimeoutMs = 15_000;
+    this.policy = { ordered: false, inFlight, maxPerSecond: null, schedule, attemptTimeoutMs };
+    const deliver = (): Promise<AttemptOutcome> =>
+      new Promise((resolve) => {
+        this.open.push(resolve);
+        this.starts.push(this.nowMs);
+        this.most = Math.max(this.most, this.open.length);
+      });
+    const ignore = (): void => undefined;
+    const services: PushServices = {
+      clock: { now: () => new Date(this.nowMs), monotonicMs: () => (this.nowMs += this.driftMs) },
+      decoder: new SimulatedRegistry(),
+      decodingListener: new SimulatedRegistry(),
+      targets: {
+        prepare: () => ({ policy: this.policy, deliver, causeOf: () => 'events' }),
+        policyOf: () => this.policy,
+        close: () => Promise.resolve(),
+      },
+      listener: { attempted: ignore, gone: () => Promise.resolve() },
+      counts: new DeliveryCounts(),
+      records: { load: (_, delivery) => this.load(delivery) } as RecordLoader,
+      log: { log: ignore, warn: ignore },
+      partitionCount: () => this.partitions,
+      maxPending: 100,
+      saves: () => true,
+      save: () => Promise.resolve(true),
+      attempts,
+      extraAttempts,
+      shareQueues,
+      bulk: this.bulk,
+    };
+    this.subscriber = new PushSubscriber({ ...state, id, tenant }, services);
+    this.lane = new Lane({
+      subscriptionUid: 'u',
+      topicId: 't',
+      ordered: () => false,
+      schedule: () => schedule,
+      budget: new PendingBudget(100).share(),
+      limits: defaultLaneLimits,
+      summarise: () => ({ messageId: 'm', eventId: 'e', source: 's', type: 't', key: null }),
+      row: undefined,
+      startOffset: 0,
+      liveOffset: 0,
+      filterRevision: 1,
+    });
+    this.subscriber.attach(this.owned(liveOffset));
+  }
+
+  /** As many events arrive that `waiting` have not been sent. */
+  fill(waiting: number): void {
+    while (this.offset - this.sent < waiting) {
+      this.lane.offer({ offset: this.offset, recordKey: null, record }, this.nowMs);
+      this.offset += 1;
+    }
+    this.subscriber.pump();
+  }
+
+  /** Retries are due whose records must be loaded first. */
+  restore(count: number): void {
+    for (let offset = 0; offset < count; offset += 1) {
+      this.lane.restore(
+        {
+          subscriptionUid: 'u',
+          topic: 't',
+          partition: 0,
+          topicId: 't',
+          offset,
+          state: 'retry',
+          attempts: 1,
+          due: 0,
+          pause: null,
+          orderKey: null,
+          operationId: null,
+        },
+        this.nowMs,
+      );
+    }
+    this.subscriber.pump();
+  }
+
+  /** The receiver answers its oldest requests after a time. */
+  async answer(
+    count: number,
+    afterMs: number,
+    outcome: AttemptOutcome = { outcome: 'delivered' },
+  ): Promise<void> {
+    this.nowMs += afterMs;
+    for (const resolve of this.open.splice(0, count)) resolve(outcome);
+    await nextTurn();
+  }
+
+  /** A user changes the rate limit. */
+  limitTo(maxPerSecond: number | null): void {
+    this.policy = { ...this.policy, maxPerSecond };
+    this.subscriber.update({ ...state, settings: {} } as SubscriptionState);
+  }
+
+  end(): void {
+    this.subscriber.end();
+  }
+
+  private load(delivery: Delivery): Promise<void> {
+    return new Promise((resolve) => {
+      this.loading.push(() => {
+        delivery.record = record;
+        resolve();
+      });
+    });
+  }
+
+  /** Its lane. The subscriber of another simulation can attach it as a further partition. */
+  owned(liveOffset = 0): SubscriberLane {
+    const ignore = (): void => undefined;
+    return {
+      lane: this.lane,
+      owner: {
+        name: { topic: 't', partition: 0 },
+        topicId: 't',
+        ownerEpoch: 1,
+        liveOffset,
+        leaderEpochOf: () => -1,
+      },
+      tenant: null,
+      decoding: this.subscriber.decoding,
+      mayDeliver: true,
+      next: (now, probe) => {
+        const delivery = this.lane.next(now, probe);
+        if (delivery !== undefined) this.sent += 1;
+        return delivery;
+      },
+      eventOf: () => ({}) as LoggedEvent,
+      dropStaleRecord: () => undefined,
+      attemptStarted: ignore,
+      attemptEnded: ignore,
+      deliveryEnded: ignore,
+      progressed: ignore,
+      goBehind: ignore,
+      subscriptionChanged: ignore,
+    };
+  }
+}
