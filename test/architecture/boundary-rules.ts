@@ -13,6 +13,9 @@ const FOUNDATIONS = '^src/common/(config|database|events)/';
 
 const SERVER = '^(src|packages/(broker|kafka-protocol))/';
 
+/** The shared engine, and the half of it that each kind owns. Each has a core/ and an engine/. */
+const ENGINE = '^src/(shared/delivery|modules/queues/leasing|modules/webhooks/sending)';
+
 const SPEC = '\\.spec\\.ts$';
 
 /**
@@ -38,8 +41,8 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     name: 'delivery-core-is-pure',
     comment: 'The laws of delivery are tested without a framework, a server or a clock.',
     severity: 'error',
-    from: { path: '^src/shared/delivery/core/', pathNot: SPEC },
-    to: { path: [FRAMEWORKS, '^src/shared/delivery/(engine|persistence)/'] },
+    from: { path: `${ENGINE}/core/`, pathNot: SPEC },
+    to: { path: [FRAMEWORKS, '^src/(shared/delivery|modules)/'], pathNot: `${ENGINE}/core/` },
   },
   {
     name: 'only-webhooks-and-queues-use-the-engine',
@@ -59,11 +62,28 @@ export const boundaryRules: readonly IForbiddenRuleType[] = [
     to: { path: '^src/shared/delivery/' },
   },
   {
-    name: 'modules-leave-delivery-rules-alone',
+    name: 'shared-middle-imports-downwards',
     comment:
-      'A module that delivers configures src/shared/delivery; its rules and engine may change.',
+      'The layers of src/shared: delivery, then subscriptions and publishing, then the rest.',
     severity: 'error',
-    from: { path: '^src/modules/' },
+    from: { path: '^src/shared/(subscriptions|publishing)/' },
+    to: { path: '^src/shared/', pathNot: '^src/shared/($1|auth|telemetry|schema-registry)/' },
+  },
+  {
+    name: 'shared-bottom-imports-no-sibling',
+    comment: 'The lowest folders of src/shared, and any new one, import no other folder of it.',
+    severity: 'error',
+    from: {
+      path: '^src/shared/([^/]+)/',
+      pathNot: '^src/shared/(delivery|subscriptions|publishing)/',
+    },
+    to: { path: '^src/shared/', pathNot: '^src/shared/$1/' },
+  },
+  {
+    name: 'modules-leave-delivery-rules-alone',
+    comment: "Only a kind's own half of the engine builds on the shared half, which may change.",
+    severity: 'error',
+    from: { path: '^src/modules/', pathNot: `${ENGINE}/(core|engine)/` },
     to: { path: '^src/shared/delivery/(core|engine)/', dependencyTypesNot: ['type-only'] },
   },
   {

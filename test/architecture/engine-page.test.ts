@@ -5,11 +5,17 @@ import { deliveryStates, requestedRetryStates, rowStates } from '#shared/deliver
 import { readSources } from './support/sources.js';
 
 const root = resolve(import.meta.dirname, '../..');
-const ENGINE = 'src/shared/delivery';
+/** The shared engine, and the half of it that each kind owns. */
+const HALVES = [
+  'src/shared/delivery',
+  'src/modules/queues/leasing',
+  'src/modules/webhooks/sending',
+];
 const page = readFileSync(resolve(root, 'docs/design/engine.md'), 'utf8');
-const sources = readSources(root, `${ENGINE}/core`, `${ENGINE}/engine`).filter(
-  ({ path }) => !/\.spec\.ts$|\/testing\//.test(path),
-);
+const sources = readSources(
+  root,
+  ...HALVES.flatMap((half) => [`${half}/core`, `${half}/engine`]),
+).filter(({ path }) => !/\.spec\.ts$|\/testing\//.test(path));
 
 const found = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, match]) => match!);
@@ -50,7 +56,9 @@ describe('docs/design/engine.md', () => {
   it('names only methods and files that exist', () => {
     const paths = found(page, /`((?:core|engine|persistence)\/[\w./-]*)`/g);
     expect(unknownNames(page)).toEqual([]);
-    expect(paths.filter((path) => !existsSync(resolve(root, ENGINE, path)))).toEqual([]);
+    expect(
+      paths.filter((path) => !HALVES.some((half) => existsSync(resolve(root, half, path)))),
+    ).toEqual([]);
   });
 
   it('is found out when it has other names than the code', () => {

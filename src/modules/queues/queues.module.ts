@@ -11,16 +11,19 @@ import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { DeliveryModule } from '#shared/delivery/delivery.module.js';
-import type { DeliveryPolicies, PullPolicy } from '#shared/delivery/engine/ports.js';
+import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
-import { queuePolicy } from './domain/queue-policy.js';
+import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
+import { queuePolicy, type PullPolicy } from './domain/queue-policy.js';
 import { Receipts } from './domain/receipt.js';
 import { PurgeController } from './http/purge.controller.js';
 import { QueuesController } from './http/queues.controller.js';
 import { OwnerHandlers } from './kafka/owner.handlers.js';
 import { QueuesHandlers } from './kafka/queues.handlers.js';
+import { PullDelivery, pullLimits } from './leasing/engine/pull-delivery.js';
 import { QueueAccess } from './leasing/owners/queue-access.js';
 import { QueueOwners } from './leasing/owners/queue-owners.js';
+import { StallStore } from './persistence/stall.store.js';
 import { CountMessages } from './use-cases/count-messages.js';
 import { LeaseForModule } from './use-cases/lease-for-module.js';
 import { MoveDeadLetters } from './use-cases/move-dead-letters.js';
@@ -52,7 +55,14 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
       healthReported: queueHealthReported,
       deadLettersAdded: queueDeadLettersAdded,
       stats: CountMessages,
-      mode: { policies: QueuePolicies },
+      mode: PullDelivery,
+      policies: QueuePolicies,
+      limits: pullLimits,
+      // A worker may ask any process, which passes the request on.
+      sendsRequests: true,
+      awaitsSeeks: true,
+      reportsStalls: true,
+      hasDelays: true,
       controllers: [QueuesController, PurgeController, QueuesHandlers, OwnerHandlers],
       providers: [
         {
@@ -61,9 +71,11 @@ class QueuePolicies implements DeliveryPolicies<PullPolicy> {
           inject: [keysConfig.KEY],
         },
         ingestClientFor('queues'),
+        storeOf(StallStore, 'queues'),
         LeaseForModule,
         MoveDeadLetters,
         PeekMessages,
+        PullDelivery,
         PurgeQueue,
         QueueAccess,
         QueueOwners,

@@ -11,8 +11,11 @@ import { webhookDeadLettersAdded } from '#kafka/contracts/backlog.contracts.js';
 import { webhookHealthReported } from '#kafka/contracts/health.contracts.js';
 import { webhookRequests } from '#kafka/contracts/webhooks.contracts.js';
 import { DeliveryModule } from '#shared/delivery/delivery.module.js';
+import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { WebhooksHandlers } from './kafka/webhooks.handlers.js';
+import { EndpointStore } from './persistence/endpoint.store.js';
 import { EndpointMonitor } from './sending/endpoint-monitor.js';
+import { PushDelivery } from './sending/engine/push-delivery.js';
 import { WebhookReporter } from './sending/webhook-reporter.js';
 import { WebhookSenders } from './sending/webhook-senders.js';
 import { WebhookTargets } from './sending/webhook-targets.js';
@@ -30,7 +33,8 @@ import { SendTest } from './use-cases/send-test.js';
       healthReported: webhookHealthReported,
       deadLettersAdded: webhookDeadLettersAdded,
       stats: GetWebhookStats,
-      mode: { targets: WebhookTargets, reporter: WebhookReporter },
+      mode: PushDelivery,
+      policies: WebhookTargets,
       controllers: [WebhooksHandlers],
       providers: [
         {
@@ -60,7 +64,8 @@ import { SendTest } from './use-cases/send-test.js';
           inject: [keysConfig.KEY],
           useFactory: (keys: ConfigType<typeof keysConfig>) => new Cipher(...keyRingOf(keys)),
         },
-
+        storeOf(EndpointStore, 'webhooks'),
+        PushDelivery,
         RebuildRequest,
         SendTest,
         EndpointMonitor,

@@ -4,32 +4,8 @@ import type { EventContract } from '#kafka/contracts/contract.js';
 import type { DeliveryRequests, KindRequests } from '#kafka/contracts/delivery-requests.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { KindOptions } from '#shared/subscriptions/subscription-kit.module.js';
-import type { CreateSubscriber, DeliveryEngine } from './engine/delivery-engine.js';
-import type {
-  DeliveryListener,
-  DeliveryPolicies,
-  DeliveryTargets,
-  PullPolicy,
-} from './engine/ports.js';
-
-/** A listener that also reports the state of the engine. */
-export interface DeliveryReporter extends DeliveryListener {
-  watch(engine: DeliveryEngine): void;
-}
-
-/** Events are sent to a receiver. */
-export interface PushMode {
-  /** Defines how to send an event; one of `providers`. */
-  readonly targets: Type<DeliveryTargets>;
-  /** Receives the result of each attempt; one of `providers`. */
-  readonly reporter: Type<DeliveryReporter>;
-}
-
-/** Workers ask for events, with PullDelivery. */
-export interface PullMode {
-  /** Defines when workers get events; one of `providers`. */
-  readonly policies: Type<DeliveryPolicies<PullPolicy>>;
-}
+import type { DeliveryLimits, CreateSubscriber, DeliveryEngine } from './engine/delivery-engine.js';
+import type { DeliveryPolicies } from './engine/ports.js';
 
 /** Runs the subscribers of a kind. */
 export interface DeliveryMode {
@@ -50,22 +26,29 @@ export interface StatsSource {
 /** What distinguishes one delivery kind from another. */
 export interface DeliveryModuleOptions extends Pick<
   KindOptions,
-  'module' | 'kind' | 'healthReported' | 'controllers' | 'providers'
+  'module' | 'kind' | 'healthReported' | 'sendsRequests' | 'controllers' | 'providers'
 > {
   /** The requests that the module answers. */
   readonly requests: KindRequests & DeliveryRequests;
   readonly stats: Type<StatsSource>;
   /** The domain event that announces new dead letters. */
   readonly deadLettersAdded: EventContract<DeadLettersAdded>;
-  /** How subscribers get their events. */
-  readonly mode: PushMode | PullMode;
+  /** Both are among `providers`. */
+  readonly mode: Type<DeliveryMode>;
+  readonly policies: Type<DeliveryPolicies>;
+  readonly limits?: DeliveryLimits;
+  /** Whether a seek waits up to 3 s for the owners, so that the next request finds the new position. */
+  readonly awaitsSeeks?: boolean;
+  /** Whether the kind stores its own stalls. Otherwise the limit on rows counts as one. */
+  readonly reportsStalls?: boolean;
+  /** Whether events may have delays. A retry of all waiting events does not end these. */
+  readonly hasDelays?: boolean;
 }
 
 /** Nest injection tokens within one delivery module. */
 export const DELIVERY_OPTIONS = Symbol('DeliveryModuleOptions');
 export const DELIVERY_MODE = Symbol('DeliveryMode');
 export const DELIVERY_POLICIES = Symbol('DeliveryPolicies');
-export const DELIVERY_REPORTER = Symbol('DeliveryReporter');
 export const DELIVERY_STATS = Symbol('DeliveryStats');
 
 /** Nest injection token of the engine's limits. Tests use smaller ones. */

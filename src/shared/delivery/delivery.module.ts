@@ -1,4 +1,4 @@
-import { Module, type DynamicModule, type Provider } from '@nestjs/common';
+import { Module, type DynamicModule } from '@nestjs/common';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { storeOf } from '#shared/subscriptions/persistence/kind.store.js';
 import { SubscriptionKitModule } from '#shared/subscriptions/subscription-kit.module.js';
@@ -7,11 +7,8 @@ import {
   DELIVERY_MODE,
   DELIVERY_OPTIONS,
   DELIVERY_POLICIES,
-  DELIVERY_REPORTER,
   DELIVERY_STATS,
   type DeliveryModuleOptions,
-  type PullMode,
-  type PushMode,
 } from './delivery-module.options.js';
 import { DeliveryProcess } from './delivery-process.js';
 import { defaultDeliveryLimits } from './engine/delivery-engine.js';
@@ -21,7 +18,6 @@ import { PostgresCheckpointStore } from './persistence/checkpoint.store.js';
 import { DeadLetterStore } from './persistence/dead-letter.store.js';
 import { DelayedStore } from './persistence/delayed.store.js';
 import { deliveryMigrations } from './persistence/delivery-migrations.js';
-import { EndpointStore } from '#modules/webhooks/persistence/endpoint.store.js';
 import { laneTables } from './persistence/lane-tables.js';
 import { NewDeadLetters } from './persistence/new-dead-letters.js';
 import { ProgressQueries } from './persistence/progress-queries.js';
@@ -29,10 +25,7 @@ import { RedriveStore } from './persistence/redrive.store.js';
 import { RequestedRetryStore } from './persistence/requested-retries.js';
 import { RowSweep } from './persistence/row-sweep.js';
 import { SeekStore } from './persistence/seeks.js';
-import { StallStore } from '#modules/queues/persistence/stall.store.js';
 import { WaitingStore } from './persistence/waiting.store.js';
-import { PullDelivery, pullLimits } from '#modules/queues/leasing/engine/pull-delivery.js';
-import { PushDelivery } from '#modules/webhooks/sending/engine/push-delivery.js';
 import { SubscriptionProgress } from './status/subscription-progress.js';
 import { AnnounceDeadLetters } from './use-cases/announce-dead-letters.js';
 import { DeleteDeadLetter } from './use-cases/delete-dead-letter.js';
@@ -49,29 +42,13 @@ const stores = [
   PostgresCheckpointStore,
   DeadLetterStore,
   DelayedStore,
-  EndpointStore,
   NewDeadLetters,
   ProgressQueries,
   RedriveStore,
   RequestedRetryStore,
   RowSweep,
   SeekStore,
-  StallStore,
   WaitingStore,
-];
-
-const pushProviders = ({ targets, reporter }: PushMode): readonly Provider[] => [
-  { provide: DELIVERY_POLICIES, useExisting: targets },
-  { provide: DELIVERY_REPORTER, useExisting: reporter },
-  { provide: DELIVERY_LIMITS, useValue: defaultDeliveryLimits },
-  { provide: DELIVERY_MODE, useClass: PushDelivery },
-];
-
-const pullProviders = ({ policies }: PullMode): readonly Provider[] => [
-  { provide: DELIVERY_POLICIES, useExisting: policies },
-  { provide: DELIVERY_LIMITS, useValue: pullLimits },
-  { provide: DELIVERY_MODE, useExisting: PullDelivery },
-  PullDelivery,
 ];
 
 /**
@@ -90,14 +67,15 @@ export class DeliveryModule {
       adapter: LaneAdapter,
       tables: laneTables,
       migrations: deliveryMigrations,
-      // A worker may ask any process, which passes the request on.
-      sendsRequests: 'policies' in mode,
+      sendsRequests: options.sendsRequests,
       imports: [SchemaRegistryModule],
       controllers: [deliveryHandlers(requests), ...controllers],
       providers: [
         { provide: DELIVERY_OPTIONS, useValue: options },
         { provide: DELIVERY_STATS, useClass: stats },
-        ...('targets' in mode ? pushProviders(mode) : pullProviders(mode)),
+        { provide: DELIVERY_POLICIES, useExisting: options.policies },
+        { provide: DELIVERY_LIMITS, useValue: options.limits ?? defaultDeliveryLimits },
+        { provide: DELIVERY_MODE, useExisting: mode },
         ...providers,
         ...stores.map((store) => storeOf(store, module)),
         AnnounceDeadLetters,

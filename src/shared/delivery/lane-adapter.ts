@@ -40,9 +40,8 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     private readonly delivery: DeliveryProcess,
   ) {}
 
-  /** A queue reports its own stalls. */
   get maxPending(): number | undefined {
-    return 'targets' in this.options.mode ? this.limits.maxPending : undefined;
+    return this.options.reportsStalls ? undefined : this.limits.maxPending;
   }
 
   stats(subscription: SubscriptionState, ownEventsOnly?: boolean): Promise<object> {
@@ -54,10 +53,7 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
     return new Map(partitions.map((each) => [each.partition, each.floorOffset]));
   }
 
-  /**
-   * Makes the partitions' owners move the subscription. If workers ask for the events, it waits up
-   * to 3 s for that, so that their next request finds the new position.
-   */
+  /** Makes the partitions' owners move the subscription. See also `awaitsSeeks`. */
   async seek({ uid, topic }: SubscriptionState, seek: Seek): Promise<OperationState> {
     const { operationId: id, type, onStart } = seek;
     const stored = await this.seeks.ask(
@@ -65,7 +61,7 @@ export class LaneAdapter implements KindAdapter<LaneStatusRow> {
       { ...seek, topic },
     );
     let operation = this.delivery.carryOut(uid, stored);
-    if ('targets' in this.options.mode) return operation;
+    if (!this.options.awaitsSeeks) return operation;
     const deadline = this.clock.monotonicMs() + SEEK_WAIT_MS;
     while (operation.status === 'running' && this.clock.monotonicMs() < deadline) {
       await pause(POLL_EVERY_MS);

@@ -8,9 +8,9 @@ import type {
   SubscriptionState,
   SubscriptionStatus,
 } from '#kafka/contracts/subscriptions.contracts.js';
-import type { LeasedRun } from '../leasing/engine/lane-leases.js';
 import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
 import { attachedEventOf } from '#shared/publishing/attached-events.js';
+import type { LeasedRun } from '../leasing/engine/lane-leases.js';
 import type { Receipts } from './receipt.js';
 
 /** Bytes of the messages in one response, which leaves space for the rest of 4 MiB. */

@@ -4,7 +4,18 @@ import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import type { Settlement } from '#kafka/contracts/lease-shapes.js';
 import type { StoredQueueSettings } from '#kafka/contracts/queue-settings.js';
 import type { SettleRequest } from '#kafka/contracts/queues.contracts.js';
-import type { PullPolicy } from '#shared/delivery/engine/ports.js';
+import type { DeliveryPolicy } from '#shared/delivery/engine/ports.js';
+import type { RedeliveryRules } from '../leasing/core/redelivery.js';
+
+/** How workers receive a subscription's events. */
+export interface PullPolicy extends DeliveryPolicy, RedeliveryRules {
+  /** How long a lease lasts if its worker asks for no other time. */
+  readonly leaseMs: number;
+  /** How long an event is held back after its timestamp, or why its delay cannot be obeyed. */
+  readonly delayMsOf: (event: CloudEvent) => number | AttemptFault;
+  /** Leased and returned events, and delayed ones that hold a key. Beyond it, workers get only returned ones. */
+  readonly maxOutstanding: number;
+}
 
 /** Messages that failed together must not all return at the same moment. */
 const JITTER = 0.2;

@@ -1,7 +1,6 @@
 import { Body, Controller, Get, HttpCode, Param, Post, Query, Res } from '@nestjs/common';
 import { ApiResponse, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply } from 'fastify';
-import { GetStats } from '#shared/subscriptions/use-cases/get-stats.js';
 
 import type { MillraceError } from '#common/errors/millrace-error.js';
 import { PROBLEM_JSON, problemOf } from '#common/http/problem.js';
@@ -13,11 +12,11 @@ import {
   receiveExample,
   type SettleRequest,
 } from '#kafka/contracts/queues.contracts.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
+import { GetStats } from '#shared/subscriptions/use-cases/get-stats.js';
 import { MAX_RESPONSE_BYTES } from '../domain/message-list.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { PeekMessages } from '../use-cases/peek-messages.js';
@@ -34,6 +33,8 @@ import {
   seenMessages,
   settleResults,
 } from './queues.dto.js';
+
+import * as sample from '#kafka/contracts/samples.js';
 
 const JSON_TYPE = 'application/json; charset=utf-8';
 

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import type { QueueCounts } from '#kafka/contracts/lease-shapes.js';
 import type { QueueStats } from '#kafka/contracts/queues.contracts.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { SubscriptionProgress } from '#shared/delivery/status/subscription-progress.js';
 import { QueueOwners } from '../leasing/owners/queue-owners.js';

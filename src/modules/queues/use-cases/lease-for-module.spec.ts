@@ -1,6 +1,5 @@
 import { jest } from '@jest/globals';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import pDefer from 'p-defer';
 import { Registry } from 'prom-client';
 
 import { Quotas } from '#common/quota/quotas.js';
@@ -9,6 +8,7 @@ import type { SettleRequest } from '#kafka/contracts/queues.contracts.js';
 import type { LocalOwner } from '../leasing/owners/local-owner.js';
 import { LeaseForModule } from './lease-for-module.js';
 import type { SettleMessages } from './settle-messages.js';
+import pDefer from 'p-defer';
 
 const LARGE = 1_000_000;
 

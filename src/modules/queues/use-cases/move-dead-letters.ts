@@ -20,13 +20,13 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
-import { PullDelivery } from '../leasing/engine/pull-delivery.js';
-import { QueueMover, type MoverPorts } from '../leasing/engine/queue-mover.js';
 import { FindDeadLetter } from '#shared/delivery/use-cases/find-dead-letter.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import { movedEvent, wouldLoop, type Route } from '../domain/moved-event.js';
 import { DeadLetterLoop, DeadLetterTopicInvalid } from '../domain/queues.errors.js';
+import { PullDelivery } from '../leasing/engine/pull-delivery.js';
+import { QueueMover, type MoverPorts } from '../leasing/engine/queue-mover.js';
 
 /** How often a mover checks, in memory, whether a retry is due. */
 const CHECK_EVERY_MS = 1_000;

@@ -4,12 +4,12 @@ import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
 import type { StartedSeek } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { newOperationId } from '#shared/subscriptions/domain/operation.js';
 import { leaderEpochsOf } from '#shared/subscriptions/positions/topic-ends.js';
 import { SubscriptionBroken } from '#shared/subscriptions/subscription.errors.js';
 import { SeekSubscription } from '#shared/subscriptions/use-cases/seek-subscription.js';
+import { operationEntry } from '#shared/telemetry/audit/audit-entry.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 
 /**

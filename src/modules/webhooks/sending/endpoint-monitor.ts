@@ -11,9 +11,9 @@ import {
 } from '#kafka/contracts/webhook-endpoints.contracts.js';
 import type { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
-import { EndpointStore } from '../persistence/endpoint.store.js';
-import { EndpointWatch, type EndpointChanges } from '../domain/endpoint-watch.js';
 import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
+import { EndpointWatch, type EndpointChanges } from '../domain/endpoint-watch.js';
+import { EndpointStore } from '../persistence/endpoint.store.js';
 
 const CHECK_EVERY_MS = 1_000;
 /** How long a stop waits for Postgres. */

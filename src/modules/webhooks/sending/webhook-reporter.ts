@@ -1,16 +1,15 @@
 import { Inject, Injectable } from '@nestjs/common';
+
 import { MetricsRegistry, showGauge } from '#common/metrics/metrics-registry.js';
 import { EgressProxy } from '#common/net/egress-proxy.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { DeliveryReporter } from '#shared/delivery/delivery-module.options.js';
 import type { DeliveryEngine } from '#shared/delivery/engine/delivery-engine.js';
-import type { AttemptOutcome } from '#shared/delivery/engine/ports.js';
-
 import { EndpointMonitor } from './endpoint-monitor.js';
+import type { DeliveryListener, AttemptOutcome } from './engine/ports.js';
 
 /** Shows the engine's state to operators, and reports endpoints that fail or are gone. */
 @Injectable()
-export class WebhookReporter implements DeliveryReporter {
+export class WebhookReporter implements DeliveryListener {
   constructor(
     private readonly registry: MetricsRegistry,
     private readonly endpoints: EndpointMonitor,

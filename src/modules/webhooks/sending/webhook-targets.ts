@@ -22,13 +22,7 @@ import {
 import type { RebuiltRequest } from '#kafka/contracts/webhooks.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
-import type {
-  BatchTarget,
-  DeliverableEvent,
-  DeliveryTarget,
-  DeliveryTargets,
-  PushPolicy,
-} from '#shared/delivery/engine/ports.js';
+import type { DeliverableEvent } from '#shared/delivery/engine/ports.js';
 import { batchWaitMs } from '#shared/subscriptions/domain/batch-wait.js';
 import { EventTracer } from '#shared/telemetry/tracing/event-tracer.js';
 import { causeOf, resultOfOnly } from '../domain/batch-response.js';
@@ -38,6 +32,7 @@ import type { AttemptResult } from '../domain/response.js';
 import { showRequest } from '../domain/shown-request.js';
 import { parseSecret } from '../domain/signature.js';
 import { AttemptSpans } from './attempt-spans.js';
+import type { BatchTarget, DeliveryTarget, DeliveryTargets, PushPolicy } from './engine/ports.js';
 import type { WebhookSender } from './webhook-sender.js';
 import { WebhookSenders } from './webhook-senders.js';
 import { prepareTarget, type WebhookTarget } from './webhook-target.js';

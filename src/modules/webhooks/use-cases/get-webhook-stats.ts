@@ -3,9 +3,9 @@ import type { DeliveryStats } from '#kafka/contracts/delivery-requests.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { DELIVERY_LIMITS } from '#shared/delivery/delivery-module.options.js';
 import type { DeliveryLimits } from '#shared/delivery/engine/delivery-engine.js';
-import { EndpointStore } from '../persistence/endpoint.store.js';
 import { ProgressQueries } from '#shared/delivery/persistence/progress-queries.js';
 import { SubscriptionProgress } from '#shared/delivery/status/subscription-progress.js';
+import { EndpointStore } from '../persistence/endpoint.store.js';
 
 /** Returns a webhook's progress, and how many rows it has. */
 @Injectable()

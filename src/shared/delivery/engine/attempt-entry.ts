@@ -4,7 +4,6 @@ import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
 import { namesOf, type EventNames } from '#shared/telemetry/attempt-log/event-names.js';
 import type { AttemptRecorder, ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
 import type { Delivery } from '../core/delivery.js';
-import type { AttemptOutcome } from './ports.js';
 import type { SubscriberLane } from './subscriber.js';
 
 /** A request or a lease that has ended. */
@@ -79,19 +78,4 @@ export class AttemptEntry {
     if (this.error === undefined) return 'delivered';
     return this.delivery.state === 'dead-lettering' ? 'dead-lettered' : 'failed';
   }
-}
-
-/** The entries for the events of a request. */
-export function entriesOfRequest(
-  end: AttemptEnd,
-  members: readonly Delivery[],
-  outcome: AttemptOutcome,
-): readonly AttemptEntry[] {
-  if (outcome.outcome !== 'delivered')
-    return members.map((member) => new AttemptEntry(end, member, outcome.error));
-  const { rejected, status } = outcome;
-  return members.map((member, index) => {
-    const error = rejected?.indexes.has(index) ? rejected.error : undefined;
-    return new AttemptEntry(end, member, error, status);
-  });
 }

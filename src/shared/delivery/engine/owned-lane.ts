@@ -6,12 +6,10 @@ import {
 import type { LaneRow, StoredSeek } from '../core/checkpoint.js';
 import type { Delivery } from '../core/delivery.js';
 import type { Lane } from '../core/lane.js';
-import { LeasingLane } from '#modules/queues/leasing/core/leasing-lane.js';
 import type { PendingShare } from '../core/pending-budget.js';
 import { CatchUp, type CatchUpLane } from './catch-up.js';
 import type { SubscriptionDecoding } from './decoding.js';
 import type { LaneOwner } from './lane-owner.js';
-import { MissedEvents } from '#modules/queues/leasing/engine/missed-events.js';
 import { ReadEvent } from './read-event.js';
 import { hasStaleRecord } from './record-loader.js';
 import type { Subscriber, SubscriberLane } from './subscriber.js';
@@ -23,7 +21,7 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
   inFlight = 0;
   private readonly budget: PendingShare;
   private readonly catchUp: CatchUp;
-  private missedEvents: MissedEvents | undefined;
+  private missedEvents: { close(): void } | undefined;
   private closed = false;
   /** The amount that it has of the quota `look_ahead_bytes`. */
   private lookAheadBytes = 0;
@@ -219,17 +217,13 @@ export class OwnedLane implements SubscriberLane, CatchUpLane {
     const offset = Math.max(reads, this.lane.matchedUntil);
     const matched = { topicId: this.owner.topicId, offset, filterRevision };
     const from = rematchOffset(state, this.owner.name.partition, matched);
-    if (this.lane instanceof LeasingLane && from < offset) return this.findMissed(this.lane, from);
+    if (this.subscriber.findMissed !== undefined && from < offset) {
+      this.missedEvents?.close();
+      this.missedEvents = this.subscriber.findMissed(this, from);
+      return this.catchUp.restart();
+    }
     this.lane.useFilter(newest, from, this.owner.liveOffset);
     if (from >= reads) return;
     this.lane.jump(Math.min(from, position.lowestUnsettled ?? from), 'filter', from);
-  }
-
-  private findMissed(lane: LeasingLane, from: number): void {
-    lane.stopMatching(this.owner.liveOffset);
-    lane.holdAfter(from, this.owner.liveOffset);
-    this.catchUp.restart();
-    this.missedEvents?.close();
-    this.missedEvents = new MissedEvents(this, lane, this.subscriber.state, from);
   }
 }

@@ -1,7 +1,7 @@
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import { SubscriptionMatcher } from '#shared/subscriptions/domain/subscription-matcher.js';
+import type { AttemptRecorder } from '#shared/telemetry/attempt-log/ports.js';
 import type { Delivery } from '../core/delivery.js';
 import { Lane, type LaneOptions } from '../core/lane.js';
 import { PendingBudget } from '../core/pending-budget.js';
@@ -101,6 +101,15 @@ export abstract class Subscriber {
 
   /** A user requested retries. */
   abstract retryNow(): void;
+
+  /**
+   * Starts a search for the events from an offset on that only a newer filter matches. Without this
+   * method, the lane reads again from that offset, and may repeat events.
+   */
+  findMissed?(
+    owned: SubscriberLane & { readonly owner: LaneOwner },
+    from: number,
+  ): { close(): void };
 
   get state(): SubscriptionState {
     return this.current;

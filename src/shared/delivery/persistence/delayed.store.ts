@@ -5,11 +5,7 @@ import { keepSubscriptions } from '#shared/subscriptions/persistence/deleted-sub
 import { recordGaps } from '#shared/subscriptions/persistence/gaps.js';
 import { stepOperations } from '#shared/subscriptions/persistence/operations.js';
 import type { LaneGap, PartitionName, PendingName } from '../core/checkpoint.js';
-import type {
-  DelayedCounts,
-  DelayedRows,
-  DueRows,
-} from '#modules/queues/leasing/engine/delayed-messages.js';
+import type { DelayedCounts, DelayedRows, DueRows } from '../engine/ports.js';
 import { lockFloor } from './floors.js';
 import { COLUMNS, pendingRecordOf, type PendingRow } from './pending-records.js';
 import { failRequestedRetries } from './requested-retries.js';

@@ -4,7 +4,6 @@ import type { KindTables } from '#shared/subscriptions/kind-adapter.js';
 import { deleteFrom } from '#shared/subscriptions/persistence/deleted-subscriptions.js';
 import { removeDelayed } from './delayed.store.js';
 import { containsOffset } from './packed-offsets.js';
-import { PRESENT_STALLS } from '#modules/queues/persistence/stall.store.js';
 
 const REMOVED_AT_ONCE = 1_000;
 const SMALL_TABLES = [
@@ -61,6 +60,15 @@ const FIRST_DELAYED = `
   SELECT uid, due AS delayed_due FROM unnest($1::uuid[]) AS asked (uid), LATERAL (
     SELECT due FROM pending_records WHERE subscription_uid = uid AND state = 'delayed'
     ORDER BY due LIMIT 1) AS first`;
+
+/** A stall that its owner does not renew has ended. */
+export const STALL_GOES_ON = `stalls.seen_at > now() - interval '2 minutes'`;
+
+/** Rows (uid, stall) of the subscriptions `$1`. */
+const PRESENT_STALLS = `
+  SELECT subscription_uid AS uid, json_build_object('reason', reason, 'message', message,
+    'since', to_char(since AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) AS stall
+  FROM stalls WHERE subscription_uid = ANY ($1) AND ${STALL_GOES_ON}`;
 
 const UNTRIED = `state = 'retry' AND attempts = 0 AND lease IS NULL`;
 

@@ -1,12 +1,12 @@
 import type { AttemptFault, BehindReason } from '#kafka/contracts/delivery-shapes.js';
 import type { EndedLease, LeaseId, PendingRecord } from '#shared/delivery/core/checkpoint.js';
 import { Delivery } from '#shared/delivery/core/delivery.js';
-import { LaneDelays, type DelayKeeper } from './lane-delays.js';
 import type { LaneChanges } from '#shared/delivery/core/lane-journal.js';
 import { Lane, type LaneOptions, type Offer } from '#shared/delivery/core/lane.js';
+import { postpone } from '#shared/delivery/core/retry-schedule.js';
+import { LaneDelays, type DelayKeeper } from './lane-delays.js';
 import { LeaseEnds } from './lease-ends.js';
 import { censusOf, type MessageCensus, type MessageState } from './message-counts.js';
-import { postpone } from '#shared/delivery/core/retry-schedule.js';
 
 /** Larger records do not stay in memory while they are leased or delayed. */
 const SMALL_BYTES = 2_048;

@@ -1,39 +1,14 @@
-import type { PendingRecord } from '#shared/delivery/core/checkpoint.js';
-import type { DelayKeeper } from '../core/lane-delays.js';
 import type { PendingBudget } from '#shared/delivery/core/pending-budget.js';
-import type { LaneLeases } from './lane-leases.js';
+import type { DelayedCounts, DelayedRows } from '#shared/delivery/engine/ports.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
+import type { DelayKeeper } from '../core/lane-delays.js';
+import type { LaneLeases } from './lane-leases.js';
 
 /** A message stays in memory, or returns to it, if it is due within this time. */
 const NEAR_MS = 5_000;
 /** The earliest row is recalled this long before it is due, together with all that are near. */
 const RECALL_AHEAD_MS = 3_000;
 const TRY_AGAIN_MS = 1_000;
-
-/** The `delayed` rows that are due first. */
-export interface DueRows {
-  /** By due time. */
-  readonly records: readonly PendingRecord[];
-  /** The earliest due time after the requested one, Unix milliseconds; null: there is none. */
-  readonly nextDue: number | null;
-}
-
-/** How many `delayed` rows a subscription has. */
-export interface DelayedCounts {
-  readonly due: number;
-  readonly notDue: number;
-}
-
-/** Reads `delayed` rows. Only checkpoints change them. Times are Unix milliseconds. */
-export interface DelayedRows {
-  dueUntil(
-    subscriptionUid: string,
-    partitions: readonly number[],
-    until: number,
-    limit: number,
-  ): Promise<DueRows>;
-  count(subscriptionUid: string, now: number): Promise<DelayedCounts>;
-}
 
 /** The queue whose delayed messages they are. */
 export interface DelayedQueue {

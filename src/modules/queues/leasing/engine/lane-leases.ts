@@ -8,18 +8,19 @@ import type {
   Settlement,
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
-import type { ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
-import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
-import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { EndedLease, LeaseId } from '#shared/delivery/core/checkpoint.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import { LeasingLane } from '../core/leasing-lane.js';
-import { backoffAfter, comesAlone } from '../core/redelivery.js';
 import { AttemptEntry } from '#shared/delivery/engine/attempt-entry.js';
 import { countDelivered } from '#shared/delivery/engine/count-delivered.js';
-import type { DeliverableEvent, LoggedEvent, PullPolicy } from '#shared/delivery/engine/ports.js';
+import type { DeliverableEvent, LoggedEvent } from '#shared/delivery/engine/ports.js';
 import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberLane, SubscriberServices } from '#shared/delivery/engine/subscriber.js';
+import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import type { ReportedSubscription } from '#shared/telemetry/attempt-log/ports.js';
+import type { PullPolicy } from '../../domain/queue-policy.js';
+import { LeasingLane } from '../core/leasing-lane.js';
+import { backoffAfter, comesAlone } from '../core/redelivery.js';
 
 /**
  * Events of one partition that a worker gets together, under one lease. It has each of them until

@@ -8,14 +8,14 @@ import {
 } from '#kafka/client/partition-loop.js';
 import { skippedAfter } from '#kafka/client/position.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import { nameOf } from '#shared/delivery/core/checkpoint.js';
+import { LaneDecoding, type DecodingLane } from '#shared/delivery/engine/lane-decoding.js';
+import type { LaneOwner } from '#shared/delivery/engine/lane-owner.js';
 import {
   newestRevision,
   SubscriptionMatcher,
 } from '#shared/subscriptions/domain/subscription-matcher.js';
-import { nameOf } from '#shared/delivery/core/checkpoint.js';
 import type { LeasingLane } from '../core/leasing-lane.js';
-import { LaneDecoding, type DecodingLane } from '#shared/delivery/engine/lane-decoding.js';
-import type { LaneOwner } from '#shared/delivery/engine/lane-owner.js';
 
 const CHECK_AGAIN_MS = 20;
 
@@ -32,13 +32,15 @@ export class MissedEvents implements LoopOwner {
   private readonly decoding: LaneDecoding;
   private readonly missed: number[] = [];
 
-  /** Starts the search. @param offset where the newer filter begins */
+  /** Stops the lane and starts the search. @param offset where the newer filter begins */
   constructor(
     private readonly owned: DecodingLane & { readonly owner: LaneOwner; progressed(): void },
     private readonly lane: LeasingLane,
     private readonly state: SubscriptionState,
     private offset: number,
   ) {
+    lane.stopMatching(owned.owner.liveOffset);
+    lane.holdAfter(offset, owned.owner.liveOffset);
     const filters = state.filters.filter(({ number }) => number <= lane.filterRevision);
     // If the older filter is forgotten, all events count as missed: a repeat is better than a loss.
     if (filters.length > 0) this.older = new SubscriptionMatcher({ ...state, filters });

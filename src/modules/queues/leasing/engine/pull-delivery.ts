@@ -1,8 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { TaskRunner } from '#common/async/task-runner.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
-import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
-import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
 import { defaultLaneLimits } from '#shared/delivery/core/lane.js';
 import { DELIVERY_POLICIES, type DeliveryMode } from '#shared/delivery/delivery-module.options.js';
 import {
@@ -11,11 +9,14 @@ import {
   type DeliveryEngine,
   type DeliveryLimits,
 } from '#shared/delivery/engine/delivery-engine.js';
-import type { DeliveryPolicies, PullPolicy } from '#shared/delivery/engine/ports.js';
-import { PullSubscriber } from './pull-subscriber.js';
+import type { DeliveryPolicies } from '#shared/delivery/engine/ports.js';
 import { DeadLetterStore } from '#shared/delivery/persistence/dead-letter.store.js';
 import { DelayedStore } from '#shared/delivery/persistence/delayed.store.js';
+import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
+import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
+import type { PullPolicy } from '../../domain/queue-policy.js';
 import { StallStore } from '../../persistence/stall.store.js';
+import { PullSubscriber } from './pull-subscriber.js';
 import { StallReporter } from './stall-reporter.js';
 
 const MiB = 1024 * 1024;

@@ -12,21 +12,14 @@ import type {
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { LaneOptions } from '#shared/delivery/core/lane.js';
-import { LeasingLane } from '../core/leasing-lane.js';
-import { holdOf } from '../core/queue-hold.js';
-import { comesAlone } from '../core/redelivery.js';
-import { DelayedMessages, type DelayedRows } from './delayed-messages.js';
-import { LaneLeases, mapInOrderOf, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
+import type { LaneOwner } from '#shared/delivery/engine/lane-owner.js';
 import type {
+  DelayedRows,
   DeliverableEvent,
   DeliveryPolicies,
-  PullPolicy,
 } from '#shared/delivery/engine/ports.js';
-import { countsOf, readyEventsOf } from './queue-contents.js';
-import { laneFactsOf } from './queue-facts.js';
 import type { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import {
   RECHECK_MS,
@@ -34,6 +27,16 @@ import {
   type SubscriberLane,
   type SubscriberServices,
 } from '#shared/delivery/engine/subscriber.js';
+import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import type { PullPolicy } from '../../domain/queue-policy.js';
+import { LeasingLane } from '../core/leasing-lane.js';
+import { holdOf } from '../core/queue-hold.js';
+import { comesAlone } from '../core/redelivery.js';
+import { DelayedMessages } from './delayed-messages.js';
+import { LaneLeases, mapInOrderOf, momentOf, type LeasedRun, type Verdict } from './lane-leases.js';
+import { MissedEvents } from './missed-events.js';
+import { countsOf, readyEventsOf } from './queue-contents.js';
+import { laneFactsOf } from './queue-facts.js';
 import { TopicEnd, type TopicEndServices } from './topic-end.js';
 
 /** Where a leased event is in the log. */
@@ -156,6 +159,10 @@ export class PullSubscriber extends Subscriber {
     const onFault = (): void => void (this.services.counts.deadLetters += 1);
     const onDeadLetters = (): void => this.services.onDeadLetters?.(this.state.uid);
     return new LeasingLane(options, this.delayed, onFault, wantedReady, onDeadLetters);
+  }
+
+  override findMissed(owned: SubscriberLane & { owner: LaneOwner }, from: number): MissedEvents {
+    return new MissedEvents(owned, owned.lane as LeasingLane, this.state, from);
   }
 
   override attach(owned: SubscriberLane): void {

@@ -1,9 +1,9 @@
 /** Counts and lists the messages of a queue, and leaves them where they are. */
 import type { QueueCounts } from '#kafka/contracts/lease-shapes.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
-import type { LaneLeases } from './lane-leases.js';
 import { ReadEvent } from '#shared/delivery/engine/read-event.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
+import type { LaneLeases } from './lane-leases.js';
 
 /**
  * Counts the unfinished deliveries of lanes.

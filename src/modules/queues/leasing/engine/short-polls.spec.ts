@@ -1,9 +1,9 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import pDefer from 'p-defer';
 
 import { eventsOf } from './testing/leased-event.js';
 import { QueueRun } from './testing/queue-run.js';
 import type { QueueSimulation } from './testing/queue-simulation.js';
+import pDefer from 'p-defer';
 
 const EVENT = { key: undefined, type: 'a', delayMs: 0, bytes: 100 };
 

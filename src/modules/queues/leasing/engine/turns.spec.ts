@@ -1,4 +1,3 @@
-import { BatchSimulation } from '#modules/webhooks/sending/engine/testing/batch-simulation.js';
 import { QueueRun } from './testing/queue-run.js';
 
 const eventsOf = (tenant: string | undefined, count: number, key?: string) =>
@@ -73,24 +72,5 @@ describe('the tenants of a queue', () => {
     expect(simulation.lookAhead.used).toBeGreaterThan(0);
     await simulation.kill();
     expect(simulation.lookAhead.used).toBe(0);
-  });
-});
-
-describe('the tenants of a webhook', () => {
-  it('take turns', async () => {
-    const simulation = new BatchSimulation(1_000, { catchUpBytes: 8_000 });
-    simulation.batch = undefined;
-    for (const event of [...eventsOf('a', 40), ...eventsOf('b', 1)]) simulation.publish(event);
-    let respond!: (status: number) => void;
-    const response = new Promise<number>((resolve) => (respond = resolve));
-    simulation.reply = () => response;
-    await simulation.takeOver();
-    await simulation.pass(600, 4);
-    respond(200);
-    await simulation.pass(0, 3);
-    await simulation.kill();
-    // Four requests were under way.
-    expect(simulation.requests.flat().indexOf(40)).toBeLessThan(8);
-    expect(simulation.accepted).toHaveLength(41);
   });
 });

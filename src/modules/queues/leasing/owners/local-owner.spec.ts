@@ -1,5 +1,5 @@
-import type { PullSubscriber } from '../engine/pull-subscriber.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
+import type { PullSubscriber } from '../engine/pull-subscriber.js';
 import { LocalOwner } from './local-owner.js';
 
 describe('an owner that loses its queue during a request', () => {

@@ -10,7 +10,6 @@ import type {
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { PullSubscriber } from '../engine/pull-subscriber.js';
 import { OwnerUnavailable } from '#shared/subscriptions/queue-owners/owner-directory.js';
 import {
   addPeeked,
@@ -22,6 +21,7 @@ import {
 } from '../../domain/message-list.js';
 import { ResultsNotSaved } from '../../domain/queues.errors.js';
 import type { Receipts } from '../../domain/receipt.js';
+import type { PullSubscriber } from '../engine/pull-subscriber.js';
 import type { QueueOwner } from './queue-owner.js';
 import type { QueueSpans } from './queue-spans.js';
 

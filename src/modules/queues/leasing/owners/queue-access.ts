@@ -1,14 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { keysState, type KeyState } from '#kafka/contracts/access.contracts.js';
-import { type SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { KeyInvalid } from '#shared/auth/auth.errors.js';
 import { requireUnexpired } from '#shared/auth/expiry.js';
 import { ADMIN, type Principal } from '#shared/auth/principal.js';
+import { SubscriptionDirectory } from '#shared/subscriptions/subscription-directory.js';
 import {
   SubscriptionBroken,
   SubscriptionNotFound,

@@ -6,12 +6,12 @@ import type {
   SettleResult,
 } from '#kafka/contracts/lease-shapes.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import type { LeasedRun } from '../engine/lane-leases.js';
 import {
   tracedEvent,
   type EventTracer,
   type TracedEvent,
 } from '#shared/telemetry/tracing/event-tracer.js';
+import type { LeasedRun } from '../engine/lane-leases.js';
 
 /** A lease that expires is never settled, so the oldest ones are forgotten beyond this number. */
 export const MOST_TRACED_LEASES = 10_000;

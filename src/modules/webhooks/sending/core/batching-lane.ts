@@ -1,11 +1,5 @@
 import type { AttemptFault } from '#kafka/contracts/delivery-shapes.js';
-import {
-  Batch,
-  BatchFill,
-  nextPauseOf,
-  type BatchLimits,
-  type StoredBatch,
-} from '#shared/delivery/core/batch.js';
+import { Batch, type StoredBatch } from '#shared/delivery/core/batch.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type {
   CheckpointMoment,
@@ -14,6 +8,7 @@ import type {
 } from '#shared/delivery/core/lane-journal.js';
 import { Lane, type LaneOptions } from '#shared/delivery/core/lane.js';
 import { dueUnder, type PauseWithEnd } from '#shared/delivery/core/retry-schedule.js';
+import { BatchFill, nextPauseOf, type BatchLimits } from './batch-rules.js';
 
 /** The unfinished batches of a lane. Each change is stored with the lane's row. Pure. */
 class LaneBatches {

@@ -1,11 +1,4 @@
-import {
-  BatchFill,
-  nextPauseOf,
-  stepAfter,
-  type Batch,
-  type BatchLimits,
-} from '#shared/delivery/core/batch.js';
-import { BatchingLane, type BatchRules } from '../core/batching-lane.js';
+import type { Batch } from '#shared/delivery/core/batch.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import type { Lane, LaneOptions } from '#shared/delivery/core/lane.js';
 import {
@@ -13,15 +6,12 @@ import {
   pauseAfter,
   type RetrySchedule,
 } from '#shared/delivery/core/retry-schedule.js';
-import type {
-  AttemptOutcome,
-  BatchTarget,
-  DeliveredOutcome,
-  FailedOutcome,
-} from '#shared/delivery/engine/ports.js';
-import { PushSubscriber } from './push-subscriber.js';
 import { RecordMissing, type RecordLoader } from '#shared/delivery/engine/record-loader.js';
 import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
+import { BatchFill, nextPauseOf, stepAfter, type BatchLimits } from '../core/batch-rules.js';
+import { BatchingLane, type BatchRules } from '../core/batching-lane.js';
+import type { AttemptOutcome, BatchTarget, DeliveredOutcome, FailedOutcome } from './ports.js';
+import { PushSubscriber } from './push-subscriber.js';
 
 /** The sizes of stored records are unknown, so this bounds what is loaded beyond a batch's limit. */
 const LOADED_AT_ONCE = 16;

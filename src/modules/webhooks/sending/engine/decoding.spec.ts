@@ -2,11 +2,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
 import { promise } from '#shared/delivery/core/testing/ledger.js';
-import { BatchSimulation, range } from './testing/batch-simulation.js';
-import { TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
 import { UID } from '#shared/delivery/engine/testing/memory-store.js';
-import { QueueRun } from '#modules/queues/leasing/engine/testing/queue-run.js';
 import { DECODED, UNKNOWN_SCHEMA } from '#shared/delivery/engine/testing/simulated-registry.js';
+import { BatchSimulation, range } from './testing/batch-simulation.js';
 
 describe('a webhook of a topic that decodes', () => {
   let simulation: BatchSimulation;
@@ -130,42 +128,5 @@ describe('a webhook of a topic that decodes', () => {
     await simulation.add(1, { schema: UNKNOWN_SCHEMA });
     await simulation.add(1, { schema: 1 });
     expect([sent(), registry.undecodables]).toEqual([[0, 1], [UID]]);
-  });
-});
-
-describe('a queue of a topic that decodes', () => {
-  const event = { key: undefined, type: 'a', delayMs: 0, bytes: 100, schema: 1 };
-  let run: QueueRun;
-
-  beforeEach(async () => {
-    run = new QueueRun({ ordered: false, maxOutstanding: 1_000, decodes: true });
-    await run.simulation.takeOver();
-  });
-
-  afterEach(() => run.simulation.kill());
-
-  it('takes settlements and counts while the registry is away, and says why it is empty', async () => {
-    await run.publish([event, event, event]);
-    expect(await run.receive(3)).toHaveLength(3);
-    await run.setRegistry('down');
-    await run.handOver();
-    await run.settle(0, { verb: 'ack' });
-    await run.settle(1, { verb: 'reject', reason: 'no' });
-    await run.settle(2, { verb: 'release' });
-    expect(run.simulation.store.model.row(TOPIC_ID, 1)?.state).toBe('dead');
-    expect(await run.receive(3)).toEqual([]);
-    const { subscriber } = run.simulation.owner;
-    expect(await subscriber.counts()).toMatchObject({ leased: 0 });
-    expect(subscriber.hold()).toMatchObject({ reason: 'registry-unavailable' });
-    await expect(run.drain()).resolves.toBeUndefined();
-  });
-
-  it('gives a returned message the form that the topic has now', async () => {
-    await run.publish([event]);
-    for (const isUsed of [true, false, true]) {
-      run.simulation.registry.isUsed = isUsed;
-      expect(await run.receive(1)).toHaveLength(1);
-      await run.settle(0, { verb: 'release' });
-    }
   });
 });

@@ -1,16 +1,12 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 import { Quotas } from '#common/quota/quotas.js';
-import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
-import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
-import {
-  DELIVERY_POLICIES,
-  DELIVERY_REPORTER,
-  type DeliveryMode,
-  type DeliveryReporter,
-} from '#shared/delivery/delivery-module.options.js';
-import { BatchingSubscriber } from './batching-subscriber.js';
+import type { DeliveryMode } from '#shared/delivery/delivery-module.options.js';
 import type { CreateSubscriber, DeliveryEngine } from '#shared/delivery/engine/delivery-engine.js';
-import type { DeliveryTargets } from '#shared/delivery/engine/ports.js';
+import { DeliveryMetrics } from '#shared/subscriptions/metrics/delivery-metrics.js';
+import { Reporter } from '#shared/telemetry/attempt-log/reporter.js';
+import { WebhookReporter } from '../webhook-reporter.js';
+import { WebhookTargets } from '../webhook-targets.js';
+import { BatchingSubscriber } from './batching-subscriber.js';
 import { ShareQueues } from './share-queues.js';
 
 /** Sends the events of subscriptions to their receivers. */
@@ -19,8 +15,8 @@ export class PushDelivery implements DeliveryMode {
   private readonly shareQueues = new ShareQueues();
 
   constructor(
-    @Inject(DELIVERY_POLICIES) private readonly targets: DeliveryTargets,
-    @Inject(DELIVERY_REPORTER) private readonly listener: DeliveryReporter,
+    private readonly targets: WebhookTargets,
+    private readonly listener: WebhookReporter,
     private readonly reporter: Reporter,
     private readonly metrics: DeliveryMetrics,
     private readonly quotas: Quotas,

@@ -1,13 +1,20 @@
 import { ownedBy, type Holder, type Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type { Delivery } from '#shared/delivery/core/delivery.js';
+import { notBeforeOf, pauseAfter } from '#shared/delivery/core/retry-schedule.js';
+import { AttemptEntry, type AttemptEnd } from '#shared/delivery/engine/attempt-entry.js';
+import { countDelivered } from '#shared/delivery/engine/count-delivered.js';
+import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
+import {
+  RECHECK_MS,
+  Subscriber,
+  type SubscriberLane,
+  type SubscriberServices,
+} from '#shared/delivery/engine/subscriber.js';
 import { RegistryUnavailable } from '#shared/schema-registry/registry.errors.js';
 import type { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
 import { Breaker, ProbeSearch } from '../core/breaker.js';
 import { ConcurrencyLimit, type EndedAttempt } from '../core/concurrency-limit.js';
-import type { Delivery } from '#shared/delivery/core/delivery.js';
-import { notBeforeOf, pauseAfter } from '#shared/delivery/core/retry-schedule.js';
-import { entriesOfRequest } from '#shared/delivery/engine/attempt-entry.js';
-import { countDelivered } from '#shared/delivery/engine/count-delivered.js';
 import type {
   AttemptOutcome,
   DeliveryListener,
@@ -15,15 +22,8 @@ import type {
   DeliveryTargets,
   FailedOutcome,
   PushPolicy,
-} from '#shared/delivery/engine/ports.js';
-import { RecordMissing } from '#shared/delivery/engine/record-loader.js';
+} from './ports.js';
 import type { ShareQueues } from './share-queues.js';
-import {
-  RECHECK_MS,
-  Subscriber,
-  type SubscriberLane,
-  type SubscriberServices,
-} from '#shared/delivery/engine/subscriber.js';
 
 /** Services that all subscribers that send share. */
 export interface PushServices extends SubscriberServices {
@@ -483,4 +483,19 @@ export class PushSubscriber extends Subscriber {
     }
     this.wake(at, mono);
   }
+}
+
+/** The entries for the events of a request. */
+export function entriesOfRequest(
+  end: AttemptEnd,
+  members: readonly Delivery[],
+  outcome: AttemptOutcome,
+): readonly AttemptEntry[] {
+  if (outcome.outcome !== 'delivered')
+    return members.map((member) => new AttemptEntry(end, member, outcome.error));
+  const { rejected, status } = outcome;
+  return members.map((member, index) => {
+    const error = rejected?.indexes.has(index) ? rejected.error : undefined;
+    return new AttemptEntry(end, member, error, status);
+  });
 }

@@ -1,7 +1,6 @@
 import type { CheckpointStore } from '../../core/checkpoint.js';
 import { PARTITION, StoreModel } from '../../core/testing/store-model.js';
-import type { DelayedRows } from '#modules/queues/leasing/engine/delayed-messages.js';
-import type { EventPosition } from '#modules/queues/leasing/engine/pull-subscriber.js';
+import type { DelayedRows } from '../ports.js';
 
 /** The store's only subscription. */
 export const UID = 'queue';
@@ -70,7 +69,10 @@ export class MemoryStore implements CheckpointStore, DelayedRows {
     return { due, notDue: delayed.length - due };
   };
 
-  async deadAmong(_: string, names: readonly EventPosition[]): Promise<ReadonlySet<EventPosition>> {
+  async deadAmong<Name extends { topicId: string; offset: number }>(
+    _: string,
+    names: readonly Name[],
+  ): Promise<ReadonlySet<Name>> {
     return new Set(
       names.filter((name) => this.model.row(name.topicId, name.offset)?.state === 'dead'),
     );

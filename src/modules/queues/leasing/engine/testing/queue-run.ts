@@ -7,8 +7,8 @@ import {
   TOPIC_ID,
   type SimulatedEvent,
 } from '#shared/delivery/engine/testing/engine-simulation.js';
-import { eventsOf, runsOf, type LeasedEvent } from './leased-event.js';
 import type { WriteOutcome } from '#shared/delivery/engine/testing/memory-store.js';
+import { eventsOf, runsOf, type LeasedEvent } from './leased-event.js';
 import { MAX_DELIVERIES, QueueModel } from './queue-model.js';
 import { QueueSimulation } from './queue-simulation.js';
 

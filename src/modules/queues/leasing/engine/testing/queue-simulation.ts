@@ -1,11 +1,11 @@
 import type { LogAdmin } from '#kafka/client/event-log.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
-import { pullLimits } from '../pull-delivery.js';
-import type { PullPolicy } from '#shared/delivery/engine/ports.js';
-import { PullSubscriber } from '../pull-subscriber.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import { EngineSimulation, TOPIC_ID } from '#shared/delivery/engine/testing/engine-simulation.js';
+import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import type { PullPolicy } from '../../../domain/queue-policy.js';
+import { pullLimits } from '../pull-delivery.js';
+import { PullSubscriber } from '../pull-subscriber.js';
 
 /** The policy's answer to an event with a negative delay. */
 export const DELAY_FAULT = { code: 'QUEUES.DELAY_INVALID', message: 'It is negative.' };

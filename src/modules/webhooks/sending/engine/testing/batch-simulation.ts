@@ -2,23 +2,19 @@ import { setImmediate as turn } from 'node:timers/promises';
 
 import { Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
-import type { BatchLimits } from '#shared/delivery/core/batch.js';
 import type { LaneLimits } from '#shared/delivery/core/lane.js';
-import { BatchingSubscriber } from '../batching-subscriber.js';
 import { defaultDeliveryLimits } from '#shared/delivery/engine/delivery-engine.js';
-import type {
-  AttemptOutcome,
-  DeliverableEvent,
-  DeliveryTarget,
-  PushPolicy,
-} from '#shared/delivery/engine/ports.js';
-import { ShareQueues } from '../share-queues.js';
+import type { DeliverableEvent } from '#shared/delivery/engine/ports.js';
 import type { SubscriberServices } from '#shared/delivery/engine/subscriber.js';
 import {
   EngineSimulation,
   type SimulatedEvent,
 } from '#shared/delivery/engine/testing/engine-simulation.js';
+import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import type { BatchLimits } from '../../core/batch-rules.js';
+import { BatchingSubscriber } from '../batching-subscriber.js';
+import type { AttemptOutcome, DeliveryTarget, PushPolicy } from '../ports.js';
+import { ShareQueues } from '../share-queues.js';
 
 /** A status, the rejected offsets of a 200, or a promise of a status. */
 export type Reply = number | readonly number[] | Promise<number>;

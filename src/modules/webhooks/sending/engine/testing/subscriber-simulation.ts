@@ -2,18 +2,19 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { Quota } from '#common/quota/quota.js';
 import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
-import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
-import type { LimitRange } from '../../core/concurrency-limit.js';
 import type { Delivery } from '#shared/delivery/core/delivery.js';
 import { defaultLaneLimits, Lane } from '#shared/delivery/core/lane.js';
 import { PendingBudget } from '#shared/delivery/core/pending-budget.js';
 import { BulkPace } from '#shared/delivery/engine/bulk-pace.js';
-import type { AttemptOutcome, LoggedEvent, PushPolicy } from '#shared/delivery/engine/ports.js';
-import { PushSubscriber, type PushServices } from '../push-subscriber.js';
+import type { LoggedEvent } from '#shared/delivery/engine/ports.js';
 import type { RecordLoader } from '#shared/delivery/engine/record-loader.js';
-import { ShareQueues } from '../share-queues.js';
 import type { SubscriberLane } from '#shared/delivery/engine/subscriber.js';
 import { SimulatedRegistry } from '#shared/delivery/engine/testing/simulated-registry.js';
+import { DeliveryCounts } from '#shared/subscriptions/domain/delivery-counts.js';
+import type { LimitRange } from '../../core/concurrency-limit.js';
+import type { AttemptOutcome, PushPolicy } from '../ports.js';
+import { PushSubscriber, type PushServices } from '../push-subscriber.js';
+import { ShareQueues } from '../share-queues.js';
 
 const record = { key: null, value: null, headers: [], timestamp: 0 };
 const state = {

@@ -1,0 +1,73 @@
+/** What the subscribers of webhooks need to send events and to report the results. */
+import type { AttemptFault, RejectedEvents } from '#kafka/contracts/delivery-shapes.js';
+import type { SubscriptionState } from '#kafka/contracts/subscriptions.contracts.js';
+import type {
+  DeliveryPolicy,
+  DeliveryPolicies,
+  DeliverableEvent,
+} from '#shared/delivery/engine/ports.js';
+import type { BatchLimits } from '../core/batch-rules.js';
+import type { LimitRange } from '../core/concurrency-limit.js';
+
+/** How this process sends a subscription's events. */
+export interface PushPolicy extends DeliveryPolicy {
+  /** Concurrent attempts. */
+  readonly inFlight: LimitRange;
+  /** The longest time that one attempt can take. */
+  readonly attemptTimeoutMs: number;
+}
+
+/**
+ * The result of one attempt. `gone`: the receiver wants no events any more. `refused`: further
+ * attempts are pointless, so the event becomes a dead letter.
+ */
+export type AttemptOutcome =
+  | { readonly outcome: 'delivered'; readonly status?: number; readonly rejected?: RejectedEvents }
+  | {
+      readonly outcome: 'failed';
+      readonly error: AttemptFault;
+      readonly retryAfterMs?: number | undefined;
+      /** The receiver asks for fewer requests. */
+      readonly slowDown: boolean;
+    }
+  | { readonly outcome: 'gone'; readonly error: AttemptFault }
+  | { readonly outcome: 'refused'; readonly error: AttemptFault };
+
+export type DeliveredOutcome = Extract<AttemptOutcome, { outcome: 'delivered' }>;
+export type FailedOutcome = Extract<AttemptOutcome, { outcome: 'failed' }>;
+
+/** Sends several events in one request. */
+export interface BatchTarget {
+  readonly limits: BatchLimits;
+  /** The bytes that an event adds to a batch, whatever the subscription's settings. */
+  sizeOf(event: DeliverableEvent): number;
+  /** The possible cause of a failure: the batch's size, one of its events, or only the receiver. */
+  causeOf(error: AttemptFault): 'size' | 'events' | 'receiver';
+  /** Rejects only with the signal's reason. */
+  deliver(events: readonly DeliverableEvent[], signal: AbortSignal): Promise<AttemptOutcome>;
+}
+
+/** The receiver of one version of a subscription, prepared once and used for each event. */
+export interface DeliveryTarget {
+  readonly policy: PushPolicy;
+  /** Set if the subscription asks for batches. */
+  readonly batches?: BatchTarget | undefined;
+  readonly causeOf: BatchTarget['causeOf'];
+  /** Rejects only with the signal's reason. */
+  deliver(event: DeliverableEvent, signal: AbortSignal): Promise<AttemptOutcome>;
+}
+
+/** Creates the targets of subscriptions. */
+export interface DeliveryTargets extends DeliveryPolicies<PushPolicy> {
+  prepare(subscription: SubscriptionState): DeliveryTarget;
+  /** Called after the engine has stopped. */
+  close(): Promise<void>;
+}
+
+/** What the engine reports. */
+export interface DeliveryListener {
+  /** An attempt ended. */
+  attempted(subscription: SubscriptionState, outcome: AttemptOutcome): void;
+  /** The receiver is gone. Disables the subscription, and rejects to be called again. */
+  gone(subscription: SubscriptionState): Promise<void>;
+}
