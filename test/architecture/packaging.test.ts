@@ -40,6 +40,14 @@ describe('the packaging', () => {
     expect(packagingFaults(packaging, project)).toEqual([]);
   });
 
+  it.each(['backup', 'encryption-key', 'own-servers', 'production'])(
+    'has each setting that docs/%s.md names',
+    (page) => {
+      const named = read(`docs/${page}.md`).match(/\bMILLRACE_[A-Z_]+/g)!;
+      expect(named.filter((name) => !project.variables.has(name))).toEqual([]);
+    },
+  );
+
   it('gives the containers no address, port or directory from a .env for npm start', () => {
     const compose = packaging['docker-compose.yml'];
     const asked = variablesIn(compose);

@@ -24,6 +24,12 @@ export interface Block {
   readonly notes: Readonly<Record<string, string | undefined>>;
 }
 
+/** A Markdown file with its blocks. The path begins at the repository's root. */
+export interface Page {
+  readonly path: string;
+  readonly blocks: readonly Block[];
+}
+
 const HIDDEN = /<!-- test-only:?(?<hiddenNotes>.*)\n(?<commands>[^]*?)^ *-->/;
 const FENCED =
   /(?:<!-- test:(?<notes>.*)-->\s*)?^(?<indent>[ >]*)(?<fence>`{3,}|~{3,})(?<language>\w*).*\n(?<code>[^]*?)^[ >]*\k<fence>/;
@@ -50,7 +56,7 @@ export function blocksIn(path: string, text: string): readonly Block[] {
 }
 
 /** README and all pages below docs/ that have blocks, except MODULES_PAGE. */
-export function readPages(): readonly { path: string; blocks: readonly Block[] }[] {
+export function readPages(): readonly Page[] {
   const docs = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' });
   return ['README.md', ...docs.filter((name) => name.endsWith('.md')).map((name) => `docs/${name}`)]
     .filter((path) => path !== MODULES_PAGE)

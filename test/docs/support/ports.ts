@@ -11,7 +11,12 @@ const isFree = (port: number): Promise<boolean> =>
 
 /** Replaces the ports of one page with free ones. */
 export class Ports {
-  private readonly replacements = new Map<string, number>();
+  constructor(private readonly replacements = new Map<string, number>()) {}
+
+  /** The copy keeps the present replacements, and chooses further ones for itself. */
+  copy(): Ports {
+    return new Ports(new Map(this.replacements));
+  }
 
   /** The replacement is below the range of port 0, so no other test takes it during a restart. */
   async of(written: string): Promise<string> {

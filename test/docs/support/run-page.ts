@@ -47,21 +47,25 @@ async function runBlock(session: Session, block: Block, next?: Block): Promise<v
     await succeed(session, `mkdir -p "$(dirname ${file})"; cp ${session.save(block.code)} ${file}`);
 }
 
-/** Runs a page's blocks in order. Rejects with the location and the output of the first failure. */
-export async function runPage(
-  written: readonly Block[],
-  variables: Readonly<Record<string, string>> = {},
-): Promise<void> {
-  const ports = new Ports();
-  const blocks = JSON.parse(await ports.replaceIn(JSON.stringify(written))) as Block[];
-  blocks.push({ location: 'the end of the page', language: 'sh', code: 'stop_all', notes: {} });
-  const session = new Session({
+/** The variables that give Millrace and its clients the replaced ports. */
+export async function millraceVariables(ports: Ports): Promise<Record<string, string>> {
+  return {
     MILLRACE_IGNORE_ENV_FILE: 'true',
     MILLRACE_HTTP_PORT: await ports.of('8080'),
     MILLRACE_KAFKA_PORT: await ports.of('9092'),
     MILLRACE_URL: await ports.replaceIn('http://127.0.0.1:8080'),
-    ...variables,
-  });
+  };
+}
+
+/** Runs a page's blocks in order. Rejects with the location and the output of the first failure. */
+export async function runPage(
+  written: readonly Block[],
+  variables: Readonly<Record<string, string>> = {},
+  ports = new Ports(),
+): Promise<void> {
+  const blocks = JSON.parse(await ports.replaceIn(JSON.stringify(written))) as Block[];
+  blocks.push({ location: 'the end of the page', language: 'sh', code: 'stop_all', notes: {} });
+  const session = new Session({ ...(await millraceVariables(ports)), ...variables });
   try {
     for (const [index, block] of blocks.entries())
       await runBlock(session, block, blocks[index + 1]).catch((cause: unknown) => {

@@ -33,7 +33,10 @@ npm() {
 [ -z "$SPARE_NPM" ] || : > "$SESSION/used-npx"
 npx() {
   if [ "$1" = millrace ] && [ -e "$SESSION/used-npx" ] && [ -x node_modules/.bin/millrace ]; then
-    node_modules/.bin/millrace "${@:2}"
+    local program=node_modules/.bin/millrace cli=$CHECKOUT/packages/cli
+    # The workspace's command would first check whether its build is up to date.
+    if [ "$program" -ef "$cli/bin/millrace.mjs" ]; then program=$cli/dist/main.js; fi
+    node "$program" "${@:2}"
   else
     : > "$SESSION/used-npx"
     command npx "$@"
@@ -128,6 +131,16 @@ start_millrace() {
     is_running millrace
     sleep 0.2
   done
+  create_topics "$@"
+}
+
+# use_millrace [TOPIC…]: uses the Millrace of shared-millrace.ts, and creates the topics.
+use_millrace() {
+  ln -s "${SHARED_DATA_DIR:?}" "$CHECKOUT/.millrace"
+  create_topics "$@"
+}
+
+create_topics() {
   local topic
   for topic; do admin PUT "topics/$topic" '{}'; done
 }

@@ -17,11 +17,13 @@ const HANG_SECONDS = 480;
 /** One bash in a temporary folder `millrace`, which stands for the repository. */
 export class Session {
   private readonly folder = fs.mkdtempSync(join(tmpdir(), 'millrace-docs-'));
+  /** The folder that stands for the repository. */
+  readonly checkout = join(this.folder, 'home/millrace');
   private readonly shell;
   private saved = 0;
 
   constructor(variables: Readonly<Record<string, string>>) {
-    const checkout = join(this.folder, 'home/millrace');
+    const { checkout } = this;
     // Under root, Postgres and nginx run as other users.
     fs.chmodSync(this.folder, 0o755);
     fs.mkdirSync(checkout, { recursive: true });

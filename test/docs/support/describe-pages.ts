@@ -1,0 +1,80 @@
+import { spawnSync } from 'node:child_process';
+import { delimiter, join } from 'node:path';
+
+import {
+  fileReaders,
+  hasMicromamba,
+  hasPython,
+  postgres18,
+  sqsPython,
+} from '../../kafka/cached-tools.mjs';
+import { emptyInstallation } from '../../support/empty-installation.js';
+import { KAFKA_PAGE, readPages, type Block, type Page } from './blocks.js';
+import { runPage } from './run-page.js';
+import { SharedMillrace, sharesMillrace } from './shared-millrace.js';
+
+const PAGE_MS = 1_500_000;
+/** These pages show a first start, so their `npm start` and their first `npx` go through npm. */
+const FIRST_STARTS = ['README.md', 'docs/guide.md'];
+/** These pages install packages, compile a project, or restart Millrace several times. */
+const SLOW_PAGES = ['docs/guide.md', 'docs/nestjs.md', 'docs/encryption-key.md'];
+const isPythonHere = await hasPython();
+const isMicromambaHere = await hasMicromamba();
+
+function canRun({ notes: { needs } }: Block): boolean {
+  if (needs === 'python' || needs === 'boto3') return isPythonHere;
+  if (needs === 'postgres-18') return isMicromambaHere;
+  return needs === undefined || spawnSync('sh', ['-c', `command -v ${needs}`]).status === 0;
+}
+
+async function variablesFor(
+  path: string,
+  blocks: readonly Block[],
+): Promise<Record<string, string>> {
+  const uses = (program: string) => blocks.some(({ notes }) => notes['needs'] === program);
+  const python = uses('python') ? [join(await fileReaders(), 'bin')] : [];
+  if (uses('boto3')) python.push(join(await sqsPython(), 'bin'));
+  const postgres = uses('postgres-18') ? [await postgres18()] : [];
+  return {
+    PATH: [...python, ...postgres, process.env['PATH']].join(delimiter),
+    EMPTY_INSTALLATION: await emptyInstallation(),
+    SPARE_NPM: FIRST_STARTS.includes(path) ? '' : 'true',
+  };
+}
+
+/** Whether only `.ci/run --full` runs a page. A page that needs a foreign program is slow. */
+export const isSlow = ({ path, blocks }: Page): boolean =>
+  SLOW_PAGES.includes(path) || blocks.some(({ notes }) => 'needs' in notes);
+
+function describePage({ path, blocks }: Page, run: SharedMillrace['run']): void {
+  describe(`${path}`, () => {
+    const runnable = blocks.filter(canRun);
+
+    it(
+      'works as written',
+      async () => {
+        await expect(run(runnable, await variablesFor(path, runnable))).resolves.toBeUndefined();
+      },
+      PAGE_MS,
+    );
+
+    for (const { location, notes } of blocks.filter((block) => !runnable.includes(block)))
+      // oxlint-disable-next-line jest/no-disabled-tests, jest/expect-expect -- it reports a missing program
+      it.skip(`${location} needs ${notes['needs']}`, () => undefined);
+  });
+}
+
+/** Defines a test for each page that the condition selects. */
+export function describePages(isSelected: (page: Page) => boolean): void {
+  const pages = readPages().filter((page) => page.path !== KAFKA_PAGE && isSelected(page));
+  const sharing = pages.filter(({ blocks }) => sharesMillrace(blocks));
+  for (const page of pages) if (!sharing.includes(page)) describePage(page, runPage);
+  if (sharing.length === 0) return;
+
+  describe('on a shared Millrace', () => {
+    const millrace = new SharedMillrace();
+    beforeAll(() => millrace.start(), PAGE_MS);
+    afterAll(() => millrace.stop());
+    for (const page of sharing) describePage(page, (...args) => millrace.run(...args));
+  });
+}
