@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 
+import { CachedReading } from '#common/async/cached-reading.js';
 import { HealthRegistry } from '#common/health/health-registry.js';
-import { LatestReading } from './latest-reading.js';
 import { defineGauge, MetricsRegistry } from './metrics-registry.js';
 
 const metric = defineGauge('millrace_ready', '1 if a check of /readyz passes, otherwise 0.');
@@ -10,9 +10,9 @@ const metric = defineGauge('millrace_ready', '1 if a check of /readyz passes, ot
 @Injectable()
 export class ReadinessMetrics {
   constructor(registry: MetricsRegistry, health: HealthRegistry) {
-    const readiness = new LatestReading(() => health.readiness());
+    const readiness = new CachedReading(() => health.readiness());
     registry.addCollector(async () => {
-      const { checks = [] } = (await readiness.get()) ?? {};
+      const { checks = [] } = (await readiness.peek()) ?? {};
       return checks.map(({ name, ok }) => ({ metric, labels: { check: name }, value: Number(ok) }));
     });
   }

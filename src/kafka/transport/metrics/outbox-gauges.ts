@@ -1,7 +1,7 @@
 import { Logger } from '@nestjs/common';
 import type { DataSource } from 'typeorm';
 
-import { LatestReading } from '#common/metrics/latest-reading.js';
+import { CachedReading } from '#common/async/cached-reading.js';
 import {
   defineGauge,
   type MetricsRegistry,
@@ -25,8 +25,8 @@ export class OutboxGauges {
   constructor(private readonly registry: MetricsRegistry) {}
 
   watch(module: string, dataSource: DataSource): void {
-    const samples = new LatestReading(() => this.query(module, dataSource));
-    this.registry.addCollector(async () => (await samples.get()) ?? []);
+    const samples = new CachedReading(() => this.query(module, dataSource));
+    this.registry.addCollector(async () => (await samples.peek()) ?? []);
   }
 
   private async query(module: string, { manager }: DataSource): Promise<readonly Sample[]> {

@@ -1,17 +1,17 @@
 import { Inject, Injectable, Logger, type OnModuleDestroy } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
+import { CachedReading } from '#common/async/cached-reading.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { partitionName } from '#kafka/client/inspect/cluster-info.js';
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
-import { PacedReading } from '../domain/counters/paced-reading.js';
 
 /** Asks the brokers how large the topics are. */
 @Injectable()
 export class TopicSizes implements OnModuleDestroy {
   /** The bytes of one replica, by name. It lacks a topic with a partition of unknown size. */
-  readonly reading: PacedReading<ReadonlyMap<string, number>>;
+  readonly reading: CachedReading<ReadonlyMap<string, number>>;
   private readonly logger = new Logger('Counters');
   private readonly inspector: ClusterInspector;
 
@@ -20,11 +20,10 @@ export class TopicSizes implements OnModuleDestroy {
     @Inject(kafkaConfig.KEY) kafka: ConfigType<typeof kafkaConfig>,
   ) {
     this.inspector = new ClusterInspector(kafka);
-    this.reading = new PacedReading(
+    this.reading = new CachedReading(() => this.read(), {
       clock,
-      () => this.read(),
-      (error) => this.logger.warn(`The sizes of topics are unknown: ${String(error)}`),
-    );
+      onError: (error) => this.logger.warn(`The sizes of topics are unknown: ${String(error)}`),
+    });
   }
 
   onModuleDestroy(): void {

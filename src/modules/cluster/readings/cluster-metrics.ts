@@ -1,13 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import { Gauge } from 'prom-client';
 
+import type { CachedReading } from '#common/async/cached-reading.js';
 import { MetricsRegistry } from '#common/metrics/metrics-registry.js';
 import { brokerStates, type Disk } from '#kafka/client/inspect/cluster-info.js';
 import { quorumOf } from '../domain/nodes.js';
 import { sumOfKnown } from '../domain/numbers.js';
 import { countIn, partitionStates } from '../domain/topics.js';
 import { ClusterReadings } from './cluster-readings.js';
-import type { SharedReading } from './shared-reading.js';
 
 /** An unknown value has no series. */
 type Series = readonly [label: string | number, value: number | null];
@@ -68,7 +68,7 @@ export class ClusterMetrics {
   }
 
   /** Returns a function that adds a gauge of this reading. */
-  private gaugesOf<T>(reading: SharedReading<T>, label: string) {
+  private gaugesOf<T>(reading: CachedReading<T>, label: string) {
     return (name: string, help: string, seriesOf: (facts: T) => readonly Series[]): void => {
       const collect = async (): Promise<void> => {
         const facts = await reading.peek(MAX_AGE_MS, WAIT_MS);

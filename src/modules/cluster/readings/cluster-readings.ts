@@ -1,6 +1,7 @@
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
+import { CachedReading } from '#common/async/cached-reading.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import type { DiskInfo, Layout, Observed, TopicInfo } from '#kafka/client/inspect/cluster-info.js';
 import { ClusterInspector } from '#kafka/client/inspect/cluster-inspector.js';
@@ -12,7 +13,6 @@ import type { StateTable } from '#kafka/transport/state/state-table.js';
 import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { positionsOf, summaryOf } from '../domain/groups.js';
 import { topicOf, type Topic } from '../domain/topics.js';
-import { SharedReading } from './shared-reading.js';
 
 /** The time of the first reading, and the omissions of all. */
 export const observedOf = (first: Observed, ...others: readonly Observed[]): Observed => ({
@@ -33,11 +33,11 @@ const permissionOf = ({ name, managed }: TopicState): Permission => ({
 /** The readings that routes, metrics and the health check share. */
 @Injectable()
 export class ClusterReadings implements OnModuleDestroy {
-  readonly layout = new SharedReading(() => this.inspector.layout());
-  readonly quorum = new SharedReading(async () => this.inspector.quorum(await this.layout.get()));
-  readonly disks = new SharedReading(async () => this.inspector.disks(await this.layout.get()));
-  readonly groups = new SharedReading(() => this.readGroups());
-  readonly permissions = new SharedReading(() => this.readPermissions());
+  readonly layout = new CachedReading(() => this.inspector.layout());
+  readonly quorum = new CachedReading(async () => this.inspector.quorum(await this.layout.get()));
+  readonly disks = new CachedReading(async () => this.inspector.disks(await this.layout.get()));
+  readonly groups = new CachedReading(() => this.readGroups());
+  readonly permissions = new CachedReading(() => this.readPermissions());
   private readonly inspector: ClusterInspector;
   private readonly prefix: string;
   private readonly catalog: StateIndex<TopicState>;

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { Counter, Histogram } from 'prom-client';
 
-import { LatestReading } from '#common/metrics/latest-reading.js';
+import { CachedReading } from '#common/async/cached-reading.js';
 import { defineGauge, MetricsRegistry, type Sample } from '#common/metrics/metrics-registry.js';
 import type { Outcomes } from '../domain/round.js';
 import { DueEventStore, type Totals } from '../persistence/due-event.store.js';
@@ -50,8 +50,8 @@ export class SchedulerMetrics {
       registers,
     });
     // Without Postgres the gauges end, and the readiness metrics say why.
-    const reading = new LatestReading(() => store.totals().then(samplesOf, () => []));
-    registry.addCollector(async () => (await reading.get()) ?? []);
+    const reading = new CachedReading(() => store.totals().then(samplesOf));
+    registry.addCollector(async () => (await reading.peek()) ?? []);
   }
 
   /** @param seconds how long it took to send the round */

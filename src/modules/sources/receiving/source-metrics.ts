@@ -1,8 +1,8 @@
 import { Injectable, Logger } from '@nestjs/common';
 
+import { CachedReading } from '#common/async/cached-reading.js';
 import { messageOf } from '#common/errors/message-of.js';
 import { BoundedLabel } from '#common/metrics/bounded-label.js';
-import { LatestReading } from '#common/metrics/latest-reading.js';
 import {
   defineCounter,
   defineGauge,
@@ -47,9 +47,9 @@ export class SourceMetrics {
     @InjectStateTable(sourcesState) private readonly sources: StateTable<SourceState>,
     private readonly store: ActivityStore,
   ) {
-    const health = new LatestReading(() => this.readHealth());
+    const health = new CachedReading(() => this.readHealth());
     registry.addCollector(() => this.collectRequests());
-    registry.addCollector(async () => (await health.get()) ?? []);
+    registry.addCollector(async () => (await health.peek()) ?? []);
   }
 
   count(sourceId: string, outcome: Outcome): void {

@@ -1,5 +1,6 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 
+import { CachedReading } from '#common/async/cached-reading.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { EVENT_LOG, type EventLog } from '#kafka/client/event-log.js';
 import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
@@ -8,7 +9,6 @@ import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TransportUnavailable } from '#kafka/transport/transport.errors.js';
 import { Increments } from '../../domain/counters/counts.js';
 import { spread } from '../../domain/counters/minutes.js';
-import { PacedReading } from '../../domain/counters/paced-reading.js';
 import { growthOf } from '../../domain/counters/topic-growth.js';
 import { SampleStore } from '../../persistence/sample.store.js';
 
@@ -16,7 +16,7 @@ import { SampleStore } from '../../persistence/sample.store.js';
 @Injectable()
 export class SampleTopics {
   /** Takes a sample. Its value is the sample's time in Unix milliseconds. */
-  readonly reading: PacedReading<number>;
+  readonly reading: CachedReading<number>;
   private readonly logger = new Logger('Counters');
 
   constructor(
@@ -25,11 +25,11 @@ export class SampleTopics {
     @InjectStateTable(topicsState) private readonly table: StateTable<TopicState>,
     private readonly samples: SampleStore,
   ) {
-    this.reading = new PacedReading(
+    this.reading = new CachedReading(() => this.execute(), {
       clock,
-      () => this.execute(),
-      (error) => this.logger.warn(`Published events cannot be counted now: ${String(error)}`),
-    );
+      onError: (error) =>
+        this.logger.warn(`Published events cannot be counted now: ${String(error)}`),
+    });
   }
 
   /** @throws LogUnavailable, TransportUnavailable, DatabaseUnavailable */

@@ -1,4 +1,5 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
+import { CachedReading } from '#common/async/cached-reading.js';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -10,7 +11,6 @@ import {
 } from '#kafka/contracts/subscriptions.contracts.js';
 import type { RequestClient } from '#kafka/transport/client/request-client.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
-import { PacedReading } from '../../domain/counters/paced-reading.js';
 
 /** The backlogs of all tenants by uid, and the kinds whose module did not answer. */
 export interface Survey {
@@ -24,7 +24,7 @@ export class SurveyBacklogs {
   private readonly logger = new Logger('Counters');
   private readonly readings: readonly (readonly [
     SubscriptionKind,
-    PacedReading<readonly Backlog[]>,
+    CachedReading<readonly Backlog[]>,
   ])[];
 
   constructor(
@@ -33,18 +33,17 @@ export class SurveyBacklogs {
   ) {
     this.readings = subscriptionKinds.map((kind) => [
       kind,
-      new PacedReading(
+      new CachedReading(() => this.ask(kind), {
         clock,
-        () => this.ask(kind),
-        (error) =>
+        onError: (error) =>
           this.logger.warn(
             `The lag of ${requestsByKind[kind].backlogs.owner} is unknown: ${String(error)}`,
           ),
-      ),
+      }),
     ]);
   }
 
-  /** Asks only the kinds of these subscriptions. Never rejects. @param age see PacedReading */
+  /** Asks only the kinds of these subscriptions. Never rejects. @param age see CachedReading */
   async execute(
     subscriptions: readonly SubscriptionState[],
     age: 'fresh' | 'recent',
