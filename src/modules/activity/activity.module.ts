@@ -1,9 +1,11 @@
 import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '#common/database/database.module.js';
+import { clearActivity } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
+import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { AttemptLog } from './domain/attempts/attempt.js';
@@ -19,7 +21,6 @@ import { IncidentsHandlers } from './kafka/incidents.handlers.js';
 import { ReportReader } from './kafka/report-reader.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
 import { TenantActivityHandlers } from './kafka/tenant-activity.handlers.js';
-import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { AttemptStore } from './persistence/attempt.store.js';
 import { AuditStore } from './persistence/audit.store.js';
 import { CounterStore } from './persistence/counter.store.js';
@@ -93,7 +94,7 @@ import { SendNotifications } from './use-cases/notifications/send-notifications.
     ListsController,
     EncryptionHandlers,
     TenantActivityHandlers,
-    TenantDeletionHandlers,
+    tenantDeletionHandlers(clearActivity, CounterStore),
   ],
   providers: [
     // Attempts

@@ -1,11 +1,12 @@
 import { Module } from '@nestjs/common';
 
+import { clearJobs } from '#kafka/contracts/tenant-deletion.contracts.js';
+import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { SchemaRegistryModule } from '#shared/schema-registry/schema-registry.module.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
 import { JobsController } from './http/jobs.controller.js';
 import { JobWorkersController } from './http/workers.controller.js';
 import { JobsHandlers } from './kafka/jobs.handlers.js';
-import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { ExportStore } from './persistence/jobs/export.store.js';
 import { JobStore } from './persistence/jobs/job.store.js';
 import { SliceStore } from './persistence/jobs/slice.store.js';
@@ -24,7 +25,12 @@ import { WorkOnSlice } from './use-cases/jobs/work-on-slice.js';
 /** Batch jobs: a fixed range of a topic, cut into slices for workers or for an export. */
 @Module({
   imports: [PipelineModule, SchemaRegistryModule],
-  controllers: [JobsController, JobWorkersController, JobsHandlers, TenantDeletionHandlers],
+  controllers: [
+    JobsController,
+    JobWorkersController,
+    JobsHandlers,
+    tenantDeletionHandlers(clearJobs, ControlJob),
+  ],
   providers: [
     ControlJob,
     CreateJob,

@@ -1,15 +1,16 @@
 import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '#common/database/database.module.js';
+import { clearSchemaFaults } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { EventRoutes } from '#shared/publishing/event-routes.js';
 import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { PublishHttpRoute } from './http/publish.controller.js';
 import { SchemaFaultsController } from './http/schema-faults.controller.js';
 import { PublishHandlers } from './kafka/publish.handlers.js';
 import { StoreHandlers } from './kafka/store.handlers.js';
-import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { PostgresReservationStore } from './persistence/reservation.store.js';
 import { CreateIngest1798228800012 } from './persistence/migrations/1798228800012-create-ingest.js';
 import { AddClaims1798243380000 } from './persistence/migrations/1798243380000-add-claims.js';
@@ -46,7 +47,12 @@ import { StoreOnce } from './use-cases/store-once.js';
     }),
     TransportModule.forModule({ module: 'ingest' }),
   ],
-  controllers: [PublishHandlers, StoreHandlers, SchemaFaultsController, TenantDeletionHandlers],
+  controllers: [
+    PublishHandlers,
+    StoreHandlers,
+    SchemaFaultsController,
+    tenantDeletionHandlers(clearSchemaFaults, SchemaFaultStore),
+  ],
   providers: [
     CompiledSchemas,
     TopicRules,

@@ -1,8 +1,10 @@
 import { Module } from '@nestjs/common';
 
 import { DatabaseModule } from '#common/database/database.module.js';
+import { clearScheduler } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { EventRoutes } from '#shared/publishing/event-routes.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
@@ -10,7 +12,6 @@ import { SchedulerMetrics } from './dispatching/scheduler-metrics.js';
 import { ScheduleEventsRoute } from './http/schedule-events.controller.js';
 import { ScheduledEventsController } from './http/scheduled-events.controller.js';
 import { SchedulesController } from './http/schedules.controller.js';
-import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { DueEventStore } from './persistence/due-event.store.js';
 import { CreateScheduler1798243400000 } from './persistence/migrations/1798243400000-create-scheduler.js';
 import { IndexTenants1798243440003 } from './persistence/migrations/1798243440003-index-tenants.js';
@@ -47,7 +48,11 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
     }),
     TransportModule.forModule({ module: 'scheduler', sendsRequests: true }),
   ],
-  controllers: [ScheduledEventsController, SchedulesController, TenantDeletionHandlers],
+  controllers: [
+    ScheduledEventsController,
+    SchedulesController,
+    tenantDeletionHandlers(clearScheduler, ClearTenant),
+  ],
   providers: [
     ingestClientFor('scheduler'),
     EventRoutes,

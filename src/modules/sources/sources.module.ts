@@ -6,16 +6,17 @@ import { DatabaseModule } from '#common/database/database.module.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { sourcesState } from '#kafka/contracts/sources.contracts.js';
+import { clearSources } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
+import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
 import { sourceStateOf } from './domain/source.js';
 import { InboundHttpRoute } from './http/inbound.controller.js';
 import { SourcesController } from './http/sources.controller.js';
 import { EncryptionHandlers } from './kafka/encryption.handlers.js';
-import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { ActivityStore } from './persistence/activity.store.js';
 import { CreateSources1798243420000 } from './persistence/migrations/1798243420000-create-sources.js';
 import { SourceEntity } from './persistence/source.entity.js';
@@ -42,7 +43,11 @@ import { ReencryptSources } from './use-cases/reencrypt-sources.js';
     }),
     TransportModule.forModule({ module: 'sources', sendsRequests: true }),
   ],
-  controllers: [SourcesController, EncryptionHandlers, TenantDeletionHandlers],
+  controllers: [
+    SourcesController,
+    EncryptionHandlers,
+    tenantDeletionHandlers(clearSources, ManageSources),
+  ],
   providers: [
     ManageSources,
     PutSource,

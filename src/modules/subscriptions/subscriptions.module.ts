@@ -6,10 +6,12 @@ import { DatabaseModule } from '#common/database/database.module.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { keyRingOf } from '#common/encryption/key-ring.js';
 import { subscriptionsState } from '#kafka/contracts/subscriptions.contracts.js';
+import { clearSubscriptions } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { tableSource } from '#kafka/transport/state/table-source.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { OpaqueIds } from '#shared/auth/portal/opaque-ids.js';
+import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
 import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { FilesDefinitions } from '#shared/subscriptions/file-settings/files-definitions.js';
 import { LogPositions } from '#shared/subscriptions/positions/log-positions.js';
@@ -26,7 +28,6 @@ import { SubscriptionViews } from './http/subscription-views.js';
 import { SubscriptionsController } from './http/subscriptions.controller.js';
 import { SubscriptionCommandsHandlers } from './kafka/subscription-commands.handlers.js';
 import { SubscriptionsHandlers } from './kafka/subscriptions.handlers.js';
-import { TenantDeletionHandlers } from './kafka/tenant-deletion.handlers.js';
 import { BatchDefinitions } from './kinds/batch-definitions.js';
 import { Confirmations } from './kinds/confirmations.js';
 import { DeliveryKinds } from './kinds/delivery-kinds.js';
@@ -118,7 +119,7 @@ const fromSettings: Provider[] = [
     OperationsController,
     SubscriptionCommandsHandlers,
     SubscriptionsHandlers,
-    TenantDeletionHandlers,
+    tenantDeletionHandlers(clearSubscriptions, ClearTenant),
   ],
   providers: [
     ...useCases,

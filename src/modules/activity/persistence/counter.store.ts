@@ -1,10 +1,14 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource, type EntityManager } from 'typeorm';
+import { DataSource } from 'typeorm';
 
 import { groupBy } from '#common/collections/group-by.js';
 import { DURATION_BOUNDS_MS } from '#kafka/contracts/activity.contracts.js';
+import { topicsState, type TopicState } from '#kafka/contracts/catalog.contracts.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
+import type { StateTable } from '#kafka/transport/state/state-table.js';
+import { InjectStateTable } from '#kafka/transport/tokens.js';
 import { TenantDirectory } from '#shared/auth/tenant-directory.js';
 import {
   ALL_TOPICS,
@@ -36,6 +40,7 @@ const SELECTED = `counters
 export class CounterStore {
   constructor(
     @InjectDataSource('activity') private readonly dataSource: DataSource,
+    @InjectStateTable(topicsState) private readonly topics: StateTable<TopicState>,
     listeners: ReportListeners,
     tenants: TenantDirectory,
   ) {
@@ -107,16 +112,15 @@ export class CounterStore {
   }
 
   /** Removes some counters of a deleted tenant, and its last activity. @returns how many counters */
-  async removeOfTenant(
-    manager: EntityManager,
+  async deleteOfTenant(
+    { manager }: UnitOfWorkTransaction,
     { uid, id }: ClearRequest,
-    topicUids: readonly string[],
   ): Promise<number> {
     await manager.query(`DELETE FROM tenant_activity WHERE uid = $1`, [uid]);
     const [, removed] = await manager.query<[unknown, number]>(
       `DELETE FROM counters WHERE (subject, tenant, minute) IN (
          SELECT subject, tenant, minute FROM ${SELECTED} LIMIT ${PRUNED_AT_ONCE})`,
-      [[ALL_TOPICS, ...topicUids], tenantKey(id), 0],
+      [[ALL_TOPICS, ...this.topics.uids()], tenantKey(id), 0],
     );
     return removed;
   }

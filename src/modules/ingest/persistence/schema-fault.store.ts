@@ -1,7 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
-import { DataSource, type EntityManager } from 'typeorm';
+import { DataSource } from 'typeorm';
 
+import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { faultLimits, type FaultGroup } from '../domain/fault-tally.js';
 
 const EXPIRED = `last_at < now() - interval '${faultLimits.days} days'`;
@@ -66,11 +68,11 @@ export class SchemaFaultStore {
   }
 
   /** Removes the groups of a deleted tenant, whose details quote its events. @returns how many */
-  async removeOfTenant(manager: EntityManager, tenant: string): Promise<number> {
+  async deleteOfTenant({ manager }: UnitOfWorkTransaction, { id }: ClearRequest): Promise<number> {
     await manager.query(TAKE_TURN);
     const [, removed] = await manager.query<[unknown, number]>(
       `DELETE FROM schema_faults WHERE tenant = $1`,
-      [tenant],
+      [id],
     );
     return removed;
   }

@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 
-import type { Cleared, ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import { CLEARED_AT_ONCE, TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
+import { CLEARED_AT_ONCE } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { DueEventStore } from '../persistence/due-event.store.js';
 import { ScheduleStore } from '../persistence/schedule.store.js';
 
@@ -12,17 +12,12 @@ import { ScheduleStore } from '../persistence/schedule.store.js';
 @Injectable()
 export class ClearTenant {
   constructor(
-    private readonly fence: TenantFence,
     private readonly schedules: ScheduleStore,
     private readonly events: DueEventStore,
   ) {}
 
-  /** @throws TransportUnavailable, DatabaseUnavailable */
-  execute(request: ClearRequest): Promise<Cleared> {
-    return this.fence.clear('scheduler', request, (tx) => this.remove(tx, request));
-  }
-
-  private async remove(tx: UnitOfWorkTransaction, { id, actor }: ClearRequest): Promise<number> {
+  /** Deletes some of them. @returns how many */
+  async deleteOfTenant(tx: UnitOfWorkTransaction, { id, actor }: ClearRequest): Promise<number> {
     const schedules = await this.schedules.lockByTenant(tx.manager, id, CLEARED_AT_ONCE);
     for (const schedule of schedules) {
       await this.schedules.remove(tx.manager, schedule);

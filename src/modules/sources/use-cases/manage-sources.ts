@@ -88,7 +88,7 @@ export class ManageSources {
   }
 
   /** Deletes some sources of a deleted tenant. @returns how many */
-  async ofTenant(tx: UnitOfWorkTransaction, { id, actor }: ClearRequest): Promise<number> {
+  async deleteOfTenant(tx: UnitOfWorkTransaction, { id, actor }: ClearRequest): Promise<number> {
     const sources = await this.store.lockByTenant(tx.manager, id, CLEARED_AT_ONCE);
     for (const source of sources) await this.remove(tx, actor, source);
     return sources.length;

@@ -2,11 +2,11 @@ import { Inject, Injectable } from '@nestjs/common';
 
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { requestsByKind } from '#kafka/contracts/requests-by-kind.js';
-import type { Cleared, ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { RequestClient } from '#kafka/transport/client/request-client.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { InjectRequestClient } from '#kafka/transport/tokens.js';
-import { CLEARED_AT_ONCE, TenantFence } from '#shared/auth/tenant-fence/tenant-fence.js';
+import { CLEARED_AT_ONCE } from '#shared/auth/tenant-fence/tenant-fence.js';
 import { ClearedSubscriptions } from '../persistence/cleared-subscriptions.js';
 import { SubscriptionStore } from '../persistence/subscription.store.js';
 import { DeleteSubscription } from './delete-subscription.js';
@@ -21,7 +21,6 @@ const ASK_KINDS_FOR_MS = 1_000;
 @Injectable()
 export class ClearTenant {
   constructor(
-    private readonly fence: TenantFence,
     private readonly store: SubscriptionStore,
     private readonly deletion: DeleteSubscription,
     private readonly cleared: ClearedSubscriptions,
@@ -29,13 +28,8 @@ export class ClearTenant {
     @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
-  /** @throws TransportUnavailable, and the errors of RequestClient.request */
-  async execute(request: ClearRequest): Promise<Cleared> {
-    const step = await this.fence.clear('subscriptions', request, (tx) => this.remove(tx, request));
-    return step.done ? { deleted: 0, done: await this.askKinds(request) } : step;
-  }
-
-  private async remove(tx: UnitOfWorkTransaction, request: ClearRequest): Promise<number> {
+  /** Deletes some of them. @returns how many */
+  async deleteOfTenant(tx: UnitOfWorkTransaction, request: ClearRequest): Promise<number> {
     const found = await this.store.lockByTenant(tx.manager, request.id, CLEARED_AT_ONCE);
     for (const subscription of found) {
       await this.deletion.remove(tx, request.actor, subscription, this.clock.now());
@@ -44,8 +38,12 @@ export class ClearTenant {
     return found.length;
   }
 
-  /** @returns whether all have confirmed */
-  private async askKinds({ uid, absent }: ClearRequest): Promise<boolean> {
+  /**
+   * Asks the delivery kinds to delete their rows.
+   * @returns whether all have confirmed
+   * @throws the errors of RequestClient.request
+   */
+  async confirmDeletion({ uid, absent }: ClearRequest): Promise<boolean> {
     const until = this.clock.monotonicMs() + ASK_KINDS_FOR_MS;
     do {
       const subscription = await this.cleared.first(uid);
