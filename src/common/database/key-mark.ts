@@ -1,5 +1,6 @@
 import { escapeLiteral } from 'pg';
 import type { EntityManager } from 'typeorm';
+import { lockKey, lockSql } from './advisory-lock.js';
 
 /**
  * The comment of a schema begins with this. Fingerprints follow, separated by spaces
@@ -8,7 +9,7 @@ import type { EntityManager } from 'typeorm';
 export const KEY_MARK = 'Millrace uses the encryption key with the fingerprint ';
 
 /** Whoever changes a mark takes this lock first. */
-export const LOCK_KEY_MARKS = `SELECT pg_advisory_xact_lock(hashtext('millrace.encryption-key'), 0)`;
+export const LOCK_KEY_MARKS = `SELECT ${lockSql(lockKey.database('millrace.encryption-key'))}`;
 
 /** Notes that the connection's schema needs only this key. An unmarked schema stays so. */
 export async function markSoleKey(manager: EntityManager, fingerprint: string): Promise<void> {

@@ -1,5 +1,8 @@
 import type { EntityManager } from 'typeorm';
+import { lockKey, lockSql } from '#common/database/advisory-lock.js';
 import type { OutgoingMessage } from './outgoing-messages.js';
+
+const RELAY_LOCK = lockSql(lockKey.schema('millrace.outbox'));
 
 /** An outbox row; `id` is a decimal bigint. */
 export interface OutboxRow extends OutgoingMessage {
@@ -42,7 +45,7 @@ export async function unsentIds(manager: EntityManager): Promise<readonly string
 export async function lockOutboxForRelay(manager: EntityManager): Promise<void> {
   await manager.query(
     `SELECT set_config('lock_timeout', '2s', true), set_config('synchronous_commit', 'off', true),
-            pg_advisory_xact_lock(hashtext('millrace.outbox'), hashtext(current_schema()))`,
+            ${RELAY_LOCK}`,
   );
 }
 

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { tenantsState, type TenantStatus } from '#kafka/contracts/tenants.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { tenantStateOf, type Tenant } from '../domain/tenant.js';
@@ -41,9 +42,7 @@ export class TenantStore {
 
   /** Locks an id until the transaction ends, also one that no tenant has. @returns its tenant */
   async lockId(manager: EntityManager, id: string): Promise<Tenant | undefined> {
-    await manager.query(`SELECT pg_advisory_xact_lock(hashtextextended($1, 0))`, [
-      `access tenant ${id}`,
-    ]);
+    await takeLock(manager, lockKey.name(`access tenant ${id}`));
     const lock = { mode: 'pessimistic_write' } as const;
     return (await manager.findOne(TenantEntity, { where: { id }, lock })) ?? undefined;
   }

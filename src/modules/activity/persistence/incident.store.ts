@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { tryLock } from '#common/database/advisory-lock.js';
 import {
   identifyingTimeOf,
   subjectUidOf,
@@ -59,10 +60,7 @@ export class IncidentStore {
    */
   async handOver(send: (incidents: readonly Incident[]) => Promise<void>): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
-      const [{ alone }] = await manager.query<[{ alone: boolean }]>(
-        `SELECT pg_try_advisory_xact_lock(hashtext('activity.incidents')) AS alone`,
-      );
-      if (!alone) return;
+      if (!(await tryLock(manager, { sql: `hashtext('activity.incidents')` }))) return;
       const rows = await manager.query<{ incident: Incident }[]>(TAKE);
       await send(rows.map(({ incident }) => incident));
     });

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource } from 'typeorm';
 
+import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { faultLimits, type FaultGroup } from '../domain/fault-tally.js';
@@ -12,7 +13,7 @@ const ofLastEvent = (column: string): string =>
   `${column} = CASE WHEN f.last_at > excluded.last_at THEN f.${column} ELSE excluded.${column} END`;
 
 /** Processes take turns. Otherwise, they would lock the same rows in different orders. */
-const TAKE_TURN = `SELECT pg_advisory_xact_lock(hashtext('millrace.schema-faults'), 0)`;
+const WRITE_LOCK = lockKey.database('millrace.schema-faults');
 
 const ADD = `
   INSERT INTO schema_faults AS f
@@ -45,7 +46,7 @@ export class SchemaFaultStore {
   /** Adds counts. Removes surplus and expired groups, and so those of deleted topics. */
   async add(groups: readonly FaultGroup[]): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
-      await manager.query(TAKE_TURN);
+      await takeLock(manager, WRITE_LOCK);
       await manager.query(`DELETE FROM schema_faults WHERE ${EXPIRED}`);
       await manager.query(ADD, [JSON.stringify(groups)]);
       await manager.query(TRIM, [[...new Set(groups.map(({ topicUid }) => topicUid))]]);
@@ -69,7 +70,7 @@ export class SchemaFaultStore {
 
   /** Removes the groups of a deleted tenant, whose details quote its events. @returns how many */
   async deleteOfTenant({ manager }: UnitOfWorkTransaction, { id }: ClearRequest): Promise<number> {
-    await manager.query(TAKE_TURN);
+    await takeLock(manager, WRITE_LOCK);
     const [, removed] = await manager.query<[unknown, number]>(
       `DELETE FROM schema_faults WHERE tenant = $1`,
       [id],

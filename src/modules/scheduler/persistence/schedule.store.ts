@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import type { DueListChange } from '../domain/round.js';
 import { FAILED_RUNS_KEPT, type Schedule, type ScheduleName } from '../domain/schedule.js';
 import type { Refusal } from '../domain/scheduled-event.js';
@@ -119,10 +120,7 @@ export class ScheduleStore {
 
   /** Locks a schedule. Until the commit, no other request changes or adds one of this tenant's. */
   async lock(manager: EntityManager, { id, tenant }: ScheduleName): Promise<Schedule | undefined> {
-    await manager.query(
-      `SELECT pg_advisory_xact_lock(hashtext('millrace.schedules'), hashtext($1))`,
-      [tenant ?? ''],
-    );
+    await takeLock(manager, lockKey.id('millrace.schedules', tenant ?? ''));
     const [schedule] = await manager.query<Schedule[]>(
       `SELECT ${FIELDS} FROM schedules c WHERE id = $1 AND tenant = $2 FOR UPDATE`,
       [id, tenant ?? ''],

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
 
+import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { allRows } from '#common/database/all-rows.js';
 import { markSoleKey } from '#common/database/key-mark.js';
 import { sourcesState } from '#kafka/contracts/sources.contracts.js';
@@ -46,7 +47,7 @@ export class SourceStore {
 
   /** Locks an id, whether a source has it or not. @returns that source */
   async lockId(manager: EntityManager, id: string): Promise<Source | undefined> {
-    await lockName(manager, 'sources.id', id);
+    await takeLock(manager, lockKey.id('sources.id', id));
     const lock = { mode: 'pessimistic_write' } as const;
     return (await manager.findOne(SourceEntity, { where: { id }, lock })) ?? undefined;
   }
@@ -69,7 +70,7 @@ export class SourceStore {
 
   /** Counts the sources of a tenant. No other count ends before this transaction does. */
   async lockAndCount(manager: EntityManager, tenant: string): Promise<number> {
-    await lockName(manager, 'sources.tenant', tenant);
+    await takeLock(manager, lockKey.id('sources.tenant', tenant));
     return manager.countBy(SourceEntity, { tenant });
   }
 
@@ -89,6 +90,3 @@ export class SourceStore {
     return markSoleKey(this.dataSource.manager, fingerprint);
   }
 }
-
-const lockName = (manager: EntityManager, kind: string, name: string): Promise<unknown> =>
-  manager.query(`SELECT pg_advisory_xact_lock(hashtext($1), hashtext($2))`, [kind, name]);

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { EntityManager } from 'typeorm';
 
+import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
 import { sqsQueuesState, type QueueMetadata } from '#kafka/contracts/sqs.contracts.js';
@@ -72,7 +73,7 @@ export class MetadataStore {
 
 /** Locks an id, whether it has a row or not. */
 async function lock(manager: EntityManager, id: string): Promise<MetadataEntity | undefined> {
-  await manager.query(`SELECT pg_advisory_xact_lock(hashtext('sqs.id'), hashtext($1))`, [id]);
+  await takeLock(manager, lockKey.id('sqs.id', id));
   const row = await manager.findOne(MetadataEntity, {
     where: { id },
     lock: { mode: 'pessimistic_write' },

@@ -1,11 +1,12 @@
 import { Injectable } from '@nestjs/common';
 import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, type EntityManager } from 'typeorm';
+import { lockKey, tryLock } from '#common/database/advisory-lock.js';
 
 /** How long readers of a process that disappeared keep their leases. */
 export const INSTANCE_TTL_SECONDS = 4;
 
-const EVICTION_LOCK = 'streams.evict';
+const EVICTION_LOCK = lockKey.name('streams.evict');
 
 /**
  * The processes that serve readers, by the database's clock: one row and one write per tick for
@@ -29,7 +30,7 @@ export class InstanceStore {
    */
   async evictExpired(): Promise<void> {
     await this.dataSource.transaction(async (manager) => {
-      if (!(await this.isOnlyEvictor(manager))) return;
+      if (!(await tryLock(manager, EVICTION_LOCK))) return;
       const expired = await manager.query<{ id: string }[]>(
         `SELECT id FROM instances WHERE expires_at < clock_timestamp()`,
       );
@@ -41,14 +42,6 @@ export class InstanceStore {
   /** Removes a process that stops. Its readers' partitions are free at once. */
   async leave(instanceId: string): Promise<void> {
     await this.dataSource.transaction((manager) => this.evict(manager, [instanceId], true));
-  }
-
-  private async isOnlyEvictor(manager: EntityManager): Promise<boolean> {
-    const [row] = await manager.query<{ locked: boolean }[]>(
-      `SELECT pg_try_advisory_xact_lock(hashtextextended($1, 0)) AS locked`,
-      [EVICTION_LOCK],
-    );
-    return row!.locked;
   }
 
   private async evict(

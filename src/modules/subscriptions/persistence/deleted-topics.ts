@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { EntityManager } from 'typeorm';
+import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 
 /**
  * Remembers deleted topics. The creation of a subscription and the deletion of its topic take the
@@ -9,7 +10,7 @@ import type { EntityManager } from 'typeorm';
 export class DeletedTopics {
   /** Locks the topic until the transaction ends. @returns whether it was deleted */
   async lockAndAsk(manager: EntityManager, topicUid: string): Promise<boolean> {
-    await this.lock(manager, topicUid);
+    await takeLock(manager, lockKey.name(topicUid));
     const rows = await manager.query<unknown[]>(
       `SELECT 1 FROM deleted_topics WHERE topic_uid = $1`,
       [topicUid],
@@ -19,15 +20,11 @@ export class DeletedTopics {
 
   /** Remembers the topic for a day, far longer than a creation takes. */
   async remember(manager: EntityManager, topicUid: string): Promise<void> {
-    await this.lock(manager, topicUid);
+    await takeLock(manager, lockKey.name(topicUid));
     await manager.query(`DELETE FROM deleted_topics WHERE deleted_at < now() - interval '1 day'`);
     await manager.query(
       `INSERT INTO deleted_topics (topic_uid) VALUES ($1) ON CONFLICT DO NOTHING`,
       [topicUid],
     );
-  }
-
-  private async lock(manager: EntityManager, topicUid: string): Promise<void> {
-    await manager.query(`SELECT pg_advisory_xact_lock(hashtextextended($1, 0))`, [topicUid]);
   }
 }

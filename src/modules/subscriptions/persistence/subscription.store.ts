@@ -3,6 +3,7 @@ import { InjectDataSource } from '@nestjs/typeorm';
 import { DataSource, In, QueryFailedError, type EntityManager } from 'typeorm';
 import type { QueryDeepPartialEntity } from 'typeorm/query-builder/QueryPartialEntity.js';
 
+import { lockKey, takeLock } from '#common/database/advisory-lock.js';
 import { allRows } from '#common/database/all-rows.js';
 import { markSoleKey } from '#common/database/key-mark.js';
 import {
@@ -171,9 +172,7 @@ export class SubscriptionStore {
 
   /** Counts a tenant's webhooks. The next caller waits for this transaction, and so counts its row. */
   async lockAndCountEndpoints(manager: EntityManager, tenant: string): Promise<number> {
-    await manager.query(`SELECT pg_advisory_xact_lock(hashtextextended($1, 0))`, [
-      `endpoints of ${tenant}`,
-    ]);
+    await takeLock(manager, lockKey.name(`endpoints of ${tenant}`));
     return manager.countBy(SubscriptionEntity, { tenant, kind: 'webhook' });
   }
 
