@@ -1,7 +1,16 @@
 import * as fc from 'fast-check';
 
 import { CursorInvalid } from '#common/http/request-errors.js';
-import { afterId, decodePageCursor, encodePageCursor, fitPage, mapPage, pageOf } from './paging.js';
+import {
+  byInteger,
+  byText,
+  decodePageCursor,
+  encodePageCursor,
+  fitPage,
+  mapPage,
+  pageOf,
+  readPage,
+} from './paging.js';
 
 const part = fc.oneof(
   fc.string().filter((text) => !text.includes('\0')),
@@ -34,13 +43,33 @@ describe('cursors', () => {
 });
 
 describe('the row id of a cursor', () => {
-  it('is the encoded one, or 0 without a cursor', () => {
-    expect(afterId(encodePageCursor([5]))).toBe(5);
-    expect(afterId(null)).toBe(0);
+  async function afterId(cursor: string | null) {
+    const page = await readPage({ limit: 1, cursor }, byInteger('id'), async (_, id = 0) => [
+      { id },
+    ]);
+    return page.data[0]?.id;
+  }
+
+  it('is the encoded one, or 0 without a cursor', async () => {
+    expect(await afterId(encodePageCursor([5]))).toBe(5);
+    expect(await afterId(null)).toBe(0);
   });
 
-  it.each([['a'], ['7'], [1.5], [1e300]])('must not be %p', (id) => {
-    expect(() => afterId(encodePageCursor([id]))).toThrow(CursorInvalid);
+  it.each([['a'], ['7'], [1.5], [1e300]])('must not be %p', async (id) => {
+    await expect(afterId(encodePageCursor([id]))).rejects.toThrow(CursorInvalid);
+  });
+});
+
+describe('reading pages', () => {
+  it('continues after the cursor, and ends without an empty page', async () => {
+    const rows = ['a', 'b', 'c', 'd'].map((name) => ({ name }));
+    const read = (cursor?: string | null) =>
+      readPage({ limit: 2, cursor }, byText('name'), async (count, after = '') =>
+        rows.filter(({ name }) => name > after).slice(0, count),
+      );
+    const first = await read();
+    expect(first.data).toEqual(rows.slice(0, 2));
+    expect(await read(first.nextCursor)).toEqual({ data: rows.slice(2), nextCursor: null });
   });
 });
 

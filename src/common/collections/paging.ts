@@ -39,17 +39,49 @@ export function decodePageCursor(cursor: string, length: number): SortKey {
   return value;
 }
 
-/** The row id after which a page starts. @throws CursorInvalid */
-export const afterId = (cursor: string | null): number => {
-  if (cursor === null) return 0;
-  const [id] = decodePageCursor(cursor, 1);
-  if (!Number.isSafeInteger(id)) throw new CursorInvalid();
-  return id as number;
-};
+/** The order of a list, which defines its cursors. */
+export interface PageOrder<Row, Position> {
+  readonly keyOf: (row: Row) => SortKey;
+  /** Decodes a cursor. @throws CursorInvalid */
+  readonly positionOf: (cursor: string) => Position;
+}
+
+/** The order by a unique text field. */
+export const byText = <Field extends string>(
+  field: Field,
+): PageOrder<Record<Field, string>, string> => ({
+  keyOf: (row) => [row[field]],
+  positionOf: (cursor) => String(decodePageCursor(cursor, 1)[0]),
+});
+
+/** The order by a unique integer field. The driver returns a `bigint` column as text. */
+export const byInteger = <Field extends string>(
+  field: Field,
+): PageOrder<Record<Field, number | string>, number> => ({
+  keyOf: (row) => [Number(row[field])],
+  positionOf: (cursor) => {
+    const [id] = decodePageCursor(cursor, 1);
+    if (!Number.isSafeInteger(id)) throw new CursorInvalid();
+    return id as number;
+  },
+});
 
 /**
- * Creates a page. Read `limit + 1` rows: the additional row shows that another page follows.
- * @param rows at most `limit + 1` sorted rows
+ * Reads one page of a list. It asks for one more row, which shows whether another page follows.
+ * @param read returns at most `count` sorted rows after a position; undefined: from the start
+ * @throws CursorInvalid
+ */
+export async function readPage<Row extends Sorted, Sorted, Position>(
+  { limit, cursor = null }: { readonly limit: number; readonly cursor?: string | null },
+  { keyOf, positionOf }: PageOrder<Sorted, Position>,
+  read: (count: number, after?: Position) => Promise<readonly Row[]>,
+): Promise<Page<Row>> {
+  const rows = await read(limit + 1, cursor === null ? undefined : positionOf(cursor));
+  return pageOf<Row>(rows, limit, keyOf);
+}
+
+/**
+ * Creates a page of the first `limit` sorted rows. It has a cursor if there are more rows.
  * @param positionOf returns a row's sort key
  */
 export function pageOf<T>(

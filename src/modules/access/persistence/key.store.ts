@@ -116,8 +116,8 @@ export class KeyStore {
   }
 
   /** At most `limit` keys with ids after `afterId`, sorted by id. */
-  async list(limit: number, afterId: string | null): Promise<readonly ApiKeyRecord[]> {
-    const where = afterId === null ? {} : { id: MoreThan(afterId) };
+  async list(limit: number, afterId?: string): Promise<readonly ApiKeyRecord[]> {
+    const where = afterId === undefined ? {} : { id: MoreThan(afterId) };
     return this.keys.find({ where, order: { id: 'ASC' }, take: limit });
   }
 

@@ -1,6 +1,6 @@
 import { Injectable, Logger } from '@nestjs/common';
 
-import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import { byText, readPage, type Page } from '#common/collections/paging.js';
 import { MillraceError } from '#common/errors/millrace-error.js';
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import {
@@ -57,10 +57,10 @@ export class FindTenants {
   /** @throws KeyLimited, CursorInvalid */
   async page(principal: Principal, query: TenantQuery): Promise<Page<FoundTenant>> {
     requireReader(principal);
-    const { prefix, status, limit, cursor } = query;
-    const afterId = cursor === undefined ? undefined : String(decodePageCursor(cursor, 1)[0]);
-    const search = { id: principal.tenant ?? undefined, prefix, status, afterId };
-    const page = pageOf(await this.store.list(search, limit + 1), limit, ({ id }) => [id]);
+    const { prefix, status } = query;
+    const page = await readPage(query, byText('id'), (count, afterId) =>
+      this.store.list({ id: principal.tenant ?? undefined, prefix, status, afterId }, count),
+    );
     return { ...page, data: await this.withFacts(page.data) };
   }
 

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import { byText, readPage, type Page } from '#common/collections/paging.js';
 import { Cipher } from '#common/encryption/cipher.js';
 import { newUid } from '#common/entities/ids.js';
 import { CLOCK, type Clock } from '#common/time/clock.js';
@@ -77,8 +77,6 @@ export class ManageKeys {
 
   /** Lists keys by id, a page at a time. @throws CursorInvalid */
   async list(limit: number, cursor: string | undefined): Promise<Page<ApiKeyRecord>> {
-    const [afterId] = cursor === undefined ? [null] : decodePageCursor(cursor, 1);
-    const after = afterId === null ? null : String(afterId);
-    return pageOf(await this.store.list(limit + 1, after), limit, ({ id }) => [id]);
+    return readPage({ limit, cursor }, byText('id'), (count, id) => this.store.list(count, id));
   }
 }

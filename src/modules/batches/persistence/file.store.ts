@@ -1,6 +1,6 @@
 import type { DataSource } from 'typeorm';
 
-import { afterId, pageOf } from '#common/collections/paging.js';
+import { byInteger, readPage } from '#common/collections/paging.js';
 import type { FilePage, WrittenFile } from '#kafka/contracts/batches.contracts.js';
 import type { PageRequest } from '#kafka/contracts/delivery-requests.js';
 import type { Progress } from '../domain/progress.js';
@@ -24,16 +24,17 @@ export class FileStore {
   constructor(private readonly dataSource: DataSource) {}
 
   /** A page of a subscription's files, oldest first. @throws CursorInvalid */
-  async page({ subscriptionUid, limit, after }: PageRequest): Promise<FilePage> {
-    const rows = await this.dataSource.query<FileRow[]>(
-      `SELECT id::float8, url, partition, from_offset::float8 AS "fromOffset",
-         to_offset::float8 AS "toOffset", events::float8, bytes::float8 AS "sizeBytes",
-         written_at AS "writtenAt"
-       FROM files WHERE subscription_uid = $1 AND id > $2::bigint ORDER BY files.id LIMIT $3`,
-      [subscriptionUid, afterId(after), limit + 1],
+  async page({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<FilePage> {
+    const page = await readPage({ limit, cursor }, byInteger('id'), (count, id = 0) =>
+      this.dataSource.query<FileRow[]>(
+        `SELECT id::float8, url, partition, from_offset::float8 AS "fromOffset",
+           to_offset::float8 AS "toOffset", events::float8, bytes::float8 AS "sizeBytes",
+           written_at AS "writtenAt"
+         FROM files WHERE subscription_uid = $1 AND id > $2::bigint ORDER BY files.id LIMIT $3`,
+        [subscriptionUid, id, count],
+      ),
     );
-    const { data, nextCursor: next } = pageOf(rows, limit, ({ id }) => [id]);
-    return { files: data.map(fileOf), next };
+    return { files: page.data.map(fileOf), next: page.nextCursor };
   }
 
   /** The progress of a subscription by partition, and its totals, which are not older. */

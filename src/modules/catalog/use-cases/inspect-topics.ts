@@ -1,7 +1,7 @@
 import { Injectable, Inject } from '@nestjs/common';
 import type { ConfigType } from '@nestjs/config';
 
-import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import { byText, pageOf, readPage, type Page } from '#common/collections/paging.js';
 import { contains } from '#common/collections/sorted-page.js';
 import { kafkaConfig } from '#common/config/kafka.config.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
@@ -61,14 +61,9 @@ export class InspectTopics {
     text?: string,
   ): Promise<Page<Topic>> {
     if (!hasScope(principal, 'manage')) requireScope(principal, 'consume');
-    const afterName = cursor === undefined ? undefined : String(decodePageCursor(cursor, 1)[0]);
-    const rows = await this.topics.list({
-      names: principal.topics,
-      text,
-      afterName,
-      limit: limit + 1,
-    });
-    return pageOf(rows, limit, ({ name }) => [name]);
+    return readPage({ limit, cursor }, byText('name'), (count, afterName) =>
+      this.topics.list({ names: principal.topics, text, afterName, limit: count }),
+    );
   }
 
   /**
@@ -80,7 +75,7 @@ export class InspectTopics {
     cursor?: string,
     text?: string,
   ): Promise<Page<{ name: string }>> {
-    const after = cursor === undefined ? '' : String(decodePageCursor(cursor, 1)[0]);
+    const after = cursor === undefined ? '' : byText('name').positionOf(cursor);
     const inKafka = await this.log.admin.listTopics();
     // Read later: the row of a topic that Millrace is creating exists before the topic.
     const known = new Set(await this.topics.names());

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import { byText, readPage, type Page } from '#common/collections/paging.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import {
   schemaCheckingOf,
@@ -66,9 +66,9 @@ export class ManageSchemas {
     cursor: string | undefined,
   ): Promise<Page<SubjectSummary>> {
     const { uid } = await this.inspectTopics.stored(principal, topic);
-    const afterType = cursor === undefined ? undefined : String(decodePageCursor(cursor, 1)[0]);
-    const rows = await this.schemas.list(uid, limit + 1, afterType);
-    return pageOf(rows, limit, ({ type }) => [type]);
+    return readPage({ limit, cursor }, byText('type'), (count, afterType) =>
+      this.schemas.list(uid, count, afterType),
+    );
   }
 
   /**

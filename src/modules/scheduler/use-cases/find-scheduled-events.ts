@@ -1,6 +1,11 @@
 import { Injectable } from '@nestjs/common';
 
-import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import {
+  decodePageCursor,
+  readPage,
+  type Page,
+  type PageOrder,
+} from '#common/collections/paging.js';
 import type { CloudEvent } from '#common/events/cloud-event.js';
 import { TopicNotFound } from '#common/events/topic.errors.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
@@ -43,11 +48,14 @@ export function permitted(principal: Principal, name: ScheduledEventName): Sched
 const isCursorPart = (part: unknown): boolean =>
   Number.isInteger(part) && Number(part) >= 0 && Number(part) < MAX_CURSOR_PART;
 
-function positionIn(cursor: string): ListPosition {
-  const parts = decodePageCursor(cursor, 3);
-  if (!parts.every(isCursorPart)) throw new CursorInvalid();
-  return parts as ListPosition;
-}
+const ORDER: PageOrder<ScheduledEvent, ListPosition> = {
+  keyOf: ({ status, publishAt, seq }) => [Number(status !== 'failed'), publishAt.getTime(), seq],
+  positionOf: (cursor) => {
+    const parts = decodePageCursor(cursor, 3);
+    if (!parts.every(isCursorPart)) throw new CursorInvalid();
+    return parts as ListPosition;
+  },
+};
 
 /** Reads scheduled events. */
 @Injectable()
@@ -73,14 +81,11 @@ export class FindScheduledEvents {
   ): Promise<Page<ScheduledEvent>> {
     requireTopic(principal, asked.topic);
     const filter = { ...asked, tenant: tenantFor(principal, asked.tenant) };
-    const after = cursor === undefined ? null : positionIn(cursor);
-    const rows = await this.store.list(filter, after, limit + 1);
-    if (rows.length === 0 && !(await this.isKnown(filter))) throw new TopicNotFound(filter.topic);
-    return pageOf(rows, limit, ({ status, publishAt, seq }) => [
-      Number(status !== 'failed'),
-      publishAt.getTime(),
-      seq,
-    ]);
+    const page = await readPage({ limit, cursor }, ORDER, (count, after) =>
+      this.store.list(filter, after ?? null, count),
+    );
+    if (page.data.length > 0 || (await this.isKnown(filter))) return page;
+    throw new TopicNotFound(filter.topic);
   }
 
   /**

@@ -1,12 +1,25 @@
 import { setImmediate } from 'node:timers/promises';
 import { Injectable } from '@nestjs/common';
 
-import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import {
+  decodePageCursor,
+  readPage,
+  type Page,
+  type PageOrder,
+} from '#common/collections/paging.js';
 import { seesTenant, seesTopic, tenantFor } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { ScheduleNotFound } from '../domain/scheduler.errors.js';
 import { upcomingRuns, type Schedule, type ScheduleName } from '../domain/schedule.js';
 import { ScheduleStore, type InspectedSchedule } from '../persistence/schedule.store.js';
+
+const ORDER: PageOrder<Schedule, ScheduleName> = {
+  keyOf: ({ id, tenant }) => [id, tenant ?? ''],
+  positionOf: (cursor) => {
+    const [id, tenant] = decodePageCursor(cursor, 2);
+    return { id: String(id), tenant: String(tenant) };
+  },
+};
 
 const SHOWN_RUNS = 5;
 
@@ -64,14 +77,12 @@ export class InspectSchedules {
 
   /** Lists the schedules within the key's limits. @throws CursorInvalid */
   async list(principal: Principal, search: ScheduleSearch): Promise<Page<ShownSchedule>> {
-    const { limit, cursor, topic, tenant = principal.tenant } = search;
-    const [id = '', of = ''] = cursor === undefined ? [] : decodePageCursor(cursor, 2).map(String);
+    const { topic, tenant = principal.tenant } = search;
     const allowed = principal.topics;
     const topics = topic === undefined ? allowed : (allowed ?? [topic]).filter((t) => t === topic);
-    const rows = seesTenant(principal, tenant)
-      ? await this.store.list({ tenant, topics }, { id, tenant: of }, limit + 1)
-      : [];
-    const page = pageOf(rows, limit, (row) => [row.id, row.tenant ?? '']);
+    const page = await readPage(search, ORDER, async (count, after = { id: '', tenant: '' }) =>
+      seesTenant(principal, tenant) ? this.store.list({ tenant, topics }, after, count) : [],
+    );
     const data: ShownSchedule[] = [];
     for (const row of page.data) {
       // Five runs take a millisecond or more, and a whole page must not stop the process.

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { decodePageCursor, pageOf, type Page, afterId } from '#common/collections/paging.js';
+import { byInteger, byText, readPage, type Page } from '#common/collections/paging.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
@@ -50,15 +50,11 @@ export class ManageSources {
 
   /** Returns a page of the sources that the caller may see, sorted by id. @throws CursorInvalid */
   async list(principal: Principal, query: SourceQuery): Promise<Page<Source>> {
-    const { topic, tenant, limit, cursor } = query;
-    const rows = await this.store.list({
-      tenants: [principal.tenant, tenant].filter((each) => typeof each === 'string'),
-      topic,
-      amongTopics: principal.topics,
-      afterId: cursor === undefined ? '' : String(decodePageCursor(cursor, 1)[0]),
-      limit: limit + 1,
-    });
-    return pageOf(rows, limit, ({ id }) => [id]);
+    const { topic, tenant } = query;
+    const tenants = [principal.tenant, tenant].filter((each) => typeof each === 'string');
+    return readPage(query, byText('id'), (limit, afterId = '') =>
+      this.store.list({ tenants, topic, amongTopics: principal.topics, afterId, limit }),
+    );
   }
 
   /**
@@ -71,8 +67,9 @@ export class ManageSources {
     { limit, cursor }: { readonly limit: number; readonly cursor?: string },
   ): Promise<Page<Refusal>> {
     const { uid } = await this.get(principal, id);
-    const rows = await this.activity.refusalsOf(uid, afterId(cursor ?? null), limit + 1);
-    return pageOf(rows, limit, (row) => [row.id]);
+    return readPage({ limit, cursor }, byInteger('id'), (count, before = 0) =>
+      this.activity.refusalsOf(uid, before, count),
+    );
   }
 
   /**

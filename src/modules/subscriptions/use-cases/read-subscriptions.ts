@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 
-import { decodePageCursor, pageOf, type Page } from '#common/collections/paging.js';
+import { byText, readPage, type Page } from '#common/collections/paging.js';
 import { requireSubscription } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import type { Subscription } from '../domain/subscription.js';
@@ -26,15 +26,9 @@ export class ReadSubscriptions {
     principal: Principal,
     query: SubscriptionSearch & { readonly limit: number; readonly cursor?: string },
   ): Promise<Page<Subscription>> {
-    const rows = await this.store.list({
-      tenant: principal.tenant,
-      ids: principal.subscriptions,
-      topics: principal.subscriptionTopics,
-      search: query,
-      afterId:
-        query.cursor === undefined ? undefined : String(decodePageCursor(query.cursor, 1)[0]),
-      limit: query.limit + 1,
-    });
-    return pageOf(rows, query.limit, ({ id }) => [id]);
+    const { tenant, subscriptions: ids, subscriptionTopics: topics } = principal;
+    return readPage(query, byText('id'), (limit, afterId) =>
+      this.store.list({ tenant, ids, topics, search: query, afterId, limit }),
+    );
   }
 }

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { decodePageCursor, pageOf } from '#common/collections/paging.js';
+import { decodePageCursor, readPage, type PageOrder } from '#common/collections/paging.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
 import type { DeadLetterPage, PageRequest } from '#kafka/contracts/delivery-requests.js';
 import {
@@ -14,17 +14,20 @@ export class FindDeadLetters {
   constructor(private readonly deadLetters: DeadLetterStore) {}
 
   /** @throws CursorInvalid, DatabaseUnavailable */
-  async execute({ subscriptionUid, limit, after }: PageRequest): Promise<DeadLetterPage> {
-    const position = after === null ? undefined : positionOf(after);
-    const rows = await this.deadLetters.list(subscriptionUid, limit + 1, position);
-    const { data, nextCursor } = pageOf(rows, limit, ({ deadAt, id }) => [Date.parse(deadAt), id]);
+  async execute({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<DeadLetterPage> {
+    const { data, nextCursor } = await readPage({ limit, cursor }, ORDER, (count, after) =>
+      this.deadLetters.list(subscriptionUid, count, after),
+    );
     return { deadLetters: data, next: nextCursor };
   }
 }
 
-const positionOf = (cursor: string): DeadLetterPosition => {
-  const [diedMs, id] = decodePageCursor(cursor, 2);
-  const deadAt = new Date(Number(diedMs));
-  if (Number.isNaN(deadAt.getTime()) || !isRowId(String(id))) throw new CursorInvalid();
-  return { deadAt, id: String(id) };
+const ORDER: PageOrder<{ deadAt: string; id: string }, DeadLetterPosition> = {
+  keyOf: ({ deadAt, id }) => [Date.parse(deadAt), id],
+  positionOf: (cursor) => {
+    const [diedMs, id] = decodePageCursor(cursor, 2);
+    const deadAt = new Date(Number(diedMs));
+    if (Number.isNaN(deadAt.getTime()) || !isRowId(String(id))) throw new CursorInvalid();
+    return { deadAt, id: String(id) };
+  },
 };

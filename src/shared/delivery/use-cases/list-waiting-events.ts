@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { decodePageCursor, pageOf } from '#common/collections/paging.js';
+import { decodePageCursor, readPage, type PageOrder } from '#common/collections/paging.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
 import type { PageRequest, WaitingPage } from '#kafka/contracts/delivery-requests.js';
 import type { WaitingEvent } from '#kafka/contracts/delivery-shapes.js';
@@ -26,17 +26,13 @@ export class ListWaitingEvents {
   ) {}
 
   /** @throws SubscriptionNotFound, CursorInvalid, LogUnavailable, DatabaseUnavailable */
-  async execute({ subscriptionUid, limit, after }: PageRequest): Promise<WaitingPage> {
+  async execute({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<WaitingPage> {
     const subscription = await this.directory.require(subscriptionUid);
-    const position = after === null ? undefined : positionOf(after);
     const { partitions, offlinePartitions } = await this.progress.known(subscription);
     // Not earlier: rows that these floors rely on could be missing.
-    const stored = await this.store.list(subscriptionUid, limit + 1, position);
-    const { data, nextCursor } = pageOf(stored, limit, (row) => [
-      row.partition,
-      row.offset,
-      row.rowId,
-    ]);
+    const { data, nextCursor } = await readPage({ limit, cursor }, ORDER, (count, after) =>
+      this.store.list(subscriptionUid, count, after),
+    );
     const waiting = data
       .filter(({ partition }) => !offlinePartitions?.includes(partition))
       .map((row) => shown(row, this.nextAttemptAt(subscription, row)));
@@ -50,11 +46,14 @@ export class ListWaitingEvents {
   }
 }
 
-function positionOf(cursor: string): WaitingPosition {
-  const [partition, offset, rowId] = decodePageCursor(cursor, 3).map(Number);
-  if (![partition, offset, rowId].every(Number.isSafeInteger)) throw new CursorInvalid();
-  return { partition, offset, rowId } as WaitingPosition;
-}
+const ORDER: PageOrder<WaitingPosition, WaitingPosition> = {
+  keyOf: ({ partition, offset, rowId }) => [partition, offset, rowId],
+  positionOf: (cursor) => {
+    const [partition, offset, rowId] = decodePageCursor(cursor, 3).map(Number);
+    if (![partition, offset, rowId].every(Number.isSafeInteger)) throw new CursorInvalid();
+    return { partition, offset, rowId } as WaitingPosition;
+  },
+};
 
 function shown(
   { topic, partition, offset, attempts, summary, waitsFor, error }: StoredWaiting,

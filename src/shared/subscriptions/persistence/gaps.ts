@@ -1,7 +1,7 @@
 import type { DataSource, EntityManager } from 'typeorm';
 import type { Gap } from '#kafka/client/position.js';
 
-import { afterId, pageOf } from '#common/collections/paging.js';
+import { byInteger, readPage } from '#common/collections/paging.js';
 import { columnsOf } from '#common/database/columns-of.js';
 import type { GapPage, PageRequest } from '#kafka/contracts/delivery-requests.js';
 import type { DeliveryGap } from '#kafka/contracts/delivery-shapes.js';
@@ -95,16 +95,17 @@ export class GapList {
   constructor(private readonly dataSource: DataSource) {}
 
   /** A page of a subscription's gaps, oldest first. @throws CursorInvalid, DatabaseUnavailable */
-  async page({ subscriptionUid, limit, after }: PageRequest): Promise<GapPage> {
-    const rows = await this.dataSource.query<GapRow[]>(
-      `SELECT id, partition, from_offset::float8 AS "fromOffset", to_offset::float8 AS "toOffset",
-         reason, at
-       FROM gaps
-       WHERE subscription_uid = $1 AND id > $2::bigint ORDER BY id LIMIT $3`,
-      [subscriptionUid, afterId(after), limit + 1],
+  async page({ subscriptionUid, limit, after: cursor }: PageRequest): Promise<GapPage> {
+    const page = await readPage({ limit, cursor }, byInteger('id'), (count, id = 0) =>
+      this.dataSource.query<GapRow[]>(
+        `SELECT id, partition, from_offset::float8 AS "fromOffset", to_offset::float8 AS "toOffset",
+           reason, at
+         FROM gaps
+         WHERE subscription_uid = $1 AND id > $2::bigint ORDER BY id LIMIT $3`,
+        [subscriptionUid, id, count],
+      ),
     );
-    const { data, nextCursor } = pageOf(rows, limit, ({ id }) => [Number(id)]);
-    return { gaps: data.map(gapOf), next: nextCursor };
+    return { gaps: page.data.map(gapOf), next: page.nextCursor };
   }
 }
 

@@ -1,7 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import { isUUID } from 'class-validator';
 
-import { decodePageCursor, mapPage, pageOf, type Page } from '#common/collections/paging.js';
+import {
+  decodePageCursor,
+  mapPage,
+  readPage,
+  type Page,
+  type PageOrder,
+} from '#common/collections/paging.js';
 import { CursorInvalid } from '#common/http/request-errors.js';
 import { parseTimestamp } from '#common/time/timestamp.js';
 import type { AuditEntry } from '#kafka/contracts/audit.contracts.js';
@@ -15,12 +21,15 @@ export interface VisibleEntry extends Omit<AuditEntry, 'actor'> {
   readonly actor: AuditEntry['actor'] | null;
 }
 
-function positionOf(cursor: string): AuditPosition {
-  const [time, id] = decodePageCursor(cursor, 2).map(String) as [string, string];
-  const at = parseTimestamp(time);
-  if (at === undefined || !isUUID(id)) throw new CursorInvalid();
-  return { at: new Date(at), id };
-}
+const ORDER: PageOrder<AuditEntry, AuditPosition> = {
+  keyOf: ({ at, id }) => [at, id],
+  positionOf: (cursor) => {
+    const [time, id] = decodePageCursor(cursor, 2).map(String) as [string, string];
+    const at = parseTimestamp(time);
+    if (at === undefined || !isUUID(id)) throw new CursorInvalid();
+    return { at: new Date(at), id };
+  },
+};
 
 /** Lists the entries of the audit log that a key may see, newest first. */
 @Injectable()
@@ -34,9 +43,9 @@ export class ListAuditEntries {
     limit: number,
     cursor: string | undefined,
   ): Promise<Page<VisibleEntry>> {
-    const after = cursor === undefined ? undefined : positionOf(cursor);
-    const entries = await this.store.list(viewer, filter, limit + 1, after);
-    const page = pageOf(entries, limit, ({ at, id }) => [at, id]);
+    const page = await readPage({ limit, cursor }, ORDER, (count, after) =>
+      this.store.list(viewer, filter, count, after),
+    );
     return mapPage(page, (entry) =>
       seesTenant(viewer, entry.actor.tenant) ? entry : { ...entry, actor: null },
     );

@@ -1,12 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 
-import {
-  afterId,
-  decodePageCursor,
-  mapPage,
-  pageOf,
-  type Page,
-} from '#common/collections/paging.js';
+import { byInteger, byText, mapPage, readPage, type Page } from '#common/collections/paging.js';
 import type { Principal } from '#shared/auth/principal.js';
 import {
   folderOwnerOf,
@@ -44,10 +38,9 @@ export class InspectJobs {
 
   /** A page of jobs, sorted by id. */
   async list(principal: Principal, query: ListQuery<JobStatus>): Promise<Page<JobProgress>> {
-    const { limit, cursor, status } = query;
-    const after = cursor === undefined ? '' : String(decodePageCursor(cursor, 1)[0]);
-    const rows = await this.jobs.list(principal, after, limit + 1, status);
-    return pageOf(rows, limit, ({ id }) => [id]);
+    return readPage(query, byText('id'), (count, after = '') =>
+      this.jobs.list(principal, after, count, query.status),
+    );
   }
 
   /** A page of a job's slices. */
@@ -56,21 +49,22 @@ export class InspectJobs {
     id: string,
     query: ListQuery<SliceStatus>,
   ): Promise<Page<Slice>> {
-    const { limit, cursor = null, status } = query;
     const job = await this.jobs.require(principal, id);
-    const rows = await this.slices.list(job, afterId(cursor), limit + 1, status);
-    return pageOf(rows, limit, ({ number }) => [number]);
+    return readPage(query, byInteger('number'), (count, after = 0) =>
+      this.slices.list(job, after, count, query.status),
+    );
   }
 
   /** A page of an export's files. Other jobs have none. */
   async filesOf(
     principal: Principal,
     id: string,
-    { limit, cursor }: ListQuery,
+    query: ListQuery,
   ): Promise<Page<ExportFile & { readonly url: string }>> {
     const job = await this.jobs.require(principal, id);
-    const rows = await this.exports.files(job, afterId(cursor ?? null), limit + 1);
-    const page = pageOf(rows, limit, (row) => [row.id]);
+    const page = await readPage(query, byInteger('id'), (count, after = 0) =>
+      this.exports.files(job, after, count),
+    );
     return mapPage(page, ({ file }) => ({ ...file, url: this.urlOf(job, file.name)! }));
   }
 
