@@ -131,7 +131,7 @@ export class KafkaAdmin implements LogAdmin {
   }
 
   async deleteTopic(name: string): Promise<void> {
-    const answer = await this.ask(deleteTopicsV6.api, [[{ name }], REQUEST_TIMEOUT_MS]);
+    const answer = await this.change(deleteTopicsV6.api, [[{ name }], REQUEST_TIMEOUT_MS]);
     assertSuccess(name, 'Delete', answer.responses);
     await this.gone(name);
   }
@@ -160,7 +160,7 @@ export class KafkaAdmin implements LogAdmin {
     // Null lets Kafka place the replicas. The driver supports it, but its type does not.
     const assignments = null as unknown as [];
     const request = { name, count: total, assignments };
-    const answer = await this.ask(createPartitionsV1.api, [
+    const answer = await this.change(createPartitionsV1.api, [
       [request],
       REQUEST_TIMEOUT_MS,
       validateOnly,
@@ -191,7 +191,7 @@ export class KafkaAdmin implements LogAdmin {
         value,
       })),
     } as incrementalAlterConfigsV1.IncrementalAlterConfigsRequestResource;
-    const answer = await this.ask(incrementalAlterConfigsV1.api, [[request], validateOnly]);
+    const answer = await this.change(incrementalAlterConfigsV1.api, [[request], validateOnly]);
     assertSuccess(name, 'AlterConfigs', answer.responses);
   }
 
@@ -244,7 +244,7 @@ export class KafkaAdmin implements LogAdmin {
       assignments: [],
       configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
     };
-    const answer = await this.ask(createTopicsV7.api, [
+    const answer = await this.change(createTopicsV7.api, [
       [request],
       REQUEST_TIMEOUT_MS,
       validateOnly,
@@ -261,11 +261,11 @@ export class KafkaAdmin implements LogAdmin {
     }, RETRY_WITHIN_MS);
   }
 
-  private async ask<Arguments extends unknown[], Answer>(
+  private async change<Arguments extends unknown[], Answer>(
     api: API<Arguments, Answer>,
     args: Arguments,
   ): Promise<Answer> {
-    return this.cluster.ask(api, args, REQUEST_TIMEOUT_MS);
+    return this.cluster.change(api, args, REQUEST_TIMEOUT_MS);
   }
 
   private async seen(

@@ -79,11 +79,20 @@ const topicsOfMetadata = (
 /**
  * The purpose of a connection. A broker answers the requests of one connection in order. So slow
  * requests must not share a connection with urgent ones: long polls (tail, join), large reads
- * (catch-up), commits, which wait for the disk, heartbeats (group), and questions about the quorum
- * and the disks are separate.
+ * (catch-up), commits and changes of topics, which wait for the disk, heartbeats (group), and
+ * questions about the quorum and the disks are separate.
  */
 export type Purpose =
-  'ask' | 'produce' | 'tail' | 'join' | 'catch-up' | 'group' | 'commit' | 'quorum' | 'disks';
+  | 'ask'
+  | 'change'
+  | 'produce'
+  | 'tail'
+  | 'join'
+  | 'catch-up'
+  | 'group'
+  | 'commit'
+  | 'quorum'
+  | 'disks';
 
 const FETCH_KEY = 1;
 
@@ -96,6 +105,7 @@ export class Cluster {
   private readonly connections = new Map<string, BrokerConnection>();
   private readonly fetchVersions = new Map<string, Promise<number>>();
   private preferred = 0;
+  private activeChanges = 0;
   private closed = false;
   readonly isolation: Isolation;
 
@@ -132,6 +142,25 @@ export class Cluster {
     timeoutMs: number,
   ): Promise<Answer> {
     return this.anyOf((connection) => connection.call(api, args, timeoutMs));
+  }
+
+  /**
+   * Like `ask`, for a request that changes a topic. On a shared connection, a question behind a slow
+   * change would time out and close the connection, and both would fail.
+   */
+  async change<Arguments extends unknown[], Answer>(
+    api: API<Arguments, Answer>,
+    args: Arguments,
+    timeoutMs: number,
+  ): Promise<Answer> {
+    this.activeChanges += 1;
+    try {
+      return await this.anyOf((connection) => connection.call(api, args, timeoutMs), 'change');
+    } finally {
+      this.activeChanges -= 1;
+      // Changes are rare, and a firewall may drop an idle connection without a word.
+      if (this.activeChanges === 0) this.disconnect('change');
+    }
   }
 
   /** The broker that `ask` tries first. @throws LogUnavailable if none is known */
@@ -182,7 +211,18 @@ export class Cluster {
     for (const connection of this.connections.values()) connection.close();
   }
 
-  private async anyOf<Answer>(use: (broker: BrokerConnection) => Promise<Answer>): Promise<Answer> {
+  private disconnect(purpose: Purpose): void {
+    for (const [name, connection] of this.connections) {
+      if (!name.startsWith(`${purpose} `)) continue;
+      connection.close();
+      this.connections.delete(name);
+    }
+  }
+
+  private async anyOf<Answer>(
+    use: (broker: BrokerConnection) => Promise<Answer>,
+    purpose: Purpose = 'ask',
+  ): Promise<Answer> {
     const addresses = this.addresses();
     let failure: unknown = new LogUnavailable('No Kafka broker is known.');
     for (let tried = 0; tried < addresses.length; tried += 1) {
@@ -190,7 +230,7 @@ export class Cluster {
       const address = addresses[index];
       if (address === undefined) continue;
       try {
-        const answer = await use(this.connectionTo(address, 'ask'));
+        const answer = await use(this.connectionTo(address, purpose));
         this.preferred = index;
         return answer;
       } catch (error) {

@@ -181,9 +181,15 @@ export class Session {
   exchange<Answer>(request: Request<Answer>, timeoutMs: number): Promise<Answer> {
     this.activeRequests += 1;
     return new Promise<Answer>((resolve, reject) => {
-      const timer = setTimeout(() => reject(this.late(timeoutMs)), timeoutMs);
+      // After a pause of this process, Node runs timers before it reads sockets. So the timeout
+      // waits one turn of the event loop for a response that has arrived meanwhile.
+      let lastTurn: NodeJS.Immediate | undefined;
+      const timer = setTimeout(() => {
+        lastTurn = setImmediate(() => reject(this.late(timeoutMs)));
+      }, timeoutMs);
       request(this.connection, (error, answer) => {
         clearTimeout(timer);
+        clearImmediate(lastTurn);
         const inside = error ? answerInside(error) : answer;
         if (error && inside === undefined) return reject(this.lost(error));
         this.hasAnswered = true;
