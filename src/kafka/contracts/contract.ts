@@ -47,7 +47,10 @@ export interface RequestContract<Request, Reply> extends ContractBase {
   readonly access: 'public' | 'internal';
   readonly schema: JsonSchema;
   readonly replySchema: JsonSchema;
-  /** How long the reply may take, in milliseconds; default 5 s. */
+  /**
+   * How long the reply may take, in milliseconds. The default is 15 s, or 5 s after the owner has
+   * left a request unanswered. A crash within this time can make the owner execute a request twice.
+   */
   readonly timeoutMs?: number;
   /** How many requests of this contract are handled at once in a partition; default 16. */
   readonly concurrency?: number;

@@ -258,6 +258,8 @@ export const callOwner = defineRequest<OwnerRequest, unknown>({
   owner: 'queues',
   access: 'internal',
   broadcast: true,
+  // A caller learns only from this timeout that an owner has died, and then looks for the next one.
+  timeoutMs: 5_000,
   description: "Passes a worker's request to the process that owns its queue.",
   schema: aboutSubscription({ processId: s.nullable(s.string()), call: s.anyObject() }),
   replySchema: {},

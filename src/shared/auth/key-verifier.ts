@@ -82,7 +82,7 @@ export class KeyVerifier {
   }
 
   /**
-   * The principal of an Authorization header. For an unknown key, waits up to 1 s until this
+   * The principal of an Authorization header. For an unknown key, waits until this
    * process has all keys that exist at the time of the call.
    * @throws KeyMissing, KeyInvalid, KeyExpired, TooManyUnknownKeys
    */

@@ -48,13 +48,13 @@ export class SubscriptionDirectory<Kind extends SubscriptionKind = SubscriptionK
     return this.isOwn(state) ? state : undefined;
   }
 
-  /** Waits up to 1 s for changes that were acknowledged before the call. */
+  /** Waits for changes that were acknowledged before the call. */
   caughtUp(): Promise<boolean> {
     return this.table.caughtUp();
   }
 
   /**
-   * A subscription, with the changes that were acknowledged before the call. Waits up to 1 s for them.
+   * A subscription, with the changes that were acknowledged before the call. Waits for them.
    * @throws SubscriptionNotFound, TransportUnavailable
    */
   async require(uid: string): Promise<SubscriptionOf<Kind>> {
@@ -65,7 +65,7 @@ export class SubscriptionDirectory<Kind extends SubscriptionKind = SubscriptionK
   }
 
   /**
-   * A subscription that the caller may use, by its id. Waits up to 1 s only if it is unknown.
+   * A subscription that the caller may use, by its id. Waits only if it is unknown.
    * @throws SubscriptionNotFound, SubscriptionForbidden, TransportUnavailable
    */
   async requireVisible(principal: Principal, id: string): Promise<SubscriptionOf<Kind>> {

@@ -1,3 +1,4 @@
+import { Patience, SLOW_WITHIN_MS } from '#common/async/patience.js';
 import { newUid } from '#common/entities/ids.js';
 import { errorCode } from '#common/errors/error-code.js';
 import type { HealthState } from '#common/health/health-registry.js';
@@ -76,7 +77,8 @@ export interface RequestOptions {
   readonly attachment?: readonly Buffer[];
 }
 
-const DEFAULT_TIMEOUT_MS = 5_000;
+/** The default timeout for a module that has left a request unanswered, until it replies again. */
+const OUTAGE_TIMEOUT_MS = 5_000;
 
 /**
  * Sends requests to other modules over Kafka and waits for their replies. Every instance reads the
@@ -86,6 +88,7 @@ const DEFAULT_TIMEOUT_MS = 5_000;
 export class RequestClient {
   private readonly replies: ReplyInbox;
   private readonly replyTopic: string;
+  private readonly patienceByModule = new Map<string, Patience>();
 
   constructor(
     private readonly module: ModuleName,
@@ -122,12 +125,16 @@ export class RequestClient {
     payload: Request,
     options: RequestOptions = {},
   ): Promise<Reply> {
-    const { timeoutMs = contract.timeoutMs ?? DEFAULT_TIMEOUT_MS } = options;
+    const patience = this.patienceWith(contract.owner);
+    const fixedMs = options.timeoutMs ?? contract.timeoutMs;
+    const timeoutMs = fixedMs ?? patience.waitMs;
     assertFits(contract.name, contract.schema, payload);
     const begun = performance.now();
     const ended = (outcome: RequestOutcome): void => {
       const seconds = (performance.now() - begun) / 1_000;
       this.core.metrics.timeRequest(this.module, contract.name, outcome, seconds);
+      // A fixed timeout can be short, or cover long work, so missing it proves no outage.
+      if (outcome === 'timed-out' && fixedMs === undefined) patience.noteSilence();
     };
     const correlationId = newUid();
     const span = this.core.calls?.startRequest(
@@ -137,6 +144,12 @@ export class RequestClient {
     const deadline = Date.now() + timeoutMs;
     const timedOut = () => new RequestTimedOut(contract.name, timeoutMs);
     const reply = this.replies.expect(correlationId, deadline, timedOut);
+    const afterFailedSend = (error: unknown): Promise<unknown> => {
+      // Kafka may still store a request that it was slow to acknowledge. The caller waits until the
+      // deadline then, so that the module cannot begin the request after the caller's error.
+      if (fixedMs === undefined && performance.now() - begun >= OUTAGE_TIMEOUT_MS) return reply;
+      throw error;
+    };
     try {
       // Whichever is first: the reply can arrive before Kafka acknowledges the request.
       const answer = await Promise.race([
@@ -148,20 +161,28 @@ export class RequestClient {
           deadline,
           options,
           span?.traceparent,
-        ).then(() => reply),
+        ).then(() => reply, afterFailedSend),
       ]);
+      patience.noteResponse();
       ended('answered');
       span?.end();
       return answer as Reply;
     } catch (thrown) {
       // The other side's "too late" and our own timeout mean the same.
       const error = isTooLate(thrown) ? timedOut() : thrown;
+      if (error instanceof RemoteError) patience.noteResponse();
       ended(outcomeOf(error));
       span?.end(errorCode(error) ?? '_OTHER');
       throw error;
     } finally {
       this.replies.forget(correlationId);
     }
+  }
+
+  private patienceWith(module: string): Patience {
+    const patience = this.patienceByModule.get(module) ?? new Patience(OUTAGE_TIMEOUT_MS);
+    this.patienceByModule.set(module, patience);
+    return patience;
   }
 
   private async send(
@@ -195,7 +216,7 @@ export async function sendWithoutReply<Request>(
   payload: Request,
 ): Promise<void> {
   assertFits(contract.name, contract.schema, payload);
-  const deadline = Date.now() + (contract.timeoutMs ?? DEFAULT_TIMEOUT_MS);
+  const deadline = Date.now() + (contract.timeoutMs ?? SLOW_WITHIN_MS);
   const value = Buffer.from(JSON.stringify(payload));
   await writeRequest(core, contract, value, { [headerNames.deadline]: String(deadline) });
 }

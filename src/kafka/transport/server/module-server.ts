@@ -88,7 +88,7 @@ export class ModuleServer extends Server<never, never> {
   /**
    * Nest calls this at the start. It waits only as long as joining the group usually takes. The
    * group may keep the partitions of a killed process for longer; meanwhile messages wait in Kafka,
-   * /readyz reports it, and REST works.
+   * /readyz reports it, and REST works. A request's default timeout is long enough for that wait.
    */
   async listen(callback: (error?: unknown) => void): Promise<void> {
     this.parts.startSending();

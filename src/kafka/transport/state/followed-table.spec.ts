@@ -1,3 +1,5 @@
+import { jest } from '@jest/globals';
+
 import { SharedCatchUp } from './followed-table.js';
 
 describe('a shared catch-up', () => {
@@ -8,8 +10,8 @@ describe('a shared catch-up', () => {
       begun += 1;
       return new Promise((resolve) => finish.push(resolve));
     });
-    const first = shared.wait(10_000);
-    const others = Promise.all(Array.from({ length: 100 }, () => shared.wait(10_000)));
+    const first = shared.wait();
+    const others = Promise.all(Array.from({ length: 100 }, () => shared.wait()));
     expect(begun).toBe(1);
     finish[0]!();
     await first;
@@ -20,15 +22,55 @@ describe('a shared catch-up', () => {
     expect(begun).toBe(2);
   });
 
-  it('stops waiting after its timeout, and continues after failures', async () => {
-    expect(await new SharedCatchUp(() => new Promise(() => {})).wait(5)).toBe(false);
+  it('continues after failures', async () => {
     let begun = 0;
     const failing = new SharedCatchUp(async () => {
       begun += 1;
       throw new Error('Kafka is away');
     });
-    expect(await failing.wait(10_000)).toBe(false);
-    expect(await failing.wait(10_000)).toBe(false);
+    expect(await failing.wait()).toBe(false);
+    expect(await failing.wait()).toBe(false);
     expect(begun).toBe(2);
+  });
+});
+
+describe('a catch-up with a slow Kafka', () => {
+  let takesMs: number;
+  let shared: SharedCatchUp;
+
+  beforeEach(() => {
+    jest.useFakeTimers();
+    shared = new SharedCatchUp(() => new Promise((resolve) => setTimeout(resolve, takesMs)));
+  });
+  afterEach(() => void jest.useRealTimers());
+
+  /** The result of a new caller after this time; undefined: it still waits. */
+  async function resultAfter(ms: number): Promise<boolean | undefined> {
+    let result: boolean | undefined;
+    void shared.wait().then((succeeded) => (result = succeeded));
+    await jest.advanceTimersByTimeAsync(ms);
+    return result;
+  }
+
+  it('succeeds after many seconds', async () => {
+    takesMs = 14_000;
+    expect(await resultAfter(14_000)).toBe(true);
+  });
+
+  it('fails after 15 s, then after a second, and waits long again when Kafka is back', async () => {
+    takesMs = 60_000;
+    expect([await resultAfter(15_000), await resultAfter(1_000)]).toEqual([false, false]);
+    takesMs = 3_000;
+    await jest.runAllTimersAsync();
+    expect(await resultAfter(3_000)).toBe(true);
+  });
+
+  it('lets only a thousand callers wait long', async () => {
+    takesMs = 3_000;
+    const crowd = Promise.all(Array.from({ length: 1_000 }, () => shared.wait()));
+    expect(await resultAfter(1_000)).toBe(false);
+    await jest.runAllTimersAsync();
+    expect(await crowd).not.toContain(false);
+    expect(await resultAfter(3_000)).toBe(true);
   });
 });

@@ -1,6 +1,7 @@
 import { Logger } from '@nestjs/common';
 
 import { backOffMs } from '#common/async/back-off.js';
+import { Patience } from '#common/async/patience.js';
 import { sleep, waitAtMost } from '#common/async/wait.js';
 import type { HealthState } from '#common/health/health-registry.js';
 import type { LogRecord } from '#kafka/client/event-log.js';
@@ -14,6 +15,11 @@ import { Completeness } from './completeness.js';
 import { isSignedByOtherKey, readStateRecord } from './state-record.js';
 import { StateTable } from './state-table.js';
 
+/** How long a caller waits after a catch-up has failed, or behind too many other callers. */
+const BRIEF_WAIT_MS = 1_000;
+/** Only so many callers wait long, so that a flood of unknown names cannot fill the memory. */
+const MAX_PATIENT_CALLERS = 1_000;
+
 /**
  * Shares one costly catch-up among many callers. Only one runs at a time. Callers that come while
  * it runs share the next one, because the running one may have missed their records.
@@ -21,16 +27,24 @@ import { StateTable } from './state-table.js';
 export class SharedCatchUp {
   private running: Promise<boolean> | undefined;
   private next: Promise<boolean> | undefined;
+  private readonly patience = new Patience(BRIEF_WAIT_MS);
+  private callers = 0;
 
   /** @param catchUp reads to the end as of its call */
   constructor(private readonly catchUp: () => Promise<void>) {}
 
   /**
-   * Resolves after a catch-up that started after this call, or after `ms`. Never rejects. @returns
-   * whether it succeeded in time
+   * Waits for a catch-up that starts after this call: up to 15 s, or 1 s in an outage. Never rejects.
+   * @returns whether it succeeded in time
    */
-  async wait(ms: number): Promise<boolean> {
-    return (await waitAtMost(ms, this.join())) ?? false;
+  async wait(): Promise<boolean> {
+    this.callers += 1;
+    const isCrowded = this.callers > MAX_PATIENT_CALLERS;
+    const waitMs = isCrowded ? BRIEF_WAIT_MS : this.patience.waitMs;
+    const succeeded = (await waitAtMost(waitMs, this.join())) ?? false;
+    this.callers -= 1;
+    if (!succeeded && !isCrowded) this.patience.noteSilence();
+    return succeeded;
   }
 
   private join(): Promise<boolean> {
@@ -43,7 +57,11 @@ export class SharedCatchUp {
     this.next = undefined;
     const running = this.catchUp()
       .then(
-        () => true,
+        () => {
+          // A success ends the outage even if its callers have stopped waiting.
+          this.patience.noteResponse();
+          return true;
+        },
         () => false,
       )
       .finally(() => {
@@ -53,8 +71,6 @@ export class SharedCatchUp {
     return running;
   }
 }
-
-const CATCH_UP_MS = 1_000;
 
 /** What a table can do with its topic. */
 export interface TableTopic {
@@ -103,7 +119,7 @@ export class FollowedTable<State> {
       onUnreadable: (toOffset) => this.lose(toOffset),
     });
     this.shared = new SharedCatchUp(() => this.completeNow());
-    this.table = new StateTable<State>(() => this.shared.wait(CATCH_UP_MS));
+    this.table = new StateTable<State>(() => this.shared.wait());
   }
 
   /**

@@ -7,8 +7,8 @@ const MAX_KEYS = 10_000;
 
 /**
  * Limits the cost of keys that do not exist. The first misses of a key within a second each query
- * Kafka, because a client may look for an entity, create it and use it at once. Further misses are
- * answered from memory. The limit on keys bounds the memory that many different keys can use.
+ * Kafka, because a client may look for an entity, create it and use it at once. Further misses
+ * share the last query. The limit on keys bounds the memory that many different keys can use.
  */
 export class MissLimiter {
   private readonly misses = new Map<string, { count: number; readonly until: number }>();
@@ -37,8 +37,9 @@ export class MissLimiter {
 }
 
 /**
- * Waits at most 1 s until the table contains everything that was in its topic at the time of the
- * call. @returns whether it does; false: Kafka did not respond in time
+ * Waits until the table contains everything that was in its topic at the time of the call: up to
+ * 15 s, or 1 s in an outage.
+ * @returns whether it does; false: Kafka did not respond in time
  */
 export type WaitForCatchUp = () => Promise<boolean>;
 
@@ -48,8 +49,8 @@ const none: readonly never[] = [];
 export class StateIndex<State> {
   private readonly byKey = new Map<string, Map<string, State>>();
   private readonly misses = new MissLimiter();
-  /** Whether the last query of the topic's end succeeded. Only then a miss is certain. */
-  private certain = true;
+  /** The latest catch-up, which may still run. A miss is certain only after it has succeeded. */
+  private lastCatchUp = Promise.resolve(true);
 
   /** @internal created by StateTable.indexBy */
   constructor(
@@ -69,17 +70,18 @@ export class StateIndex<State> {
   }
 
   /**
-   * Like `get`, but a miss waits at most 1 s until the table has reached the topic's present end:
-   * it finds everything that was created before this call. After several misses, a key is answered
-   * at once for a second.
+   * Like `get`, but a miss waits until the table has reached the topic's present end. So it finds
+   * everything that was created before this call. After several misses, a key causes no further
+   * query for a second.
    * @throws TransportUnavailable if Kafka does not respond, because the entity may exist
    */
   async lookup(key: string): Promise<State | undefined> {
     const found = this.get(key);
     if (found !== undefined) return found;
-    if (this.misses.mayAsk(key)) this.certain = await this.catchUp();
+    if (this.misses.mayAsk(key)) this.lastCatchUp = this.catchUp();
+    const isCertain = await this.lastCatchUp;
     const state = this.get(key);
-    if (state === undefined && !this.certain) {
+    if (state === undefined && !isCertain) {
       throw new TransportUnavailable('Kafka cannot confirm now whether this exists.');
     }
     return state;

@@ -36,6 +36,17 @@ describe('a state table', () => {
     expect(await byName.lookup('n')).toEqual({ name: 'n' });
   });
 
+  it('finds a new state for all of many concurrent lookups', async () => {
+    const table: StateTable<Thing> = new StateTable<Thing>(async () => {
+      await new Promise(setImmediate);
+      table.apply(change('u', 1, 'n'));
+      return true;
+    });
+    const byName = table.indexBy(({ name }) => name);
+    const found = await Promise.all(Array.from({ length: 20 }, () => byName.lookup('n')));
+    expect(found).not.toContain(undefined);
+  });
+
   it('queries Kafka only a few times for a key that keeps missing', async () => {
     let asked = 0;
     const table = new StateTable<Thing>(async () => (asked += 1) > 0);

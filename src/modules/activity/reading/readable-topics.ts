@@ -25,7 +25,7 @@ export class ReadableTopics {
     return topic;
   }
 
-  /** Their names, sorted. Waits up to 1 s for topics that were created before the call. */
+  /** Their names, sorted. Waits for topics that were created before the call. */
   async names(principal: Principal): Promise<readonly string[]> {
     await this.table.caughtUp();
     const names = [...this.table.values()].map(({ name }) => name);

@@ -45,7 +45,7 @@ export class CompiledSchemas implements OnModuleDestroy {
   }
 
   /**
-   * Waits up to 1 s for new schemas of these types. Afterwards, `validatorOf` finds every schema
+   * Waits for new schemas of these types. Afterwards, `validatorOf` finds every schema
    * that existed at the time of the call.
    * @throws TransportUnavailable if Kafka is not available
    */

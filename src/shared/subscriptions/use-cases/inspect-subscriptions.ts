@@ -27,7 +27,7 @@ export class InspectSubscriptions {
   ) {}
 
   /**
-   * Returns the delivery status of one event in several subscriptions. It waits up to 1 s for
+   * Returns the delivery status of one event in several subscriptions. It waits for
    * subscriptions that this process lacks.
    * @throws DatabaseUnavailable
    */
