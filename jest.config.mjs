@@ -86,6 +86,8 @@ export default {
   testSequencer: '<rootDir>/test/support/jest/longest-first.mjs',
   // No test depends on it: a busy machine may take several times as long as an idle one.
   testTimeout: 180_000,
+  // Jest's default of 500 ms reports a leak when a large worker is only slow to exit.
+  workerGracefulExitTimeout: 15_000,
   projects: [
     project('unit', [
       'src/**/*.spec.ts',
