@@ -202,7 +202,14 @@ describe('the access table', () => {
     });
     await database.connect();
     await database.query('BEGIN; LOCK TABLE subscriptions.subscriptions');
-    const answers = answersOf(limited, ({ ask }) => ask(key, targets.away));
+    // The lock makes requests fail on purpose. The first other answer must be a denial.
+    const failures = ['DATABASE.UNAVAILABLE', 'TRANSPORT.DEADLINE_PASSED'];
+    const answers = answersOf(limited, ({ ask }) =>
+      eventually(
+        () => ask(key, targets.away),
+        (code) => !failures.includes(code ?? ''),
+      ),
+    );
     const refused = eventually(
       () => millrace().call('GET', `/v1/subscriptions/${targets.away.webhook}`, { key }),
       ({ status }) => status === 503,

@@ -84,10 +84,7 @@ describe('the attempt log', () => {
     const names = { type: 'paid', eventId: 'a1', messageId: paid.messageId };
     expect(await logged(hook.id, 1, 'eventId=a1')).toMatchObject([names]);
     const read = (offset: number) =>
-      eventually(
-        () => millrace().call('GET', `${hook.path}/deliveries/0/${offset}`, { key }),
-        ({ status }) => status !== 503,
-      );
+      millrace().call('GET', `${hook.path}/deliveries/0/${offset}`, { key });
     const { body } = await eventually(
       () => read(0),
       (response) => response.body['request'] !== null,

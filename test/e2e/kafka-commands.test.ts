@@ -21,7 +21,7 @@ import { eventually } from '../support/eventually.js';
 import { startInstallation } from '../support/installation.js';
 import { layout, useMillrace } from '../support/use-millrace.js';
 import { commandCases, type CommandCase } from './support/command-cases.js';
-import { NestServices, unlessBusy, type Send } from './support/nest-kafka.js';
+import { NestServices, type Send } from './support/nest-kafka.js';
 
 const millrace = useMillrace();
 
@@ -63,7 +63,7 @@ function testEveryCommand(rest: () => MillraceClient, clients: readonly Client[]
     it.each(commandNames)('%s', async (name) => {
       expect.hasAssertions();
       const run = commandCases[name as CommandName] as CommandCase<CommandName>;
-      await unlessBusy(() => run((request) => send(name, request) as Promise<never>, rest()));
+      await run((request) => send(name, request) as Promise<never>, rest());
     });
   });
 }
@@ -152,13 +152,12 @@ function testThePackage(): void {
   it('gives each instance of each service its own replies, while others come and go', async () => {
     const service = uniqueName('billing');
     const name = await millrace().createTopic({ partitions: 1 });
-    const ask = (client: MillraceKafka) =>
-      unlessBusy(async () => {
-        const id = uniqueName('stream');
-        const subscription = { topic: name, kind: 'stream' } as const;
-        const put = client.send('subscriptions.subscription.put.v1', { id, subscription });
-        expect(await lastValueFrom(put)).toMatchObject({ id });
-      });
+    const ask = async (client: MillraceKafka) => {
+      const id = uniqueName('stream');
+      const subscription = { topic: name, kind: 'stream' } as const;
+      const put = client.send('subscriptions.subscription.put.v1', { id, subscription });
+      expect(await lastValueFrom(put)).toMatchObject({ id });
+    };
     const all = await Promise.all(
       [{ service }, { service }, { service }, {}].map((options) => services().connect(options)),
     );

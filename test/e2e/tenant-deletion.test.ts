@@ -30,11 +30,7 @@ function thingsOf(topic: string, tenant: string): readonly (readonly [Request, s
 }
 
 const send = ([method, path, json]: Request) => millrace().must(method, path, { json });
-const statusOf = (path: string) =>
-  eventually(
-    async () => (await millrace().call('GET', path)).status,
-    (status) => status !== 503,
-  );
+const statusOf = async (path: string) => (await millrace().call('GET', path)).status;
 
 describe('a deleted tenant', () => {
   // The tenant is only named, and its id needs escaping.

@@ -133,8 +133,7 @@ describe('a tenant', () => {
     );
     await millrace().must('DELETE', `/v1/subscriptions/${first}`);
 
-    const untilDecided = () => eventually(create, ({ status }) => status !== 503);
-    await Promise.all(Array.from({ length: 6 }, untilDecided));
+    await Promise.all(Array.from({ length: 6 }, () => create()));
     const path = `/v1/subscriptions?kind=webhook&tenant=${tenant}`;
     const { data } = await millrace().must<{ data: { id: string }[] }>('GET', path);
     expect(data).toHaveLength(1);

@@ -2,7 +2,6 @@ import { Kafka, logLevel } from 'kafkajs';
 import { randomUUID } from 'node:crypto';
 
 import { publishEvents } from '#kafka/contracts/ingest.contracts.js';
-import { isBusy } from '../support/busy.js';
 import {
   uniqueName,
   type CallOptions,
@@ -235,8 +234,7 @@ describe('topics', () => {
       ];
       const codes: unknown[] = [];
       for (const [method, path, json] of requests) {
-        const ask = async () => (await millrace().call(method, path, { json })).body['code'];
-        codes.push(await eventually(ask, (code) => !isBusy(code as string)));
+        codes.push((await millrace().call(method, path, { json })).body['code']);
       }
       return codes;
     };

@@ -7,7 +7,6 @@ import {
 } from '@millrace/client';
 import { randomBytes } from 'node:crypto';
 
-import { awaitsLookup, despiteLoad } from './busy.js';
 import type { Installation } from './installation.js';
 
 /** An answer with its body already read. */
@@ -54,19 +53,8 @@ export class MillraceClient {
     return new MillraceClient(this.installation, key);
   }
 
-  /** Sends a request. It repeats it only if Millrace could not look up a name in time. */
+  /** Sends a request once. */
   async call<Body = Record<string, unknown>>(
-    method: string,
-    path: string,
-    options?: CallOptions,
-  ): Promise<Answer<Body>> {
-    for (let tries = 1; ; tries += 1) {
-      const answer = await this.send<Body>(method, path, options);
-      if (answer.status !== 503 || !awaitsLookup(JSON.stringify(answer.body), tries)) return answer;
-    }
-  }
-
-  private async send<Body>(
     method: string,
     path: string,
     { key = this.key, json, body, headers = {} }: CallOptions = {},
@@ -97,8 +85,7 @@ export class MillraceClient {
     path: string,
     options?: CallOptions,
   ): Promise<Body> {
-    const send = () => this.send<Body>(method, path, options);
-    const answer = await despiteLoad(method, send, ({ body }) => JSON.stringify(body));
+    const answer = await this.call<Body>(method, path, options);
     if (answer.status >= 300)
       throw new Error(`${method} ${path}: ${answer.status} ${JSON.stringify(answer.body)}`);
     return answer.body;
@@ -146,10 +133,10 @@ export class MillraceClient {
     return key;
   }
 
-  /** Publishes through `@millrace/client`. It retries like `call`, so that no failure stays hidden. */
+  /** Publishes through `@millrace/client`. It never retries, so that no failure stays hidden. */
   publish(topic: string, data: unknown, attributes: NewEvent = {}): Promise<Published> {
-    const onRetry = ({ error, attempt }: Retry) => {
-      if (!awaitsLookup(error.message, attempt)) throw error;
+    const onRetry = ({ error }: Retry) => {
+      throw error;
     };
     return this.library({ onRetry }).publish(topic, { ...attributes, data });
   }

@@ -1,4 +1,3 @@
-import { despiteLoad } from '../../support/busy.js';
 import type { Target } from './load.js';
 
 /**
@@ -11,19 +10,16 @@ export async function call<Body = unknown>(
   path: string,
   json?: unknown,
 ): Promise<Body> {
-  const send = async () => {
-    const answer = await fetch(target.url + path, {
-      method,
-      headers: {
-        authorization: `Bearer ${target.adminKey}`,
-        ...(json === undefined ? {} : { 'content-type': 'application/json' }),
-      },
-      body: json === undefined ? undefined : JSON.stringify(json),
-      signal: AbortSignal.timeout(60_000),
-    });
-    return { status: answer.status, text: await answer.text() };
-  };
-  const { status, text } = await despiteLoad(method, send, (answer) => answer.text);
-  if (status >= 300) throw new Error(`${path} answered ${status}: ${text}`);
+  const answer = await fetch(target.url + path, {
+    method,
+    headers: {
+      authorization: `Bearer ${target.adminKey}`,
+      ...(json === undefined ? {} : { 'content-type': 'application/json' }),
+    },
+    body: json === undefined ? undefined : JSON.stringify(json),
+    signal: AbortSignal.timeout(60_000),
+  });
+  const text = await answer.text();
+  if (!answer.ok) throw new Error(`${path} answered ${answer.status}: ${text}`);
   return (text === '' ? undefined : JSON.parse(text)) as Body;
 }

@@ -12,9 +12,7 @@ import {
   updateSubscription,
 } from '#kafka/contracts/subscription-commands.contracts.js';
 import { definitionSchema, patchSchema } from '#kafka/contracts/subscription-shapes.js';
-import { isBusy } from '../../support/busy.js';
 import { uniqueName, type MillraceClient } from '../../support/client.js';
-import { eventually } from '../../support/eventually.js';
 import type { ForeignProgram } from '../../support/foreign-program.js';
 
 type Command = CommandContract<unknown, unknown>;
@@ -36,11 +34,7 @@ export function describeCommandTwins(
     contract: CommandContract<Request, Reply>,
     request: Request | string,
     key?: string,
-  ) =>
-    eventually(
-      () => program().command(contract, request, key),
-      ({ error }) => !isBusy(error?.code),
-    );
+  ) => program().command(contract, request, key);
   const read = (path: string) => millrace().must<object>('GET', `/v1/${path}`);
   const anyHealth = { health: expect.anything() };
 
@@ -115,10 +109,7 @@ export function describeCommandTwins(
         [countMessages, { id }, 'GET', `queues/${id}/stats`],
       ];
       for (const [contract, request, method, path, json] of cases) {
-        const { body } = await eventually(
-          () => millrace().call(method, `/v1/${path}`, { json }),
-          (answer) => !isBusy(answer.body['code'] as string | undefined),
-        );
+        const { body } = await millrace().call(method, `/v1/${path}`, { json });
         const { error } = await send(contract, request);
         expect({ request, code: error?.code }).toEqual({ request, code: body['code'] });
         expect([...commandErrors, ...contract.errors]).toContain(error?.code);

@@ -1,25 +1,17 @@
 import type { RequestContract } from '#kafka/contracts/contract.js';
 import { allContracts } from '#kafka/contracts/index.js';
 import { commands, routes, type Access, type Target } from '../../support/access-table.js';
-import { isBusy } from '../../support/busy.js';
 import type { MillraceClient } from '../../support/client.js';
-import { eventually } from '../../support/eventually.js';
 import type { ForeignProgram } from '../../support/foreign-program.js';
 
 /** A route or command that any key can use on any target. */
 export interface EntryPoint extends Access<unknown> {
   readonly name: string;
-  /**
-   * Retries while the server is too busy to check access. @returns the error's code; undefined:
-   * success
-   */
+  /** Sends the request. @returns the error's code; undefined: success */
   readonly ask: (key: string | null, target: Target) => Promise<string | undefined>;
-  /** Sends the request once. @returns the body of its response, or the command's reply */
+  /** Sends the request. @returns the body of its response, or the command's reply */
   readonly read: (key: string, target: Target) => Promise<unknown>;
 }
-
-const untilJudged = (ask: () => Promise<string | undefined>): Promise<string | undefined> =>
-  eventually(ask, (code) => !isBusy(code));
 
 const EXAMPLES = {
   type: 'asked',
@@ -68,8 +60,7 @@ export function entryPoints(
       name,
       ...access,
       read,
-      ask: (key, target) =>
-        untilJudged(async () => (await read(key, target))['code'] as string | undefined),
+      ask: async (key, target) => (await read(key, target))['code'] as string | undefined,
     };
   });
   const ofKafka = Object.entries(commands).map(([name, { request, ...access }]): EntryPoint => {
@@ -80,7 +71,7 @@ export function entryPoints(
       name,
       ...access,
       read: async (key, target) => (await send(key, target)).value,
-      ask: (key, target) => untilJudged(async () => (await send(key, target)).error?.code),
+      ask: async (key, target) => (await send(key, target)).error?.code,
     };
   });
   return [...ofRest, ...ofKafka];

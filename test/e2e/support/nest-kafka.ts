@@ -12,7 +12,6 @@ import { Kafka, logLevel, Partitioners, type Admin } from 'kafkajs';
 import { lastValueFrom } from 'rxjs';
 
 import { publicCommands } from '#kafka/contracts/index.js';
-import { isBusy } from '../../support/busy.js';
 import { uniqueName } from '../../support/client.js';
 import { topicsAreKnown } from '../../support/create-kafka-topic.js';
 import type { Installation } from '../../support/installation.js';
@@ -24,17 +23,6 @@ const silent = new ConsoleLogger({ logLevels: [] });
 const TIMEOUT_SECONDS = 120;
 /** `close` waits for the open fetch. */
 const QUICK_TO_CLOSE = { maxWaitTimeInMs: 100 };
-
-/** Runs a step again if a busy machine has let one of its commands run out of time. */
-export async function unlessBusy<Result>(step: () => Promise<Result>): Promise<Result> {
-  for (let tries = 1; ; tries += 1) {
-    try {
-      return await step();
-    } catch (error) {
-      if (tries === 4 || !isBusy((error as { code?: string }).code)) throw error;
-    }
-  }
-}
 
 /** Starts clients and servers beside an installation, and stops them together. */
 export class NestServices {

@@ -20,11 +20,11 @@ async function newCode(operator: MillraceClient, tenant: string, json = {}): Pro
   return /^http:\/\/[^/]+\/portal\/#code=(.+)$/.exec(url)![1]!;
 }
 
-/** Repeats a request that a busy machine has not judged, or that came too soon after others. */
+/** Repeats a request that came too soon after others. */
 const send = <Body>(client: MillraceClient, method: string, path: string, options: object) =>
   eventually(
     () => client.call<Body>(method, `/v1/portal/${path}`, options),
-    ({ status }) => status !== 503 && status !== 429,
+    ({ status }) => status !== 429,
   );
 
 const exchange = (client: MillraceClient, code: string) =>

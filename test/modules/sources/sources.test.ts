@@ -16,7 +16,7 @@ import { TopicNames } from '#kafka/transport/wire/topic-names.js';
 import type { RefusalView, SourceView } from '#modules/sources/http/source.dto.js';
 import { urlOf } from '#platform/application.js';
 import { IngestClient } from '#shared/publishing/ingest-client.js';
-import { uniqueName, type Answer, type MillraceClient } from '../../support/client.js';
+import { uniqueName, type Answer } from '../../support/client.js';
 import { eventually } from '../../support/eventually.js';
 import { ModuleApp, startModules, testBed } from '../../support/module-app.js';
 import { firstAnswer, RawConnection } from '../http/support/raw-connection.js';
@@ -115,13 +115,6 @@ const viewWhen = (path: string, holds: (view: SourceView) => boolean) =>
 const refusalsOf = async (path: string) =>
   (await app.client.must<{ data: RefusalView[] }>('GET', `${path}/refusals`)).data;
 
-/** Repeats a request of management while the machine is too busy for it. */
-const call = (client: MillraceClient, ...request: Parameters<MillraceClient['call']>) =>
-  eventually(
-    () => client.call(...request),
-    ({ status }) => status !== 503,
-  );
-
 const codeOf = async (answer: Promise<Answer>) => (await answer).body['code'];
 
 const database = () => app.app.get<DataSource>(getDataSourceToken('sources'), { strict: false });
@@ -154,7 +147,7 @@ describe('the definition of a source', () => {
   it('changes only if a PUT differs, and keeps its secrets if it names none', async () => {
     const { id, path, json } = await createSource({ keepHeaders: ['user-agent'] });
     const put = async (more: object, query = '') =>
-      (await call(app.client, 'PUT', path + query, { json: { ...json, ...more } })).headers.get(
+      (await app.client.call('PUT', path + query, { json: { ...json, ...more } })).headers.get(
         'etag',
       );
     const first = await put({});
@@ -163,7 +156,7 @@ describe('the definition of a source', () => {
     expect(await put({ secrets: undefined, name: 'Hook', timeoutSeconds: 5 })).not.toBe(first);
     expect((await deliver(id, '{}')).status).toBe(200);
     const headers = { 'if-match': first! };
-    expect((await call(app.client, 'DELETE', path, { headers })).status).toBe(412);
+    expect((await app.client.call('DELETE', path, { headers })).status).toBe(412);
     await app.client.must('DELETE', path);
     expect(await messagesAbout(actionRecorded, id, 3)).toMatchObject([
       { action: 'source.created' },
@@ -199,21 +192,21 @@ describe('the definition of a source', () => {
     const { name: topic } = await app.createTopic();
     const path = `/v1/sources/${uniqueName('hook')}`;
     const json = { topic, provider: 'github', secrets: [SECRET], ...wrong };
-    expect(await codeOf(call(app.client, 'PUT', path, { json }))).toBe(code);
-    expect((await call(app.client, 'GET', path)).status).toBe(404);
+    expect(await codeOf(app.client.call('PUT', path, { json }))).toBe(code);
+    expect((await app.client.call('GET', path)).status).toBe(404);
   });
 
   it('needs the right to publish, and a key sees only the sources of its topics', async () => {
     const [{ id, path, json, topic }, away] = [await createSource(), await createSource()];
     const manager = app.client.as(app.createKey({ scopes: ['manage'] }).key);
-    expect(await codeOf(call(manager, 'PUT', path, { json }))).toBe('AUTH.SCOPE_MISSING');
+    expect(await codeOf(manager.call('PUT', path, { json }))).toBe('AUTH.SCOPE_MISSING');
     const limited = app.client.as(app.createKey({ topics: [topic.name] }).key);
-    expect(await codeOf(call(limited, 'PUT', path, { json: away.json }))).toBe(
+    expect(await codeOf(limited.call('PUT', path, { json: away.json }))).toBe(
       'AUTH.TOPIC_FORBIDDEN',
     );
-    expect(await codeOf(call(limited, 'PUT', away.path, { json }))).toBe('SOURCES.NOT_FOUND');
+    expect(await codeOf(limited.call('PUT', away.path, { json }))).toBe('SOURCES.NOT_FOUND');
     expect(await limited.must('GET', '/v1/sources')).toMatchObject({ data: [{ id }] });
-    const taken = call(limited, 'POST', '/v1/sources', { json: { ...json, id } });
+    const taken = limited.call('POST', '/v1/sources', { json: { ...json, id } });
     expect(await codeOf(taken)).toBe('SOURCES.ID_TAKEN');
   });
 });
@@ -224,12 +217,12 @@ describe("a tenant's source", () => {
     const tenant = uniqueName('tenant');
     const client = app.client.as(app.createKey({ tenant }).key);
     for (const taken of [path, '/v1/sources/free'])
-      expect(await codeOf(call(client, 'PUT', taken, { json }))).toBe('SOURCES.NOT_FOUND');
-    const chosen = call(client, 'POST', '/v1/sources', { json: { ...json, id: 'free' } });
+      expect(await codeOf(client.call('PUT', taken, { json }))).toBe('SOURCES.NOT_FOUND');
+    const chosen = client.call('POST', '/v1/sources', { json: { ...json, id: 'free' } });
     expect(await codeOf(chosen)).toBe('AUTH.ID_FORBIDDEN');
     const { id } = await client.must<SourceView>('POST', '/v1/sources', { json });
     expect(await client.must('GET', '/v1/sources')).toMatchObject({ data: [{ id, tenant }] });
-    expect(await codeOf(call(app.client, 'PUT', `/v1/sources/${id}`, { json }))).toBe(
+    expect(await codeOf(app.client.call('PUT', `/v1/sources/${id}`, { json }))).toBe(
       'SOURCES.TENANT_IMMUTABLE',
     );
     await deliver(id, '{}', { ...signed('{}'), 'ce-tenant': 'other' });
@@ -245,7 +238,7 @@ describe("a tenant's source", () => {
       [id],
     );
     const client = app.client.as(app.createKey({ tenant }).key);
-    const both = [1, 2].map(() => codeOf(call(client, 'POST', '/v1/sources', { json })));
+    const both = [1, 2].map(() => codeOf(client.call('POST', '/v1/sources', { json })));
     expect((await Promise.all(both)).sort()).toEqual(['SOURCES.TOO_MANY', undefined]);
     await database().query(`DELETE FROM sources WHERE tenant = $1`, [tenant]);
   });
