@@ -74,7 +74,7 @@ describe.each(subscriptionKinds)('like every kind, a %s', (kind) => {
     });
     const expected: string[] = [];
     let round = 0;
-    /** The plain event after a framed one shows that the filter has judged both. */
+    /** The plain event after a framed one shows that the filter has checked both. */
     const decodes = async (): Promise<boolean> => {
       const [framed, plain] = [`framed${(round += 1)}`, `plain${round}`];
       await millrace().must('POST', `/v1/topics/${topic}/events`, {

@@ -14,11 +14,9 @@ import { ExportFiles } from './pipeline/exporting/export-files.js';
 import { ExportRunner, ExportWorker } from './pipeline/exporting/export-runner.js';
 import { PipelineModule } from './pipeline/pipeline.module.js';
 import { JobLog } from './pipeline/reading/job-log.js';
-import { ControlJob } from './use-cases/jobs/control-job.js';
 import { CreateJob } from './use-cases/jobs/create-job.js';
 import { ExpireJobs } from './use-cases/jobs/expire-jobs.js';
-
-import { InspectJobs } from './use-cases/jobs/inspect-jobs.js';
+import { ManageJobs } from './use-cases/jobs/manage-jobs.js';
 import { ReencryptJobs } from './use-cases/jobs/reencrypt-jobs.js';
 import { WorkOnSlice } from './use-cases/jobs/work-on-slice.js';
 
@@ -29,10 +27,10 @@ import { WorkOnSlice } from './use-cases/jobs/work-on-slice.js';
     JobsController,
     JobWorkersController,
     JobsHandlers,
-    tenantDeletionHandlers(clearJobs, ControlJob),
+    tenantDeletionHandlers(clearJobs, ManageJobs),
   ],
   providers: [
-    ControlJob,
+    ManageJobs,
     CreateJob,
     ExpireJobs,
     ExportFiles,
@@ -40,7 +38,6 @@ import { WorkOnSlice } from './use-cases/jobs/work-on-slice.js';
     ExportStore,
     ExportWorker,
 
-    InspectJobs,
     JobLog,
     JobStore,
     LogPositions,

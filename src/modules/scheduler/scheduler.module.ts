@@ -5,9 +5,9 @@ import { clearScheduler } from '#kafka/contracts/tenant-deletion.contracts.js';
 import { CreateTransport1798228800001 } from '#kafka/transport/persistence/migrations/1798228800001-create-transport.js';
 import { TransportModule } from '#kafka/transport/transport.module.js';
 import { tenantDeletionHandlers } from '#shared/auth/tenant-fence/kafka/tenant-deletion.handlers.js';
+import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { EventRoutes } from '#shared/publishing/event-routes.js';
 import { ingestClientFor } from '#shared/publishing/ingest-client.js';
-import { CreateTenantFence1798243440000 } from '#shared/auth/tenant-fence/persistence/migrations/1798243440000-create-tenant-fence.js';
 import { SchedulerMetrics } from './dispatching/scheduler-metrics.js';
 import { ScheduleEventsRoute } from './http/schedule-events.controller.js';
 import { ScheduledEventsController } from './http/scheduled-events.controller.js';
@@ -20,11 +20,10 @@ import { ScheduleStore } from './persistence/schedule.store.js';
 import { ScheduledEventStore } from './persistence/scheduled-event.store.js';
 import { ChangeScheduledEvent } from './use-cases/change-scheduled-event.js';
 import { ClearTenant } from './use-cases/clear-tenant.js';
-import { ControlSchedule } from './use-cases/control-schedule.js';
 import { DispatchEvents } from './use-cases/dispatch-events.js';
 import { FindScheduledEvents } from './use-cases/find-scheduled-events.js';
 import { ForgetOldEvents } from './use-cases/forget-old-events.js';
-import { InspectSchedules } from './use-cases/inspect-schedules.js';
+import { ManageSchedules } from './use-cases/manage-schedules.js';
 import { PublishDueEvents } from './use-cases/publish-due-events.js';
 import { PutSchedule } from './use-cases/put-schedule.js';
 import { RunSchedules } from './use-cases/run-schedules.js';
@@ -67,8 +66,7 @@ import { WarnOfMissingTenants } from './use-cases/warn-of-missing-tenants.js';
     ScheduledEventStore,
     DueEventStore,
     PutSchedule,
-    InspectSchedules,
-    ControlSchedule,
+    ManageSchedules,
     RunSchedules,
     StoreSteps,
     WarnOfMissingTenants,

@@ -37,7 +37,6 @@ import { NameAssessments1798243620003 } from './persistence/migrations/179824362
 import { OperationStore } from './persistence/operations.js';
 import { SUBSCRIPTION_KIND, SubscriptionDirectory } from './subscription-directory.js';
 import { CheckHealth, HEALTH_REPORTED } from './use-cases/check-health.js';
-import { GetStats } from './use-cases/get-stats.js';
 import { InspectSubscriptions } from './use-cases/inspect-subscriptions.js';
 import { ReadBacklogs } from './use-cases/read-backlogs.js';
 import { SeekSubscription } from './use-cases/seek-subscription.js';
@@ -111,7 +110,6 @@ export class SubscriptionKitModule {
         DeliveryMetrics,
         EventSampler,
         InspectSubscriptions,
-        GetStats,
         HealthSignals,
         ReadBacklogs,
         SeekSubscription,

@@ -1,6 +1,6 @@
 import type { DeliveryStats } from '#kafka/contracts/delivery-requests.js';
 import { ListWaitingEvents } from '#shared/delivery/use-cases/list-waiting-events.js';
-import { GetStats } from '#shared/subscriptions/use-cases/get-stats.js';
+import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { eventually } from '../../support/eventually.js';
 import { failing, LabelledReceiver, labels, latch } from '../../support/labelled-receiver.js';
 import { openTransaction } from '../../support/open-transaction.js';
@@ -91,7 +91,7 @@ describe('the stored state of webhooks', () => {
     app.know(state.uid, state);
     await rows.followed(topic.name, 1);
     const { commit } = await openTransaction(topic.name);
-    const stats = await app.get(GetStats).execute({ subscriptionUid: state.uid });
+    const stats = await app.get(InspectSubscriptions).stats({ subscriptionUid: state.uid });
     const { partitions } = stats as DeliveryStats;
     expect(partitions).toMatchObject([{ floorOffset: 0, endOffset: 1, lag: 1 }]);
     await commit();

@@ -6,16 +6,13 @@ import { mapPage, type Page } from '#common/collections/paging.js';
 import { ExactNumbers } from '#common/http/body-parsers.js';
 import { PageQuery } from '#common/http/page-query.js';
 import { setLocation } from '#common/http/set-location.js';
-import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import type { JobProgress } from '../domain/jobs/job.js';
-import { ControlJob } from '../use-cases/jobs/control-job.js';
 import { CreateJob } from '../use-cases/jobs/create-job.js';
-import { InspectJobs } from '../use-cases/jobs/inspect-jobs.js';
+import { ManageJobs } from '../use-cases/jobs/manage-jobs.js';
 import {
   CreateJobBody,
   exportFileSchema,
@@ -27,6 +24,9 @@ import {
   type JobView,
 } from './job.dto.js';
 import { rangeExample, sliceExample, sliceSchema, sliceView, type SliceView } from './slice.dto.js';
+
+import * as s from '#common/json/schema.js';
+import * as sample from '#kafka/contracts/samples.js';
 
 const definition = { id: 'revenue', topic: 'orders', from: 'earliest', to: 'latest' };
 const jobExample = {
@@ -53,8 +53,7 @@ const jobExample = {
 export class JobsController {
   constructor(
     private readonly createJob: CreateJob,
-    private readonly inspect: InspectJobs,
-    private readonly control: ControlJob,
+    private readonly jobs: ManageJobs,
   ) {}
 
   @Post()
@@ -94,7 +93,7 @@ export class JobsController {
     @CurrentPrincipal() principal: Principal,
     @Query() query: JobListQuery,
   ): Promise<Page<JobView>> {
-    return mapPage(await this.inspect.list(principal, query), (job) => this.show(principal, job));
+    return mapPage(await this.jobs.list(principal, query), (job) => this.show(principal, job));
   }
 
   @Get(':id')
@@ -106,7 +105,7 @@ export class JobsController {
   })
   @ApiOkResponse({ schema: jobSchema, description: 'The job with its progress.' })
   async get(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<JobView> {
-    return this.show(principal, await this.inspect.get(principal, id));
+    return this.show(principal, await this.jobs.get(principal, id));
   }
 
   @Get(':id/slices')
@@ -125,7 +124,7 @@ export class JobsController {
     @Param('id') id: string,
     @Query() query: SliceListQuery,
   ): Promise<Page<SliceView>> {
-    return mapPage(await this.inspect.slicesOf(principal, id, query), sliceView);
+    return mapPage(await this.jobs.slicesOf(principal, id, query), sliceView);
   }
 
   @Get(':id/files')
@@ -150,7 +149,7 @@ export class JobsController {
     @Param('id') id: string,
     @Query() query: PageQuery,
   ): Promise<Page<ExportFileView>> {
-    const page = await this.inspect.filesOf(principal, id, query);
+    const page = await this.jobs.filesOf(principal, id, query);
     return mapPage(page, ({ from, to, bytes, ...file }) => ({
       ...file,
       fromOffset: from,
@@ -172,7 +171,7 @@ export class JobsController {
     description: 'Failed slices resume at their saved progress.',
   })
   async retry(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<JobView> {
-    return this.show(principal, await this.control.retry(principal, id));
+    return this.show(principal, await this.jobs.retry(principal, id));
   }
 
   @Post(':id/cancel')
@@ -188,7 +187,7 @@ export class JobsController {
     @CurrentPrincipal() principal: Principal,
     @Param('id') id: string,
   ): Promise<JobView> {
-    return this.show(principal, await this.control.cancel(principal, id));
+    return this.show(principal, await this.jobs.cancel(principal, id));
   }
 
   @Delete(':id')
@@ -200,10 +199,10 @@ export class JobsController {
   })
   @ApiResponse({ status: 204, description: 'The job and its results are deleted. Files stay.' })
   delete(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<void> {
-    return this.control.delete(principal, id);
+    return this.jobs.delete(principal, id);
   }
 
   private show(principal: Principal, job: JobProgress): JobView {
-    return jobView(principal, job, this.inspect.urlOf(job));
+    return jobView(principal, job, this.jobs.urlOf(job));
   }
 }

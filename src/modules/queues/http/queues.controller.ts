@@ -16,7 +16,7 @@ import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { GetStats } from '#shared/subscriptions/use-cases/get-stats.js';
+import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { MAX_RESPONSE_BYTES } from '../domain/message-list.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { PeekMessages } from '../use-cases/peek-messages.js';
@@ -48,7 +48,7 @@ const response = { results: [{ index: 0, ok: true }] };
 export class QueuesController {
   constructor(
     private readonly access: QueueAccess,
-    private readonly getStats: GetStats,
+    private readonly inspect: InspectSubscriptions,
     private readonly receiveMessages: ReceiveMessages,
     private readonly settleMessages: SettleMessages,
     private readonly peekMessages: PeekMessages,
@@ -208,7 +208,7 @@ export class QueuesController {
   @ApiResponse({ status: 200, schema: shownStats(queueStatsFields) })
   async stats(@CurrentPrincipal() principal: Principal, @Param('id') id: string): Promise<object> {
     const { uid } = await this.access.require(principal, id);
-    return this.getStats.execute({
+    return this.inspect.stats({
       subscriptionUid: uid,
       ownEventsOnly: !seesTopicFigures(principal),
     });

@@ -17,7 +17,7 @@ import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import { seesTopicFigures } from '#shared/auth/permissions.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
-import { GetStats } from '#shared/subscriptions/use-cases/get-stats.js';
+import { InspectSubscriptions } from '#shared/subscriptions/use-cases/inspect-subscriptions.js';
 import { QueueAccess } from '../leasing/owners/queue-access.js';
 import { ReceiveMessages } from '../use-cases/receive-messages.js';
 import { SettleMessages, settleReply } from '../use-cases/settle-messages.js';
@@ -33,7 +33,7 @@ export class QueuesHandlers {
     private readonly receiving: ReceiveMessages,
     private readonly settling: SettleMessages,
     private readonly access: QueueAccess,
-    private readonly getStats: GetStats,
+    private readonly inspect: InspectSubscriptions,
   ) {}
 
   @HandlesRequest(countMessages)
@@ -43,7 +43,7 @@ export class QueuesHandlers {
     @Payload('id') id: string,
   ): Promise<object> {
     const { uid } = await this.access.require(principal, id);
-    return this.getStats.execute({
+    return this.inspect.stats({
       subscriptionUid: uid,
       ownEventsOnly: !seesTopicFigures(principal),
     });

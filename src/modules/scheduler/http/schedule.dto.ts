@@ -3,7 +3,7 @@ import { PageQuery } from '#common/http/page-query.js';
 import * as s from '#common/json/schema.js';
 import { runId } from '../domain/run-event.js';
 import { missedPolicies, SCHEDULE_DEFAULTS } from '../domain/schedule.js';
-import type { ShownSchedule } from '../use-cases/inspect-schedules.js';
+import type { ShownSchedule } from '../use-cases/manage-schedules.js';
 import { viewText } from './view-text.js';
 
 const MAX_NAME = 255;

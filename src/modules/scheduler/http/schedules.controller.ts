@@ -19,15 +19,12 @@ import { etagOf } from '#common/entities/etag.js';
 import { KeepRawBody } from '#common/http/body-parsers.js';
 import { EntityIdPipe } from '#common/http/entity-id.js';
 import { membersOf } from '#common/json/json-members.js';
-import * as s from '#common/json/schema.js';
 import { Explain, PathExamples } from '#common/openapi/explain.decorator.js';
-import * as sample from '#kafka/contracts/samples.js';
 import { CurrentPrincipal } from '#shared/auth/current-principal.decorator.js';
 import type { Principal } from '#shared/auth/principal.js';
 import { RequireScope } from '#shared/auth/require-scope.decorator.js';
 import { SCHEDULE_DEFAULTS } from '../domain/schedule.js';
-import { ControlSchedule } from '../use-cases/control-schedule.js';
-import { InspectSchedules, type ShownSchedule } from '../use-cases/inspect-schedules.js';
+import { ManageSchedules, type ShownSchedule } from '../use-cases/manage-schedules.js';
 import { PutSchedule } from '../use-cases/put-schedule.js';
 import {
   PutScheduleQuery,
@@ -38,6 +35,9 @@ import {
   scheduleText,
 } from './schedule.dto.js';
 import { JSON_BODY } from './view-text.js';
+
+import * as s from '#common/json/schema.js';
+import * as sample from '#kafka/contracts/samples.js';
 
 const definition = {
   cron: '0 9 * * MON-FRI',
@@ -75,8 +75,7 @@ const eventText = (body: Buffer): Buffer =>
 export class SchedulesController {
   constructor(
     private readonly putSchedule: PutSchedule,
-    private readonly inspect: InspectSchedules,
-    private readonly control: ControlSchedule,
+    private readonly schedules: ManageSchedules,
   ) {}
 
   @Get()
@@ -92,7 +91,7 @@ export class SchedulesController {
     @Query() query: ScheduleListQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<string> {
-    const { data, nextCursor } = await this.inspect.list(principal, query);
+    const { data, nextCursor } = await this.schedules.list(principal, query);
     reply.type(JSON_BODY);
     return `{"data":[${data.map(scheduleText).join(',')}],"nextCursor":${JSON.stringify(nextCursor)}}`;
   }
@@ -111,7 +110,7 @@ export class SchedulesController {
     @Query() { tenant }: ScheduleQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<string> {
-    return show(reply, await this.inspect.get(principal, { id, tenant }));
+    return show(reply, await this.schedules.get(principal, { id, tenant }));
   }
 
   @Put(':id')
@@ -166,7 +165,7 @@ export class SchedulesController {
     @Query() { tenant }: ScheduleQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<string> {
-    return show(reply, await this.control.setPaused(principal, { id, tenant }, true));
+    return show(reply, await this.schedules.setPaused(principal, { id, tenant }, true));
   }
 
   @Post(':id/resume')
@@ -184,7 +183,7 @@ export class SchedulesController {
     @Query() { tenant }: ScheduleQuery,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<string> {
-    return show(reply, await this.control.setPaused(principal, { id, tenant }, false));
+    return show(reply, await this.schedules.setPaused(principal, { id, tenant }, false));
   }
 
   @Delete(':id')
@@ -201,6 +200,6 @@ export class SchedulesController {
     @Query() { tenant }: ScheduleQuery,
     @Headers('if-match') ifMatch: string | undefined,
   ): Promise<void> {
-    return this.control.delete(principal, { id, tenant }, ifMatch);
+    return this.schedules.delete(principal, { id, tenant }, ifMatch);
   }
 }

@@ -34,7 +34,7 @@ import {
   visible,
   type RequestedSchedule,
   type ShownSchedule,
-} from './inspect-schedules.js';
+} from './manage-schedules.js';
 import { RunSchedules } from './run-schedules.js';
 import { StoreSteps } from './store-steps.js';
 

@@ -22,7 +22,6 @@ import { MessageContext } from '#kafka/transport/server/message-context.js';
 import { GapList } from '../persistence/gaps.js';
 import { KindStore } from '../persistence/kind.store.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
-import { GetStats } from '../use-cases/get-stats.js';
 import { InspectSubscriptions } from '../use-cases/inspect-subscriptions.js';
 import { SeekSubscription } from '../use-cases/seek-subscription.js';
 
@@ -34,7 +33,6 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
       private readonly directory: SubscriptionDirectory,
       private readonly store: KindStore,
       private readonly gapList: GapList,
-      private readonly getStats: GetStats,
       private readonly inspect: InspectSubscriptions,
       private readonly seekSubscription: SeekSubscription,
     ) {}
@@ -55,7 +53,7 @@ export function subscriptionHandlers(module: ModuleName, requests: KindRequests)
 
     @HandlesRequest(requests.stats)
     stats(@Payload() request: StatsRequest): Promise<object> {
-      return this.getStats.execute(request);
+      return this.inspect.stats(request);
     }
 
     @HandlesRequest(requests.deliveryStatuses)

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import type { BacklogPage, BacklogRequest } from '#kafka/contracts/backlog.contracts.js';
+import type { StatsRequest } from '#kafka/contracts/delivery-requests.js';
 import type { OperationState } from '#kafka/contracts/delivery-shapes.js';
 import type {
   DeliveryStatus,
@@ -8,7 +9,9 @@ import type {
   DeliveryStatusRequest,
 } from '#kafka/contracts/delivery-status.js';
 import { backlogOf } from '../domain/backlog.js';
+import { ownStats } from '../domain/own-stats.js';
 import { KIND_ADAPTER, type KindAdapter } from '../kind-adapter.js';
+import { DecodingStore } from '../persistence/decoding.store.js';
 import { KindStore } from '../persistence/kind.store.js';
 import { OperationStore } from '../persistence/operations.js';
 import { SubscriptionDirectory } from '../subscription-directory.js';
@@ -21,10 +24,24 @@ export class InspectSubscriptions {
   constructor(
     @Inject(KIND_ADAPTER) private readonly adapter: KindAdapter,
     private readonly directory: SubscriptionDirectory,
+    private readonly decoding: DecodingStore,
     private readonly store: KindStore,
     private readonly read: ReadBacklogs,
     private readonly operations: OperationStore,
   ) {}
+
+  /**
+   * Returns a subscription's progress, in the format of its kind.
+   * @throws SubscriptionNotFound, LogUnavailable, DatabaseUnavailable
+   */
+  async stats({ subscriptionUid, ownEventsOnly }: StatsRequest): Promise<object> {
+    const subscription = await this.directory.require(subscriptionUid);
+    const [stats, undecodable] = await Promise.all([
+      this.adapter.stats(subscription, ownEventsOnly),
+      this.decoding.undecodable(subscriptionUid),
+    ]);
+    return { ...(ownEventsOnly ? ownStats(stats) : stats), ...(undecodable && { undecodable }) };
+  }
 
   /**
    * Returns the delivery status of one event in several subscriptions. It waits for

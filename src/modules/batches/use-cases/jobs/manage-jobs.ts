@@ -1,7 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 
 import { byInteger, byText, mapPage, readPage, type Page } from '#common/collections/paging.js';
+import type { ClearRequest } from '#kafka/contracts/tenant-deletion.contracts.js';
+import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import type { Principal } from '#shared/auth/principal.js';
+import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
+import { recordAction } from '#shared/telemetry/audit/record-action.js';
 import {
   folderOwnerOf,
   type Job,
@@ -13,6 +17,7 @@ import { DESTINATIONS, type Destinations } from '../../domain/ports.js';
 import { ExportStore } from '../../persistence/jobs/export.store.js';
 import { JobStore } from '../../persistence/jobs/job.store.js';
 import { SliceStore } from '../../persistence/jobs/slice.store.js';
+import { ExportRunner } from '../../pipeline/exporting/export-runner.js';
 
 /** Selects a page of a list. */
 export interface ListQuery<Status = never> {
@@ -21,14 +26,20 @@ export interface ListQuery<Status = never> {
   readonly status?: Status;
 }
 
-/** Returns the jobs that a key may see. Methods throw JobNotFound and CursorInvalid. */
+const jobSubject = ({ uid, id, definition }: Job) => subjectOf('job', { ...definition, uid, id });
+
+/**
+ * Reads and changes the jobs that a key may see. A method that takes an id throws JobNotFound, and
+ * one that returns a page throws CursorInvalid.
+ */
 @Injectable()
-export class InspectJobs {
+export class ManageJobs {
   constructor(
     private readonly jobs: JobStore,
     private readonly slices: SliceStore,
     private readonly exports: ExportStore,
     @Inject(DESTINATIONS) private readonly destinations: Destinations,
+    private readonly runner: ExportRunner,
   ) {}
 
   /** A job with its progress. */
@@ -72,5 +83,37 @@ export class InspectJobs {
   urlOf(job: Job, name = ''): string | null {
     const { files } = job.definition;
     return files && this.destinations.open(folderOwnerOf(job), files).urlOf(name);
+  }
+
+  /** Runs the failed slices again, from their saved progress. @throws JobCancelled */
+  async retry(principal: Principal, id: string): Promise<JobProgress> {
+    const job = await this.jobs.require(principal, id);
+    await this.jobs.retry(job.uid, auditEntry(principal, 'job.retried', jobSubject(job)));
+    this.runner.wake();
+    return this.jobs.progress(job);
+  }
+
+  /** Ends a job permanently. A job that is done stays done. */
+  async cancel(principal: Principal, id: string): Promise<JobProgress> {
+    const job = await this.jobs.require(principal, id);
+    await this.jobs.end(
+      job.uid,
+      'cancelled',
+      auditEntry(principal, 'job.cancelled', jobSubject(job)),
+    );
+    return this.jobs.progress(job);
+  }
+
+  /** Deletes a job in any status. The files of an export stay. */
+  async delete(principal: Principal, id: string): Promise<void> {
+    const job = await this.jobs.require(principal, id);
+    await this.jobs.delete(job.uid, auditEntry(principal, 'job.deleted', jobSubject(job)));
+  }
+
+  /** Deletes some jobs of a deleted tenant. @returns how many */
+  async deleteOfTenant(tx: UnitOfWorkTransaction, { id, actor }: ClearRequest): Promise<number> {
+    const jobs = await this.jobs.deleteOfTenant(tx.manager, id);
+    for (const job of jobs) recordAction(tx, auditEntry(actor, 'job.deleted', jobSubject(job)));
+    return jobs.length;
   }
 }

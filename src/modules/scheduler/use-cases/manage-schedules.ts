@@ -1,38 +1,124 @@
+import { setImmediate } from 'node:timers/promises';
+
 import { Injectable } from '@nestjs/common';
 
+import {
+  decodePageCursor,
+  readPage,
+  type Page,
+  type PageOrder,
+} from '#common/collections/paging.js';
 import { requireIfMatch } from '#common/entities/etag.js';
 import type { AuditAction } from '#kafka/contracts/audit.contracts.js';
 import type { UnitOfWorkTransaction } from '#kafka/transport/outbox/transaction.js';
 import { UnitOfWork } from '#kafka/transport/outbox/unit-of-work.js';
 import { InjectUnitOfWork } from '#kafka/transport/tokens.js';
+import { seesTenant, seesTopic, tenantFor } from '#shared/auth/permissions.js';
+import type { Principal } from '#shared/auth/principal.js';
 import { auditEntry, subjectOf } from '#shared/telemetry/audit/audit-entry.js';
 import { recordAction } from '#shared/telemetry/audit/record-action.js';
-import type { Principal } from '#shared/auth/principal.js';
 import { requireRecurrence } from '../domain/cron.js';
-import { halt, started, type Schedule } from '../domain/schedule.js';
-import { ScheduleStore } from '../persistence/schedule.store.js';
 import {
-  nameFor,
-  shown,
-  visible,
-  type RequestedSchedule,
-  type ShownSchedule,
-} from './inspect-schedules.js';
+  upcomingRuns,
+  type Schedule,
+  type ScheduleName,
+  halt,
+  started,
+} from '../domain/schedule.js';
+import { ScheduleNotFound } from '../domain/scheduler.errors.js';
+import { ScheduleStore, type InspectedSchedule } from '../persistence/schedule.store.js';
 import { RunSchedules } from './run-schedules.js';
 import { StoreSteps } from './store-steps.js';
+
+const ORDER: PageOrder<Schedule, ScheduleName> = {
+  keyOf: ({ id, tenant }) => [id, tenant ?? ''],
+  positionOf: (cursor) => {
+    const [id, tenant] = decodePageCursor(cursor, 2);
+    return { id: String(id), tenant: String(tenant) };
+  },
+};
+
+const SHOWN_RUNS = 5;
+
+/** A schedule with its next runs. */
+export interface ShownSchedule extends InspectedSchedule {
+  readonly nextRuns: readonly Date[];
+}
+
+/** Names a schedule in a request. Without `tenant`, the key's own counts. */
+export interface RequestedSchedule {
+  readonly id: string;
+  readonly tenant: string | undefined;
+}
+
+/** Selects a page of schedules. */
+export interface ScheduleSearch {
+  readonly limit: number;
+  readonly cursor?: string;
+  readonly topic?: string;
+  readonly tenant?: string;
+}
+
+/** @throws TenantForbidden */
+export const nameFor = (principal: Principal, { id, tenant }: RequestedSchedule): ScheduleName => ({
+  id,
+  tenant: tenantFor(principal, tenant),
+});
+
+/** @throws ScheduleNotFound also if the key is limited to other topics */
+export function visible<Found extends Schedule>(
+  principal: Principal,
+  id: string,
+  found: Found | undefined,
+): Found {
+  if (found === undefined || !seesTopic(principal, found.topic)) throw new ScheduleNotFound(id);
+  return found;
+}
+
+/** Adds the next runs. */
+export const shown = (schedule: InspectedSchedule): ShownSchedule => ({
+  ...schedule,
+  nextRuns: upcomingRuns(schedule, SHOWN_RUNS),
+});
 
 const entryOf = (principal: Principal, action: AuditAction, schedule: Schedule) =>
   auditEntry(principal, action, subjectOf('schedule', schedule));
 
-/** Pauses, resumes and deletes schedules. A run that is due by then still starts. */
+/**
+ * Reads, pauses, resumes and deletes schedules. A run that is due at that moment still starts.
+ * `PutSchedule` creates and changes schedules.
+ */
 @Injectable()
-export class ControlSchedule {
+export class ManageSchedules {
   constructor(
     private readonly store: ScheduleStore,
     private readonly storeSteps: StoreSteps,
     private readonly runner: RunSchedules,
     @InjectUnitOfWork('scheduler') private readonly unitOfWork: UnitOfWork,
   ) {}
+
+  /** @throws TenantForbidden, ScheduleNotFound */
+  async get(principal: Principal, requested: RequestedSchedule): Promise<ShownSchedule> {
+    const found = await this.store.find(nameFor(principal, requested));
+    return shown(visible(principal, requested.id, found));
+  }
+
+  /** Lists the schedules within the key's limits. @throws CursorInvalid */
+  async list(principal: Principal, search: ScheduleSearch): Promise<Page<ShownSchedule>> {
+    const { topic, tenant = principal.tenant } = search;
+    const allowed = principal.topics;
+    const topics = topic === undefined ? allowed : (allowed ?? [topic]).filter((t) => t === topic);
+    const page = await readPage(search, ORDER, async (count, after = { id: '', tenant: '' }) =>
+      seesTenant(principal, tenant) ? this.store.list({ tenant, topics }, after, count) : [],
+    );
+    const data: ShownSchedule[] = [];
+    for (const row of page.data) {
+      // Five runs take a millisecond or more, and a whole page must not stop the process.
+      await setImmediate();
+      data.push(shown(row));
+    }
+    return { ...page, data };
+  }
 
   /** Pauses or resumes a schedule. Idempotent. @throws ScheduleNotFound, ScheduleInvalid */
   async setPaused(
